@@ -32,6 +32,7 @@ final class HungMember {
 
   /** Nothing else may be wrong. Afterwards that is over too. */
   void check() {
+    awaitLostStates();
     SimulatedNode hung = any();
     long well = simulation.nodes().stream().filter(node -> node != hung && !node.isOut()).count();
     if (hung.isOut() || well < simulation.configuration().quorum()) {
@@ -51,6 +52,23 @@ final class HungMember {
     }
     hung.running().releaseWrites();
     hung.running().hangStateMachine(false);
+  }
+
+  /**
+   * A member that has lost its database is not well before it has another member's state, and the
+   * state machine that is to hang may be the only one that can write it.
+   */
+  private void awaitLostStates() {
+    Invariants invariants = simulation.invariants();
+    long committed = invariants.commits().index();
+    for (SimulatedNode node : simulation.nodes()) {
+      if (simulation.workload().mayLoseState(node)
+          && !simulation.await(
+              () -> node.isOut() || invariants.appliedIndex(node) >= committed,
+              Duration.ofNanos(LONGEST_NANOS))) {
+        throw invariants.violation("L3 all members converge", node.id() + " has no state");
+      }
+    }
   }
 
   /** Mostly whoever leads: there it hurts. */
