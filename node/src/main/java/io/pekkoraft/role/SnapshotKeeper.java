@@ -110,14 +110,12 @@ final class SnapshotKeeper {
   boolean holdsBack() {
     return !hasRoom()
         && !node.applying().needsMoreEntries()
-        && isWorthASnapshot(node.state().commitIndex());
+        && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
   }
 
-  /** Whether a snapshot of this entry would make much room: it may take long to write. */
-  private boolean isWorthASnapshot(long index) {
-    NodeState state = node.state();
-    return state.log().heapBytes(state.snapshotIndex(), index)
-        >= node.settings().retainedLogBytes() / 2;
+  /** Whether these entries take much room: a snapshot may take long to write. */
+  private boolean isWorthASnapshot(long after, long through) {
+    return node.state().log().heapBytes(after, through) >= node.settings().retainedLogBytes() / 2;
   }
 
   /** Whether the log takes no command until the state machine has written a snapshot. */
@@ -221,15 +219,25 @@ final class SnapshotKeeper {
 
   private void takeIfWanted() {
     NodeState state = node.state();
-    long rooms = followerCatchesUp ? ROOMS_FOR_FOLLOWERS : 1;
-    boolean full = state.log().retainedBytes() > rooms * node.settings().retainedLogBytes();
-    boolean wanted =
-        full || (askedFor > state.snapshotIndex() && askedFor <= appliedIndex) || isDue(state);
-    if (wanted && appliedIndex > state.snapshotIndex() && mayTake()) {
+    if (taking || appliedIndex <= state.snapshotIndex()) {
+      return;
+    }
+    boolean isAskedFor = askedFor > state.snapshotIndex() && askedFor <= appliedIndex;
+    if ((isAskedFor || isDue(state) || makesRoom(state.log())) && mayTake()) {
       taking = true;
       beganNanos = node.monotonicNanos();
       ports.takeSnapshot();
     }
+  }
+
+  /**
+   * Whether the log is full, and a snapshot would drop much of it. A log that is full of what has
+   * yet to be applied waits for the state machine, which each snapshot would hold up.
+   */
+  private boolean makesRoom(RaftLog log) {
+    long rooms = followerCatchesUp ? ROOMS_FOR_FOLLOWERS : 1;
+    return log.retainedBytes() > rooms * node.settings().retainedLogBytes()
+        && isWorthASnapshot(log.base().index(), appliedIndex);
   }
 
   private boolean isDue(NodeState state) {

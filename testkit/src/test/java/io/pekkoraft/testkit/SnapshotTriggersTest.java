@@ -2,12 +2,16 @@ package io.pekkoraft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.SnapshotSettings;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots that are taken though the log has room. */
+/** When snapshots are taken, and when not. */
 class SnapshotTriggersTest {
   private static Cluster cluster(SnapshotSettings snapshots) {
     Cluster cluster =
@@ -48,5 +52,48 @@ class SnapshotTriggersTest {
     cluster.elapse(Duration.ofMinutes(2));
     assertThat(cluster.members())
         .allMatch(member -> cluster.status(member).snapshotIndex() == index);
+  }
+
+  /** Commands come faster than they are applied, so the log is always full of what is not. */
+  @Test
+  void a_state_machine_that_lags_writes_only_snapshots_that_make_much_room() {
+    int retainedBytes = 8 << 20;
+    int commandBytes = 128 << 10;
+    NodeSettings settings =
+        new NodeSettings(
+            Duration.ofMillis(100),
+            Duration.ofMillis(1000),
+            0.1,
+            16,
+            commandBytes,
+            4,
+            commandBytes,
+            retainedBytes,
+            retainedBytes,
+            128);
+    Cluster cluster = Cluster.of(1, settings, 1);
+    String member = cluster.awaitLeader();
+    Simulation simulation = cluster.simulation();
+    List<Long> taken = new ArrayList<>();
+    simulation.listen(
+        new SimulationListener() {
+          @Override
+          public void handles(SimulatedNode node, NodeCommand command) {
+            if (command instanceof NodeCommand.SnapshotTaken snapshot) {
+              taken.add(snapshot.index());
+            }
+          }
+        });
+    simulation.setApply(Duration.ofMillis(100).toNanos());
+    cluster.every(
+        Duration.ofMillis(20),
+        () -> simulation.propose(cluster.node(member), commandBytes, Duration.ofMinutes(1)));
+
+    long entriesOfOneRoom = retainedBytes / LogEntry.heapBytes(commandBytes);
+    cluster.await(
+        "more is applied than the log takes",
+        Duration.ofMinutes(2),
+        () -> cluster.appliedIndex(member) > 5 * entriesOfOneRoom);
+    assertThat(taken).hasSizeBetween(4, 10);
   }
 }
