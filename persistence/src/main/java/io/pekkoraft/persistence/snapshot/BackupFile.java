@@ -55,7 +55,11 @@ public final class BackupFile {
       DirectoryStorage.createOwnerOnly(unfinished);
       try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE);
           OutputStream out = Channels.newOutputStream(channel)) {
-        backup.transferTo(out);
+        byte[] piece = new byte[SnapshotWriter.MOST_UNFLUSHED];
+        for (int count; (count = backup.readNBytes(piece, 0, piece.length)) > 0; ) {
+          out.write(piece, 0, count);
+          channel.force(false);
+        }
         channel.force(true);
       }
       BackupHeader header = verify(unfinished, file.toString());

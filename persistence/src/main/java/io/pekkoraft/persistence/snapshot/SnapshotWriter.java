@@ -18,6 +18,12 @@ import java.util.zip.CRC32C;
 public final class SnapshotWriter implements Closeable {
   private static final int BUFFER = 256 * 1024;
 
+  /**
+   * The file is flushed whenever it has grown by so much. The log's flushes wait behind those of
+   * this file: behind a single one of a gibibyte, for seconds.
+   */
+  static final int MOST_UNFLUSHED = 1 << 20;
+
   private final SnapshotFiles files;
   private final long index;
   private final String temporary;
@@ -165,6 +171,7 @@ public final class SnapshotWriter implements Closeable {
   private static final class AppendingStream extends OutputStream {
     private final StorageFile file;
     private long position;
+    private int unflushed;
 
     AppendingStream(StorageFile file) {
       this.file = file;
@@ -177,8 +184,17 @@ public final class SnapshotWriter implements Closeable {
 
     @Override
     public void write(byte[] bytes, int offset, int count) throws IOException {
-      file.write(position, bytes, offset, count);
-      position += count;
+      for (int done = 0; done < count; ) {
+        int piece = Math.min(count - done, MOST_UNFLUSHED - unflushed);
+        file.write(position, bytes, offset + done, piece);
+        position += piece;
+        done += piece;
+        unflushed += piece;
+        if (unflushed == MOST_UNFLUSHED) {
+          file.flush();
+          unflushed = 0;
+        }
+      }
     }
   }
 

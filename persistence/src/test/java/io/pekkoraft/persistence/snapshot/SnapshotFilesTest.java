@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.TracedStorage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -46,6 +47,17 @@ class SnapshotFilesTest {
     try (SnapshotWriter writer = files.create(index)) {
       writer.stream().write(STATE);
       return writer.commit();
+    }
+  }
+
+  @Test
+  void a_large_file_is_flushed_while_it_grows() throws IOException {
+    TracedStorage disk = TracedStorage.empty();
+    try (SnapshotFiles files = SnapshotFiles.open(disk);
+        SnapshotWriter writer = files.create(1)) {
+      disk.syncDirectory();
+      writer.stream().write(new byte[(5 << 20) / 2]);
+      assertThat(disk.durable().values()).extracting(file -> file.length).containsExactly(2 << 20);
     }
   }
 
