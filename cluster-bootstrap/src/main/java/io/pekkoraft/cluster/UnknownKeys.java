@@ -23,6 +23,7 @@ final class UnknownKeys {
           "pekko-raft.member-dispatcher",
           "pekko-raft.listener-dispatcher",
           "pekko-raft.state-machine-dispatcher",
+          "pekko-raft.snapshot-dispatcher",
           "pekko-raft.persistence");
 
   private UnknownKeys() {}

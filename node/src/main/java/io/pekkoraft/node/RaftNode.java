@@ -52,6 +52,7 @@ public final class RaftNode {
   public static final String DISPATCHER = "pekko-raft.member-dispatcher";
   static final String NAME_PREFIX = "pekko-raft-";
   private static final String STATE_MACHINE_DISPATCHER = "pekko-raft.state-machine-dispatcher";
+  private static final String SNAPSHOT_DISPATCHER = "pekko-raft.snapshot-dispatcher";
   private static final String SNAPSHOT_STORAGE = "pekko-raft.snapshot-storage-provider";
 
   private RaftNode() {}
@@ -281,7 +282,10 @@ public final class RaftNode {
             "state-machine",
             blocking);
     var snapshotWriter =
-        context.spawn(StateMachineActor.snapshotWriter(self), "snapshot-writer", blocking);
+        context.spawn(
+            StateMachineActor.snapshotWriter(self),
+            "snapshot-writer",
+            DispatcherSelector.fromConfig(SNAPSHOT_DISPATCHER));
     var snapshotParts =
         context.spawn(
             SnapshotPartsActor.create(

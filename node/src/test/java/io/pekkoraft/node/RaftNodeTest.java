@@ -216,6 +216,32 @@ class RaftNodeTest {
   }
 
   @Test
+  void a_captured_state_is_written_by_no_thread_that_state_machines_need() throws Exception {
+    CountDownLatch begun = new CountDownLatch(1);
+    CountDownLatch applied = new CountDownLatch(1);
+    Sum slowToWrite =
+        new Sum() {
+          @Override
+          public CapturedState capture() {
+            return out -> {
+              begun.countDown();
+              awaitUninterruptibly(applied);
+            };
+          }
+        };
+    String threads = "pekko-raft.state-machine-dispatcher.thread-pool-executor.fixed-pool-size";
+    RaftGroup group = led(node(start(Map.of(threads, 1)), slowToWrite, "snapshots"));
+    var snapshot = group.snapshot(TIMEOUT).toCompletableFuture();
+    try {
+      begun.await();
+      assertThat(propose(group, new byte[1])).isInstanceOf(Outcome.Committed.class);
+    } finally {
+      applied.countDown();
+    }
+    assertThat(snapshot.join()).isPositive();
+  }
+
+  @Test
   void reads_see_what_was_answered_before_and_cost_no_entry() {
     RaftGroup group = led(node(new AskedSum()));
     for (int i = 1; i <= 10; i++) {

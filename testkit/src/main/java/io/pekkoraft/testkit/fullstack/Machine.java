@@ -225,6 +225,7 @@ public final class Machine {
   boolean isDiskThread(String dispatcher) {
     return dispatcher.startsWith("pekko-raft.persistence.")
         || dispatcher.equals("pekko-raft.state-machine-dispatcher")
+        || dispatcher.equals("pekko-raft.snapshot-dispatcher")
         || dispatcher.equals("pekko.actor.default-blocking-io-dispatcher");
   }
 
