@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * What a member gives to one that {@linkplain SnapshotWanted wants} a snapshot. Its term is no
  * older than the leader that committed what the snapshot holds.
  *
- * @param snapshot null: there is none yet that goes far enough
+ * @param snapshot null: there is none yet that goes far enough; without a state: this one is being
+ *     written
  * @param bytes shared, not copied; none though the snapshot has some: it cannot be read
  * @param checksum CRC-32C of {@code bytes}
  */
@@ -26,6 +27,11 @@ public record SnapshotPart(
   /** There is no snapshot to give yet. */
   public static SnapshotPart none(long term) {
     return new SnapshotPart(term, null, 0, NO_BYTES, 0);
+  }
+
+  /** The file of this snapshot is being written. */
+  public static SnapshotPart writing(long term, SnapshotDescriptor snapshot) {
+    return new SnapshotPart(term, snapshot.withoutState(), 0, NO_BYTES);
   }
 
   /** Whether the bytes are as they were read. */

@@ -267,10 +267,15 @@ final class Replication {
     long from = had != null && had.index() == previous ? previous + 1 : previous;
     if (!node.snapshots().retention().hasLogFrom(from)) {
       startSnapshot(progress);
-    } else if (progress.readFrom() != from) {
+    } else if (progress.readFrom() != from && hasRoomForARead(progress)) {
       progress.readFrom(from);
       node.snapshots().readLog(from, APPENDS_READ * (long) node.settings().maxAppendBytes());
     }
+  }
+
+  /** Entries that are read and cannot be sent at once would have to be read again. */
+  private boolean hasRoomForARead(Progress progress) {
+    return progress.maySend(Math.max(1, node.settings().maxInflightAppends() - APPENDS_READ));
   }
 
   void onLogRead(LogRead read) {
@@ -492,7 +497,8 @@ final class Replication {
   private void startSnapshot(Progress progress) {
     SnapshotDescriptor newest = node.state().snapshot();
     SnapshotDescriptor had = node.snapshots().retention().of(progress.follower);
-    SnapshotDescriptor begun = had != null && had.index() >= progress.nextIndex() ? had : null;
+    SnapshotDescriptor begun =
+        had != null && had.hasState() && had.index() >= progress.nextIndex() ? had : null;
     Delivery delivery =
         progress.isWitness() && newest != null
             ? send(progress, newest.withoutState())

@@ -68,6 +68,11 @@ final class Retention {
     return index >= firstIndex;
   }
 
+  /** The oldest snapshot that the journal's log follows goes up to here. */
+  long baseIndex() {
+    return firstIndex - 1;
+  }
+
   /** The journal has less than was thought. */
   void lacks(long index) {
     firstIndex = Math.max(firstIndex, index + 1);

@@ -25,8 +25,14 @@ final class SnapshotFetch {
   /** And so long at least once it has begun to give one: it may start anew. */
   private static final int BREAK_ELECTION_TIMEOUTS = 4;
 
-  /** So long it may say that it has no snapshot yet: it is writing one. */
-  private static final int WRITING_ELECTION_TIMEOUTS = 3;
+  /** So long it may say that it has no snapshot yet. */
+  private static final int WITHOUT_ELECTION_TIMEOUTS = 3;
+
+  /**
+   * So long it may say that it is writing one, which the next member would have to begin too. Twice
+   * as long each time that this was not enough: it may hang, or the state is very large.
+   */
+  private static final int WRITING_ELECTION_TIMEOUTS = 120;
 
   /** It is asked so many times in an election timeout whether it has one. */
   private static final int QUESTIONS = 10;
@@ -44,6 +50,8 @@ final class SnapshotFetch {
   /** Others keep the log above it until this member has caught up. */
   private @Nullable SnapshotDescriptor kept;
 
+  private boolean sourceWrites;
+  private long writingTimeouts = WRITING_ELECTION_TIMEOUTS;
   private long sinceNanos;
   private long heardNanos;
   private long questionNanos;
@@ -69,6 +77,7 @@ final class SnapshotFetch {
 
   private void turnTo(Source other) {
     source = other;
+    sourceWrites = false;
     parts = null;
     sinceNanos = node.monotonicNanos();
     heardNanos = sinceNanos;
@@ -100,10 +109,14 @@ final class SnapshotFetch {
     }
     heardNanos = node.monotonicNanos();
     SnapshotDescriptor given = part.snapshot();
+    PartsAsked present = parts;
     if (given == null || !given.hasState()) {
+      sourceWrites = given != null && present == null;
+      if (given != null && sourceWrites) {
+        keep(given);
+      }
       return;
     }
-    PartsAsked present = parts;
     boolean isUnreadable = part.bytes().length() == 0 && given.length() > 0;
     if (isUnreadable && (present == null || present.snapshot().equals(given))) {
       turnToNext(from);
@@ -112,12 +125,19 @@ final class SnapshotFetch {
     if (present == null && part.offset() == 0 && given.index() >= index) {
       present = new PartsAsked(node, from.member(), given, questionNanos);
       parts = present;
-      kept = given;
-      keptNanos = heardNanos - node.settings().electionTimeoutNanos();
+      sourceWrites = false;
+      keep(given);
       node.observer().fetches(given, from.member());
     }
     if (present != null && present.snapshot().equals(given)) {
       present.on(part);
+    }
+  }
+
+  private void keep(SnapshotDescriptor snapshot) {
+    if (!snapshot.equals(kept)) {
+      kept = snapshot;
+      keptNanos = node.monotonicNanos() - node.settings().electionTimeoutNanos();
     }
   }
 
@@ -160,6 +180,9 @@ final class SnapshotFetch {
     PartsAsked present = parts;
     if (node.state().commitIndex() >= index && node.applying().awaitsStateAt() == 0) {
       end();
+    } else if (sourceWrites && hasWaited(writingTimeouts)) {
+      writingTimeouts *= 2;
+      turnToNext(from);
     } else if (isGivenUp(present)) {
       turnToNext(from);
     } else if (present == null) {
@@ -175,12 +198,17 @@ final class SnapshotFetch {
     parts = null;
   }
 
+  private boolean hasWaited(long electionTimeouts) {
+    return node.monotonicNanos() - sinceNanos
+        >= electionTimeouts * node.settings().electionTimeoutNanos();
+  }
+
   private boolean isGivenUp(@Nullable PartsAsked present) {
     long patienceNanos = node.settings().electionTimeoutNanos();
     long now = node.monotonicNanos();
     return present == null
         ? now - heardNanos >= SILENT_ELECTION_TIMEOUTS * patienceNanos
-            || now - sinceNanos >= WRITING_ELECTION_TIMEOUTS * patienceNanos
+            || (!sourceWrites && hasWaited(WITHOUT_ELECTION_TIMEOUTS))
         : present.isSilentFor(BREAK_ELECTION_TIMEOUTS * patienceNanos);
   }
 

@@ -48,12 +48,8 @@ final class SnapshotKeeper {
   private long beganNanos;
   private @Nullable SnapshotTaken waitingForJournal;
   private @Nullable SnapshotDescriptor installed;
-
-  /** Written for others, of a state that is in a store of its own; null if it is gone. */
-  private @Nullable SnapshotDescriptor toSend;
-
-  private boolean writesToSend;
   private final Retention retention;
+  private final StateExport export;
 
   /** Somebody needs the state of this entry, or of a later one. */
   private long askedFor;
@@ -70,6 +66,7 @@ final class SnapshotKeeper {
     this.node = node;
     this.ports = ports;
     this.retention = new Retention(node);
+    this.export = new StateExport(node, retention);
     this.takenNanos = ports.monotonicNanos();
   }
 
@@ -144,7 +141,7 @@ final class SnapshotKeeper {
   void stopped(long index) {
     appliedIndex = index;
     taking = false;
-    writesToSend = false;
+    export.failed();
     if (waitingForJournal != null && waitingForJournal.index() > index) {
       waitingForJournal = null;
     }
@@ -161,7 +158,7 @@ final class SnapshotKeeper {
   /** It is asked for again when the next entries are applied. */
   void postponed() {
     taking = false;
-    writesToSend = false;
+    export.failed();
   }
 
   /**
@@ -198,8 +195,9 @@ final class SnapshotKeeper {
     unanswered.removeIf(
         one -> {
           SnapshotDescriptor newest =
-              reaching(
-                  one.index(), one.asked().withState() ? withState() : node.state().snapshot());
+              one.asked().withState()
+                  ? reaching(one.index())
+                  : reaching(one.index(), node.state().snapshot());
           if (newest != null) {
             one.asked().taken().accept(newest);
           }
@@ -269,7 +267,8 @@ final class SnapshotKeeper {
    * and one will be taken, if it does not reach so far.
    */
   @Nullable SnapshotDescriptor reaching(long index) {
-    return reaching(index, withState());
+    SnapshotDescriptor newest = node.state().snapshot();
+    return newest == null || newest.hasState() ? reaching(index, newest) : exported(index);
   }
 
   private @Nullable SnapshotDescriptor reaching(long index, @Nullable SnapshotDescriptor newest) {
@@ -286,26 +285,33 @@ final class SnapshotKeeper {
    * its state in a store of its own.
    */
   @Nullable SnapshotDescriptor withState() {
-    NodeState state = node.state();
-    SnapshotDescriptor newest = state.snapshot();
-    if (newest == null || newest.hasState() || toSend != null) {
-      return newest == null || newest.hasState() ? newest : toSend;
-    }
-    if (mayTake() && appliedIndex >= newest.index()) {
-      taking = true;
-      writesToSend = true;
-      beganNanos = node.monotonicNanos();
-      ports.takeSnapshotToSend();
-    }
-    return null;
+    return reaching(Math.min(retention.baseIndex(), node.state().snapshotIndex()));
   }
 
-  private void written(SnapshotTaken file) {
-    writesToSend = false;
-    taking = false;
-    RaftLog log = node.state().log();
-    if (file.index() >= log.base().index() && file.index() <= node.state().commitIndex()) {
-      toSend = descriptor(node.state(), file);
+  private @Nullable SnapshotDescriptor exported(long index) {
+    NodeState state = node.state();
+    SnapshotDescriptor ready = export.reaching(index);
+    if (ready == null
+        && export.writing() == null
+        && mayTake()
+        && appliedIndex >= Math.max(index, state.snapshotIndex())) {
+      long handed = node.applying().handedIndex(); // the state machine works in order
+      export.begins(descriptor(state, new SnapshotTaken(handed, "", 0, "")));
+      ports.takeSnapshotToSend();
+    }
+    return ready;
+  }
+
+  /** {@link StateExport#writing}. */
+  @Nullable SnapshotDescriptor exporting() {
+    return export.writing();
+  }
+
+  /** A part of this snapshot could not be read: if it is the newest, another takes its place. */
+  void unreadable(SnapshotDescriptor snapshot) {
+    export.forget(snapshot);
+    if (snapshot.equals(node.state().snapshot())) {
+      reaching(snapshot.index() + 1, snapshot);
     }
   }
 
@@ -321,14 +327,13 @@ final class SnapshotKeeper {
   }
 
   void taken(SnapshotTaken snapshot) {
-    node.observer()
-        .snapshotMoved(SnapshotWay.TAKEN, snapshot.length(), node.monotonicNanos() - beganNanos);
     failedNanos = null;
-    if (writesToSend && !snapshot.file().isEmpty()) {
-      written(snapshot);
+    if (export.ends(snapshot)) {
       answerWanted();
       return;
     }
+    node.observer()
+        .snapshotMoved(SnapshotWay.TAKEN, snapshot.length(), node.monotonicNanos() - beganNanos);
     waitingForJournal = snapshot;
     journalAdvanced();
   }
@@ -363,8 +368,7 @@ final class SnapshotKeeper {
         && node.durableIndex() >= received.index()
         && appliedIndex >= received.index()) {
       installed = null;
-      toSend = null; // its file goes
-      ports.compact(received, retention.cut(received, 0));
+      ports.compact(received, export.cut(received, 0));
     }
     compactTaken();
   }
@@ -392,10 +396,7 @@ final class SnapshotKeeper {
     SnapshotDescriptor snapshot = descriptor(state, taken);
     long before = state.log().retainedBytes();
     node.record(new RaftEvent.LogCompacted(snapshot, firstIndexToKeep(state.log(), taken.index())));
-    if (toSend != null && toSend.index() < taken.index()) {
-      toSend = null; // its file goes
-    }
-    ports.compact(snapshot, retention.cut(snapshot, before - state.log().retainedBytes()));
+    ports.compact(snapshot, export.cut(snapshot, before - state.log().retainedBytes()));
   }
 
   private static SnapshotDescriptor descriptor(NodeState state, SnapshotTaken taken) {

@@ -29,7 +29,7 @@ final class SnapshotsGiven {
     SnapshotDescriptor asked = wanted.snapshot();
     SnapshotDescriptor snapshot = asked == null ? choose(member, wanted.index()) : asked;
     if (snapshot == null) {
-      node.send(member, SnapshotPart.none(node.state().term()));
+      node.send(member, notYet());
       return;
     }
     node.snapshots().retention().needs(member, snapshot);
@@ -43,6 +43,14 @@ final class SnapshotsGiven {
     }
   }
 
+  private SnapshotPart notYet() {
+    long term = node.state().term();
+    SnapshotDescriptor coming = node.snapshots().exporting();
+    return coming == null || node.health().diskHangs()
+        ? SnapshotPart.none(term)
+        : SnapshotPart.writing(term, coming);
+  }
+
   /** What it has begun to fetch, if that does; null, and one will be written, if none does. */
   private @Nullable SnapshotDescriptor choose(NodeId member, long index) {
     Given before = given.get(member);
@@ -54,8 +62,12 @@ final class SnapshotsGiven {
     return node.isWitness() ? null : node.snapshots().reaching(index);
   }
 
-  /** Does nothing with what was read for a follower to which this leader sends it unasked. */
+  /** Gives nothing to a follower to which this leader sends the snapshot unasked. */
   void read(SnapshotPartRead read) {
+    boolean isUnreadable = read.bytes().length() == 0 && read.offset() < read.snapshot().length();
+    if (isUnreadable) {
+      node.snapshots().unreadable(read.snapshot());
+    }
     Given present = given.get(read.follower());
     if (present == null || !present.snapshot().equals(read.snapshot())) {
       return;
@@ -64,7 +76,9 @@ final class SnapshotsGiven {
         read.follower(),
         new SnapshotPart(node.state().term(), read.snapshot(), read.offset(), read.bytes()));
     long length = read.snapshot().length();
-    if (read.bytes().length() > 0 && read.offset() + read.bytes().length() == length) {
+    if (isUnreadable) {
+      given.remove(read.follower());
+    } else if (read.bytes().length() > 0 && read.offset() + read.bytes().length() == length) {
       node.observer()
           .snapshotMoved(SnapshotWay.SENT, length, node.monotonicNanos() - present.sinceNanos());
     }

@@ -52,6 +52,7 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   final List<String> alarms = new ArrayList<>();
   final List<RaftStatus.Role> roles = new ArrayList<>();
   private final Random random = new Random(7);
+  @Nullable Kept kept;
   int snapshotsAskedFor;
   long now;
 
@@ -72,6 +73,7 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public void compact(SnapshotDescriptor snapshot, Kept kept) {
     compacted.add(snapshot);
+    this.kept = kept;
   }
 
   @Override

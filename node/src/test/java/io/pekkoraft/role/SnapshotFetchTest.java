@@ -174,6 +174,33 @@ class SnapshotFetchTest {
     assertThat(askedOf(C)).contains(0L);
   }
 
+  /** The source says that it writes the snapshot; returns the seconds until the other is asked. */
+  private int secondsOfWriting(NodeId source, NodeId other) {
+    int seconds = 0;
+    for (; seconds < 1000 && askedOf(other).isEmpty(); seconds++) {
+      node.from(source, SnapshotPart.writing(2, SNAPSHOT));
+      node.elapse(1000);
+      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+    }
+    return seconds;
+  }
+
+  @Test
+  void a_source_that_writes_the_snapshot_is_given_time_and_the_next_one_twice_as_much() {
+    order(C, 2);
+    assertThat(secondsOfWriting(B, C)).isEqualTo(120);
+    assertThat(secondsOfWriting(C, B)).isEqualTo(240);
+  }
+
+  @Test
+  void the_others_keep_the_log_above_a_snapshot_while_it_is_written() {
+    order(C, 2);
+    node.from(B, SnapshotPart.writing(2, SNAPSHOT));
+    node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+    assertThat(node.lastTo(C, SnapshotWanted.class))
+        .isEqualTo(new SnapshotWanted(2, 4, SNAPSHOT.withoutState(), 0, 0));
+  }
+
   @Test
   void whoever_dies_in_the_midst_is_given_up_though_it_is_asked_again_and_again() {
     order(C, 2);
@@ -242,6 +269,22 @@ class SnapshotFetchTest {
     RoleUnderTest giver = withSnapshot();
     giver.from(B, new SnapshotWanted(2, 5, null, 0, PART));
     assertThat(giver.lastTo(B, SnapshotPart.class)).isEqualTo(SnapshotPart.none(2));
+  }
+
+  @Test
+  void a_member_that_cannot_read_its_snapshot_writes_another_and_gives_that() {
+    RoleUnderTest giver = withSnapshot();
+    giver.from(C, new AppendEntries(2, RoleUnderTest.slice(terms(1, 1, 1, 2, 2), 4, 5), 5, 0, 0));
+    giver.persistAll().deliver(new NodeCommand.Applied(5));
+    giveTo(giver, 0);
+    giver.deliver(new SnapshotPartRead(B, SNAPSHOT, PART, new Bytes(new byte[0])));
+    assertThat(giver.ports.snapshotsAskedFor).isEqualTo(1);
+
+    giver.deliver(new NodeCommand.SnapshotTaken(5, "snapshot-5", LENGTH, "hash-5"));
+    giver.from(B, new SnapshotWanted(2, 4, null, 0, PART));
+    assertThat(giver.ports.partsRead)
+        .extracting(part -> part.snapshot().file())
+        .containsExactly("snapshot-4", "snapshot-5");
   }
 
   /** What B is told, when the newest snapshot of C goes up to there. */

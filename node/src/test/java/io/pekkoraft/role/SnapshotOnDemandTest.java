@@ -70,16 +70,16 @@ class SnapshotOnDemandTest {
 
   @Test
   void a_database_commits_first_and_writes_a_file_only_for_a_backup() {
-    apply(3);
+    apply(4);
     ask(false);
-    node.deliver(new SnapshotTaken(3, "", 0, ""));
-    assertThat(answers).containsExactly(3L);
+    node.deliver(new SnapshotTaken(4, "", 0, ""));
+    assertThat(answers).containsExactly(4L);
 
     ask(true);
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(2);
     assertThat(answers).hasSize(1);
-    node.deliver(file(3));
-    assertThat(answers).containsExactly(3L, 3L);
+    node.deliver(file(4));
+    assertThat(answers).containsExactly(4L, 4L);
   }
 
   @Test
