@@ -446,11 +446,11 @@ public final class Applier {
    *
    * @param beside does the writing, by another thread, if the state was captured for that; in the
    *     order in which it is told
-   * @return null if there is nothing to say, or not yet
+   * @return null if there is nothing to say yet
    */
   public @Nullable NodeCommand takeSnapshot(Consumer<Supplier<NodeCommand>> beside) {
     if (stopped != null) {
-      return null;
+      return new NodeCommand.SnapshotNotTaken(new SnapshotLaterException(stopped));
     }
     return store != null ? commit(store) : write(beside);
   }

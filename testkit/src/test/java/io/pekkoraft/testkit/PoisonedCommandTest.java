@@ -6,6 +6,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.message.NodeCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -253,5 +254,35 @@ class PoisonedCommandTest {
         .asString()
         .contains("skipped on all members");
     assertAllApplyAgain();
+  }
+
+  private void askForSnapshot(String member) {
+    cluster.node(member).deliver(new NodeCommand.TakeSnapshot(false, taken -> {}, why -> {}));
+  }
+
+  /** The member hears of the exception when the state of another has replaced its own. */
+  @Test
+  void a_snapshot_that_an_exception_has_prevented_is_not_waited_for() {
+    String leader = cluster.awaitLeader();
+    String member = cluster.others(leader).get(0);
+    cluster.awaitConverged();
+    cluster.holdStateMachine(member);
+    answer(poison(leader, member));
+    cluster.elapse(500);
+    askForSnapshot(member);
+    cluster.isolate(member);
+    while (cluster.status(leader).firstIndex() < 10) {
+      answer(cluster.simulation().propose(cluster.node(leader), 1000, TIMEOUT));
+    }
+    cluster.heal();
+    cluster.await(
+        "it is sent a snapshot", TIMEOUT, () -> cluster.status(member).snapshotIndex() > 0);
+    cluster.releaseStateMachine(member);
+    assertAllApplyAgain();
+
+    cluster.elapse(500);
+    askForSnapshot(member);
+    long last = cluster.appliedIndex(member);
+    cluster.await("it writes one", TIMEOUT, () -> cluster.status(member).snapshotIndex() >= last);
   }
 }
