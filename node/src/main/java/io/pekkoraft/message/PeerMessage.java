@@ -290,7 +290,8 @@ public sealed interface PeerMessage extends Carried {
    * @param appliedIndex how far the follower's state machine is
    * @param awaitsStateAt the follower's state machine needs a snapshot of at least this index; 0:
    *     it needs none
-   * @param snapshotIndex up to where the follower's newest snapshot goes
+   * @param snapshotIndex up to where the follower's newest snapshot goes, or its state machine's
+   *     own store
    * @param ownNanos the follower's clock when it sent this
    * @param version the newest that the follower's state machine knows
    * @param resultHash what its commands have resulted in, up to {@code appliedIndex}; 0: unknown

@@ -139,6 +139,11 @@ final class ActorPorts implements NodePorts {
   }
 
   @Override
+  public long storedIndex() {
+    return stateMachine.storedIndex();
+  }
+
+  @Override
   public void apply(List<LogEntry> entries, List<@Nullable ClientRequest> requests) {
     stateMachine.ask(new StateMachineActor.Apply(entries, requests));
   }

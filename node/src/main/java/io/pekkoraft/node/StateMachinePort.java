@@ -64,6 +64,10 @@ final class StateMachinePort {
     return applier.version();
   }
 
+  long storedIndex() {
+    return applier.storedIndex();
+  }
+
   /** Has it done after what it was asked before, when the present handler has returned. */
   void ask(StateMachineActor.Command command) {
     asked.add(command);

@@ -71,7 +71,10 @@ final class Admission {
     }
     String obstacle =
         SkipRule.obstacle(
-            node.state(), skip, voter -> replication.snapshotIndex(voter) < skip.index());
+            node.state(),
+            node.self(),
+            skip,
+            voter -> replication.snapshotIndex(voter) < skip.index());
     return obstacle.isEmpty() ? null : new Outcome.Rejected(obstacle);
   }
 }

@@ -112,6 +112,12 @@ public final class Applier {
     void writeTo(OutputStream out) throws IOException;
   }
 
+  /** In place of a {@link #storedIndex}: the state is in memory alone. */
+  static final long NO_STORE = -1;
+
+  /** In place of a {@link #storedIndex}: the store was not asked yet, or is of no use. */
+  static final long UNKNOWN = Long.MAX_VALUE;
+
   private static final byte[] NOTHING = {};
   private static final int[] NO_RESULTS = {};
 
@@ -126,6 +132,8 @@ public final class Applier {
 
   /** What the store has; null as long as it was not asked. */
   private @Nullable StatePlace stored;
+
+  private volatile long storedIndex = UNKNOWN;
 
   /** The state before any command, for the case that there is no snapshot to go back to. */
   private byte @Nullable [] first;
@@ -150,6 +158,14 @@ public final class Applier {
   /** The last entry whose effect the state holds. */
   public long stateIndex() {
     return Math.max(appliedIndex, stored == null ? 0 : stored.index());
+  }
+
+  /**
+   * The last entry that the state machine's own store has committed; {@link #NO_STORE} or {@link
+   * #UNKNOWN} otherwise. For any thread: a state machine that hangs in a command tells nothing.
+   */
+  public long storedIndex() {
+    return store == null ? NO_STORE : storedIndex;
   }
 
   /** The newest version that the state machine knows. */
@@ -190,6 +206,7 @@ public final class Applier {
         String wrong = contradiction(stored, entry);
         if (wrong != null) {
           stopped = wrong;
+          storedIndex = UNKNOWN;
           failure =
               new NodeCommand.StateMachineFailed(entry.index(), new StateLostException(wrong));
         } else if (entry.index() <= stored.index()) {
@@ -268,6 +285,7 @@ public final class Applier {
     UnknownVersionException.check(found.own().version(), machine);
     machine.useVersion(found.own().version());
     stored = found;
+    storedIndex = found.index();
     own = found.own();
     carryingOut = new CarryingOut();
     return found;
@@ -308,6 +326,7 @@ public final class Applier {
               return bytes;
             });
         stored = place;
+        storedIndex = place.index();
       }
       return new NodeCommand.SnapshotTaken(appliedIndex, "", 0, "");
     } catch (IOException e) {
@@ -614,6 +633,7 @@ public final class Applier {
   }
 
   private NodeCommand failed(long index, Throwable cause) {
+    storedIndex = UNKNOWN;
     stopped = "the state machine cannot restore the state of entry " + index + ": " + cause;
     return new NodeCommand.StateMachineFailed(index, cause);
   }

@@ -127,6 +127,11 @@ public final class Applying {
     return handed;
   }
 
+  /** The entry whose state the state machine was given last. */
+  long restoredIndex() {
+    return base;
+  }
+
   /** The entries that have a command skipped, of those that the state here could hold. */
   List<LogEntry> skips() {
     return node.isWitness() ? List.of() : node.state().log().skips();

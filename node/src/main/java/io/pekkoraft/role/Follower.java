@@ -251,7 +251,7 @@ public final class Follower extends Role {
             node.holdOff().promisedNanos(),
             node.snapshots().appliedIndex(),
             node.applying().awaitsStateAt(),
-            node.isWitness() ? 0 : state().snapshotIndex(), // of a witness it holds no command
+            node.isWitness() ? 0 : node.snapshots().toldIndex(), // a witness holds no command
             node.monotonicNanos(),
             node.version(),
             node.results().hashAt(node.snapshots().appliedIndex()),

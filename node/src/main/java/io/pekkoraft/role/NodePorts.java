@@ -81,6 +81,11 @@ public interface NodePorts {
     return 1;
   }
 
+  /** {@link Applier#storedIndex}. */
+  default long storedIndex() {
+    return Applier.NO_STORE;
+  }
+
   /** Which features it may use, one bit each, as {@link Feature} has them. */
   default long features() {
     return Feature.ALL;

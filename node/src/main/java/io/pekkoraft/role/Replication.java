@@ -89,12 +89,12 @@ final class Replication {
   }
 
   /**
-   * Up to where the newest snapshot of a voter goes; beyond everything if that is not known, or the
-   * voter does not answer.
+   * Up to where the newest snapshot of a voter goes, or its own store; beyond everything if that is
+   * not known, or the voter does not answer.
    */
   long snapshotIndex(NodeId voter) {
     if (voter.equals(node.self())) {
-      return node.state().snapshotIndex();
+      return node.snapshots().oldestStateIndex();
     }
     Progress progress = progress(voter);
     return progress == null

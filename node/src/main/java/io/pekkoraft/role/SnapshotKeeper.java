@@ -42,6 +42,10 @@ final class SnapshotKeeper {
   private final NodePorts ports;
   private long appliedIndex;
   private boolean taking;
+
+  /** The snapshot that was begun last holds the entries up to here; 0 after an exception. */
+  private long begunIndex;
+
   private boolean followerCatchesUp;
   private @Nullable Long failedNanos;
   private long takenNanos;
@@ -72,6 +76,27 @@ final class SnapshotKeeper {
 
   public long appliedIndex() {
     return appliedIndex;
+  }
+
+  /**
+   * The oldest state to which this member can go back by itself, to leave out a later command;
+   * beyond everything if that is not known. A file counts once the log names it. A commit to the
+   * state machine's own store cannot be taken back, so it counts from when it is asked for.
+   */
+  long oldestStateIndex() {
+    long stored = ports.storedIndex();
+    long snapshot = node.state().snapshotIndex();
+    long asked = Math.max(begunIndex, node.applying().restoredIndex());
+    return stored == Applier.NO_STORE ? snapshot : Math.max(snapshot, Math.max(stored, asked));
+  }
+
+  /**
+   * The same, as a leader is told. A member that has lost its store must not keep the others from
+   * skipping a command: they may be unable to give it a state before.
+   */
+  long toldIndex() {
+    long oldest = oldestStateIndex();
+    return oldest == Applier.UNKNOWN ? node.state().snapshotIndex() : oldest;
   }
 
   /** What stays on disk for members that catch up. */
@@ -140,6 +165,7 @@ final class SnapshotKeeper {
    */
   void stopped(long index) {
     appliedIndex = index;
+    begunIndex = 0;
     taking = false;
     export.failed();
     if (waitingForJournal != null && waitingForJournal.index() > index) {
@@ -223,6 +249,7 @@ final class SnapshotKeeper {
     boolean isAskedFor = askedFor > state.snapshotIndex() && askedFor <= appliedIndex;
     if ((isAskedFor || isDue(state) || makesRoom(state.log())) && mayTake()) {
       taking = true;
+      begunIndex = node.applying().handedIndex();
       beganNanos = node.monotonicNanos();
       ports.takeSnapshot();
     }
@@ -246,7 +273,10 @@ final class SnapshotKeeper {
   }
 
   private boolean mayTake() {
-    return !taking && node.applying().stopped() == null && !holdsSkipped(appliedIndex) && mayTry();
+    return !taking
+        && node.applying().stopped() == null
+        && !holdsSkipped(node.applying().handedIndex())
+        && mayTry();
   }
 
   /**
@@ -295,8 +325,8 @@ final class SnapshotKeeper {
         && export.writing() == null
         && mayTake()
         && appliedIndex >= Math.max(index, state.snapshotIndex())) {
-      long handed = node.applying().handedIndex(); // the state machine works in order
-      export.begins(descriptor(state, new SnapshotTaken(handed, "", 0, "")));
+      begunIndex = node.applying().handedIndex(); // the state machine works in order
+      export.begins(descriptor(state, new SnapshotTaken(begunIndex, "", 0, "")));
       ports.takeSnapshotToSend();
     }
     return ready;

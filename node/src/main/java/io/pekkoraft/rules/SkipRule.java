@@ -23,7 +23,8 @@ public final class SkipRule {
    * @param withoutIt whether this voter, as far as is known, has a state from before the command
    * @return why not, for people; empty if it may
    */
-  public static String obstacle(NodeState leader, SkippedEntry skip, Predicate<NodeId> withoutIt) {
+  public static String obstacle(
+      NodeState leader, NodeId self, SkippedEntry skip, Predicate<NodeId> withoutIt) {
     RaftLog log = leader.log();
     long index = skip.index();
     if (index > leader.commitIndex()) {
@@ -53,10 +54,14 @@ public final class SkipRule {
         return "entry %d is skipped already, by entry %d".formatted(index, earlier.index());
       }
     }
-    return leader.snapshotIndex() < index
-        ? withoutMajority(leader, index, withoutIt)
-        : "the newest snapshot here holds entry %d; %s"
-            .formatted(index, whoCould(leader, withoutIt));
+    if (withoutIt.test(self)) {
+      return withoutMajority(leader, index, withoutIt);
+    }
+    String holder =
+        leader.snapshotIndex() < index
+            ? "the state machine's store here may hold"
+            : "the newest snapshot here holds";
+    return "%s entry %d; %s".formatted(holder, index, whoCould(leader, withoutIt));
   }
 
   private static String withoutMajority(NodeState leader, long index, Predicate<NodeId> withoutIt) {

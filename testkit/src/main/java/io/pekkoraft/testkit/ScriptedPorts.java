@@ -65,6 +65,11 @@ final class ScriptedPorts implements NodePorts {
   }
 
   @Override
+  public long storedIndex() {
+    return honest.storedIndex();
+  }
+
+  @Override
   public void write(long ticket, LogBatch batch) {
     honest.write(ticket, batch);
   }

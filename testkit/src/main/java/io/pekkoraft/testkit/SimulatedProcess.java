@@ -330,6 +330,11 @@ final class SimulatedProcess implements NodePorts {
     return machine.version();
   }
 
+  @Override
+  public long storedIndex() {
+    return machine.storedIndex();
+  }
+
   // --- time
 
   @Override

@@ -74,6 +74,10 @@ final class SimulatedStateMachine {
     return applier.version();
   }
 
+  long storedIndex() {
+    return applier.storedIndex();
+  }
+
   boolean hasEffects() {
     return applier.own().effectIndex() > 0;
   }
