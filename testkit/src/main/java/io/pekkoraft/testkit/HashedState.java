@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -23,6 +24,7 @@ final class HashedState implements SimulatedState {
   private final CoordinationTable table = new CoordinationTable();
   private final boolean commandsAreForTheTable;
   private final int version;
+  private final int ballastBytes;
   private int inForce = 1;
   private int attempts;
 
@@ -34,10 +36,12 @@ final class HashedState implements SimulatedState {
 
   /**
    * @param version the newest that it knows: each leads to other hashes
+   * @param ballastBytes by so much its snapshots are larger than they need to be
    */
-  HashedState(boolean commandsAreForTheTable, int version) {
+  HashedState(boolean commandsAreForTheTable, int version, int ballastBytes) {
     this.commandsAreForTheTable = commandsAreForTheTable;
     this.version = version;
+    this.ballastBytes = ballastBytes;
   }
 
   CoordinationTable table() {
@@ -128,12 +132,21 @@ final class HashedState implements SimulatedState {
   @Override
   public void writeSnapshot(OutputStream out) throws IOException {
     machine.writeSnapshot(out);
+    out.write(ballast());
     table.writeSnapshot(out);
+  }
+
+  /** Differs from state to state and from place to place, so that no part passes for another. */
+  private byte[] ballast() {
+    byte[] bytes = new byte[ballastBytes];
+    new SplittableRandom(hash()).nextBytes(bytes);
+    return bytes;
   }
 
   @Override
   public void restore(long index, InputStream in) throws IOException {
     machine.restore(in);
+    in.skipNBytes(ballastBytes);
     table.restore(in);
   }
 

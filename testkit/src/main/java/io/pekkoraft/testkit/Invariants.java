@@ -13,6 +13,7 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.SnapshotWay;
 import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
 import io.pekkoraft.rules.TermRule;
@@ -373,7 +374,25 @@ final class Invariants {
     }
 
     @Override
+    public void fetches(SnapshotDescriptor snapshot, NodeId from) {
+      if (!simulation.node(from).isLeader()) {
+        simulation.counters().add(Counters.Kind.FETCH_FROM_FOLLOWER);
+      }
+    }
+
+    @Override
+    public void snapshotMoved(SnapshotWay way, long bytes, long nanos) {
+      long parts = bytes / simulation.settings().snapshotPartBytes();
+      if (way == SnapshotWay.RECEIVED && parts >= Surroundings.MANY_PARTS) {
+        simulation.counters().add(Counters.Kind.MANY_PARTS_RECEIVED);
+      }
+    }
+
+    @Override
     public void hindered(String trouble) {
+      if (trouble.contains("entries behind")) {
+        simulation.counters().add(Counters.Kind.HINDERED_BY_APPLYING);
+      }
       conduct.hindered(node, !trouble.isEmpty());
     }
 

@@ -36,6 +36,9 @@ record Surroundings(
   private static final double BOUND = 0.1;
   private static final double BEYOND = 0.3;
 
+  /** Of a large state, at least: several times what is under way at once. */
+  static final int MANY_PARTS = 24;
+
   static Surroundings of(long seed) {
     SplittableRandom random = new SplittableRandom(seed ^ SALT);
     boolean big = random.nextInt(16) == 0;
@@ -76,12 +79,20 @@ record Surroundings(
         Duration.ofMillis(random.nextInt(200, 2_000)));
   }
 
-  /** How members keep their states; drawn apart: in one run of four not in the usual way. */
+  /**
+   * How members keep their states; drawn apart: in one run of four not in the usual way. In one of
+   * five the states are large.
+   */
   static void chooseStates(long seed, Simulation simulation) {
-    switch (new SplittableRandom(seed ^ STATES_SALT).nextInt(8)) {
+    SplittableRandom random = new SplittableRandom(seed ^ STATES_SALT);
+    switch (random.nextInt(8)) {
       case 0 -> simulation.workload().capture();
       case 1 -> simulation.workload().keepOnDisk();
       default -> {}
+    }
+    if (random.nextInt(5) == 2) {
+      int least = MANY_PARTS * simulation.settings().snapshotPartBytes();
+      simulation.workload().enlarge(random.nextInt(least, 4 * least));
     }
   }
 

@@ -131,6 +131,10 @@ final class SwarmMembers {
 
   /** The disk of a member that is down is lost. */
   void wipe(SimulatedNode node) {
+    if (simulation.nodes().stream()
+        .anyMatch(other -> other != node && other.isOut() && isMember(other))) {
+      simulation.counters().add(Counters.Kind.SEVERAL_LOST);
+    }
     node.wipe();
     returns(node);
   }

@@ -17,7 +17,9 @@ final class Workload {
   /** Of a command in words, so that a line can be read. */
   private static final int LONGEST = 80;
 
-  private IntFunction<SimulatedState> states = version -> new HashedState(false, version);
+  private int ballastBytes;
+  private IntFunction<SimulatedState> states =
+      version -> new HashedState(false, version, ballastBytes);
 
   /** What members know that were upgraded; the others know {@code usualVersion}. */
   private final Map<NodeId, Integer> versions = new HashMap<>();
@@ -40,7 +42,7 @@ final class Workload {
 
   /** Commands are those of a coordination table, behind their numbers. */
   void useTables() {
-    states = version -> new HashedState(true, version);
+    states = version -> new HashedState(true, version, ballastBytes);
   }
 
   /** What a member replicates, in place of a hash over its commands; asked at each start. */
@@ -66,6 +68,11 @@ final class Workload {
 
   boolean captures() {
     return captures;
+  }
+
+  /** Snapshots of hashes have so many bytes more. */
+  void enlarge(int bytes) {
+    ballastBytes = bytes;
   }
 
   /** Members keep their states in databases. */
