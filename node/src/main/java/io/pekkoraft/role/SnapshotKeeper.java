@@ -298,7 +298,11 @@ final class SnapshotKeeper {
    */
   @Nullable SnapshotDescriptor reaching(long index) {
     SnapshotDescriptor newest = node.state().snapshot();
-    return newest == null || newest.hasState() ? reaching(index, newest) : exported(index);
+    if (newest != null && !newest.hasState()) {
+      return exported(index);
+    }
+    SnapshotDescriptor rewritten = export.reaching(node.state().snapshotIndex());
+    return reaching(index, rewritten == null ? newest : rewritten);
   }
 
   private @Nullable SnapshotDescriptor reaching(long index, @Nullable SnapshotDescriptor newest) {
@@ -342,6 +346,7 @@ final class SnapshotKeeper {
     export.forget(snapshot);
     if (snapshot.equals(node.state().snapshot())) {
       reaching(snapshot.index() + 1, snapshot);
+      exported(snapshot.index()); // if nothing came since: the next commit may need the receiver
     }
   }
 

@@ -1,0 +1,110 @@
+package io.pekkoraft.testkit;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.role.NodeSettings;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A member has fetched half of a large snapshot from the other follower, and something breaks. */
+class InterruptedFetchTest {
+  private static final int STATE_BYTES = 64 * 1024;
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final NodeSettings SETTINGS =
+      new NodeSettings(
+          Duration.ofMillis(100),
+          Duration.ofMillis(1000),
+          0.1,
+          16,
+          4096,
+          4,
+          1024,
+          64 * 1024,
+          2000,
+          512);
+
+  private final Simulation simulation = new Simulation(3, SETTINGS, 0, 1, "this test");
+  private final Cluster cluster = new Cluster(simulation);
+  private final String leader;
+  private final String source;
+  private final String member;
+  private long arrivedBytes;
+
+  InterruptedFetchTest() {
+    simulation.workload().enlarge(STATE_BYTES);
+    simulation.listen(
+        new SimulationListener() {
+          @Override
+          public void arrived(long flight, SimulatedNode node, Envelope envelope) {
+            if (envelope.message() instanceof SnapshotPart part) {
+              arrivedBytes += part.bytes().length();
+            }
+          }
+        });
+    simulation.nodes().forEach(SimulatedNode::start);
+    leader = cluster.awaitLeader();
+    source = cluster.others(leader).get(0);
+    member = cluster.others(leader).get(1);
+    cluster.awaitConverged();
+    cluster.crash(member);
+    for (int i = 0; i < 60; i++) {
+      cluster.commit(leader);
+    }
+    cluster.elapse(1000);
+    cluster.others(member).forEach(name -> cluster.node(name).running().takeSnapshot());
+    cluster.elapse(1000);
+    cluster.start(member);
+    cluster.await("half is there", LIMIT, () -> arrivedBytes > STATE_BYTES / 2);
+    assertThat(simulation.counters().get(Counters.Kind.FETCH_FROM_FOLLOWER)).isOne();
+  }
+
+  private void awaitCaughtUp() {
+    long committed = cluster.status(leader).commitIndex();
+    cluster.await("it catches up", LIMIT, () -> cluster.appliedIndex(member) >= committed);
+  }
+
+  private void damageSnapshot(String name) {
+    SimulatedNode node = cluster.node(name);
+    String file = requireNonNull(node.state().snapshot()).file();
+    requireNonNull(node.disk().file(file))[STATE_BYTES - 1] ^= 1;
+  }
+
+  @Test
+  void what_is_stored_is_not_fetched_again_after_a_restart() {
+    cluster.restart(member);
+    awaitCaughtUp();
+    assertThat(arrivedBytes).isLessThan(STATE_BYTES * 11 / 10);
+  }
+
+  @Test
+  void what_is_stored_is_not_fetched_again_after_a_restart_of_the_source() {
+    cluster.restart(source);
+    awaitCaughtUp();
+    assertThat(arrivedBytes).isLessThan(STATE_BYTES * 11 / 10);
+  }
+
+  @Test
+  void another_member_is_asked_when_the_source_is_gone() {
+    cluster.crash(source);
+    awaitCaughtUp();
+  }
+
+  @Test
+  void another_member_is_asked_when_the_file_of_the_source_is_damaged() {
+    damageSnapshot(source);
+    awaitCaughtUp();
+  }
+
+  /** The group cannot commit without this member, so no new command leads to a new snapshot. */
+  @Test
+  void an_unreadable_file_is_replaced_when_nobody_else_has_one() {
+    cluster.crash(source);
+    SimulatedNode node = cluster.node(leader);
+    assertThat(node.state().snapshotIndex()).isEqualTo(node.state().commitIndex());
+    node.disk().putFile(requireNonNull(node.state().snapshot()).file(), new byte[0]);
+    awaitCaughtUp();
+  }
+}
