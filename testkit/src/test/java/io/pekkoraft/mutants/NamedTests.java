@@ -18,10 +18,12 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
- * Runs tests of the persistence module, and scenarios, by name, with the classes of a given loader.
+ * Runs tests of the persistence module or of this one, and scenarios, by name, with the classes of
+ * a given loader.
  */
 final class NamedTests {
-  private static final String PACKAGE = "io.pekkoraft.persistence.";
+  private static final String ROOT = "io.pekkoraft.";
+  private static final String PERSISTENCE = ROOT + "persistence.";
 
   private static final String SCENARIO = ".scenario";
   private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
@@ -61,7 +63,9 @@ final class NamedTests {
       throws ClassNotFoundException {
     int hash = test.indexOf('#');
     String method = test.substring(hash + 1);
-    Class<?> type = loader.loadClass(PACKAGE + test.substring(0, hash));
+    Class<?> type =
+        loader.loadClass(
+            (test.startsWith("testkit.") ? ROOT : PERSISTENCE) + test.substring(0, hash));
     List<MethodSelector> selected =
         Arrays.stream(type.getDeclaredMethods())
             .filter(candidate -> candidate.getName().equals(method))
