@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The configuration file that the nodes of a local cluster share. */
@@ -21,6 +23,19 @@ final class ClusterFile {
   static final String NAME = "cluster.conf";
   private static final String MEMBERS = "pekko-raft.node.members";
   static final String HOST = "127.0.0.1";
+  private static final Pattern LIST =
+      Pattern.compile("(?m)^  members = \\[\n(?:    \\{.*\n)*  ]\n");
+  private static final String ALLOWS_CHANGES = "  http.change-members = true\n";
+  private static final String FIRST_TEXT =
+      """
+      # Written by bin/run-cluster; the same for all nodes. reference.conf explains each key.
+      # Settings that you add stay; the list of members is written anew.
+      pekko-raft.node {
+        cluster = local
+        members = [
+        ]
+      }
+      """;
 
   private ClusterFile() {}
 
@@ -86,13 +101,22 @@ final class ClusterFile {
     write(file, entries);
   }
 
+  /** Replaces the list of members. All else in the file is the user's, and stays. */
   private static void write(Path file, List<Entry> entries) throws IOException {
+    String text = Files.isReadable(file) ? Files.readString(file) : FIRST_TEXT;
+    String list = (text.contains("change-members") ? "" : ALLOWS_CHANGES) + list(entries);
+    Matcher old = LIST.matcher(text);
+    String changed =
+        old.find()
+            ? old.replaceAll(Matcher.quoteReplacement(list))
+            : text + "\npekko-raft.node {\n" + list + "}\n"; // the later list counts
+    Path fresh = file.resolveSibling(NAME + ".new"); // somebody may be reading it
+    Files.writeString(fresh, changed);
+    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  private static String list(List<Entry> entries) {
     List<String> lines = new ArrayList<>();
-    lines.add(
-        "# Written by bin/run-cluster; the same for all nodes. reference.conf explains each key.");
-    lines.add("pekko-raft.node {");
-    lines.add("  cluster = local");
-    lines.add("  http.change-members = true");
     lines.add("  members = [");
     for (Entry entry : entries) {
       lines.add(
@@ -105,10 +129,7 @@ final class ClusterFile {
                   entry.witness() ? ", witness = true" : ""));
     }
     lines.add("  ]");
-    lines.add("}");
-    Path fresh = file.resolveSibling(NAME + ".new"); // somebody may be reading it
-    Files.write(fresh, lines);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    return String.join("\n", lines) + "\n";
   }
 
   private static Path directory(Path file) {

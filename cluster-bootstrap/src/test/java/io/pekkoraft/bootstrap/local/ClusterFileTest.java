@@ -45,6 +45,41 @@ class ClusterFileTest {
   }
 
   @Test
+  void settings_that_were_added_outlast_a_start_and_a_node_that_joins() throws IOException {
+    String inside = "  http.token-file = ${HOME}/token\n";
+    String behind = "pekko-raft.backup { every = 1 hour, directory = backups }\n";
+    Files.writeString(file, Files.readString(file).replace("  ]\n", "  ]\n" + inside) + behind);
+    ClusterFile.write(file, 3, 2551, 8081);
+    ClusterFile.add(file, "d", false);
+    assertThat(file).content().contains(inside).endsWith(behind).containsOnlyOnce("id = a");
+    assertThat(ClusterFile.read(file)).containsOnlyKeys("a", "b", "c", "d");
+  }
+
+  @Test
+  void members_in_another_layout_give_way_to_a_list_behind_them() throws IOException {
+    String own =
+        "pekko-raft.node { cluster = mine, members = [ { id = a, host = 127.0.0.1, port = 1,"
+            + " http-port = 9 } ] }";
+    Files.writeString(file, own);
+    ClusterFile.add(file, "b", false);
+    ClusterFile.add(file, "c", false);
+    assertThat(file)
+        .content()
+        .startsWith(own)
+        .containsOnlyOnce("id = b")
+        .doesNotContain("cluster = local");
+    assertThat(ClusterFile.read(file)).containsOnlyKeys("a", "b", "c");
+  }
+
+  @Test
+  void the_file_of_an_earlier_version_comes_to_allow_changes_of_members() throws IOException {
+    String allowed = "  http.change-members = true\n";
+    Files.writeString(file, Files.readString(file).replace(allowed, ""));
+    ClusterFile.write(file, 3, 2551, 8081);
+    assertThat(file).content().containsOnlyOnce(allowed);
+  }
+
+  @Test
   void who_asks_in_the_wrong_directory_is_told_that_there_may_be_another() {
     assertThatThrownBy(() -> ClusterFile.read(data.resolve("other").resolve(ClusterFile.NAME)))
         .hasMessageContaining("start the cluster first")
