@@ -83,5 +83,6 @@ spec: # who speaks to port 2551 can change everything: only the nodes themselves
   podSelector: { matchLabels: { app: raft } }
   policyTypes: [Ingress]
   ingress:
-    - { from: [{ podSelector: { matchLabels: { app: raft } } }], ports: [{ port: 2551 }] }
+    # All ports: the members' own connections, and the answers to raft --member, take any free one.
+    - { from: [{ podSelector: { matchLabels: { app: raft } } }] }
     - { ports: [{ port: 8080 }] }
