@@ -49,7 +49,7 @@ class DocumentedNamesTest {
         .extracting(Map.Entry::getKey)
         .isNotEmpty()
         .allMatch(key -> PACKAGED.hasPathOrNull(key) || OPEN.matcher(key).matches());
-    Config withoutFiles = given.withoutPath("pekko-raft.node.http"); // see SecuredNodeTest
+    Config withoutFiles = given.withoutPath("pekko-raft.node.http"); // see ManualIT
     assertThat(ConfigurationLoader.load(withoutFiles.withFallback(NODE)).self()).isNotNull();
   }
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.bootstrap.local;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
@@ -37,7 +38,10 @@ final class Manual implements AutoCloseable {
    */
   Manual(String page, Path directory) throws IOException {
     this.directory = directory;
-    read(Files.readAllLines(PROJECT.resolve(page)));
+    turnTo(page);
+    for (int i = 0; i < 3; i++) {
+      means("127.0.0.1:" + (8081 + i), "127.0.0.1:" + (httpPort + i));
+    }
     Path bin = Files.createDirectories(directory.resolve("bin"));
     try (Stream<Path> scripts = Files.list(PROJECT.resolve("bin"))) {
       for (Path script : scripts.toList()) {
@@ -67,10 +71,11 @@ final class Manual implements AutoCloseable {
             System.getProperty("java.class.path"));
   }
 
-  private void read(List<String> lines) {
+  /** Goes on with a further page, in the same directory. */
+  void turnTo(String page) throws IOException {
     List<String> section = new ArrayList<>();
     String block = "";
-    for (String line : lines) {
+    for (String line : Files.readAllLines(PROJECT.resolve(page))) {
       if (!block.isEmpty()) {
         if (line.equals(FENCE)) {
           block = "";
@@ -96,9 +101,24 @@ final class Manual implements AutoCloseable {
     return port;
   }
 
+  /** Where it serves HTTP. */
+  int httpPort() {
+    return httpPort;
+  }
+
   /** Asks the first node of the cluster. */
   NodeClient first() {
     return new NodeClient("127.0.0.1:" + httpPort);
+  }
+
+  /** Writes a key, with itself as its value, as soon as the first node takes it. */
+  void write(String key) {
+    byte[] value = key.getBytes(UTF_8);
+    Await.until(
+        key + " is written",
+        () ->
+            first().put(key, value).handle((a, f) -> f == null && a.statusCode() / 100 == 2).join(),
+        () -> "");
   }
 
   /** What the page has as an example, and what it is here. */

@@ -1,11 +1,12 @@
 package io.pekkoraft.bootstrap.local;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.http.HttpResponse;
+import io.pekkoraft.bootstrap.Page;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +32,95 @@ class ManualIT {
     ProcessHandle process = ProcessHandle.of(Long.parseLong(line.group(1))).orElseThrow();
     process.destroyForcibly();
     process.onExit().join();
+  }
+
+  @Test
+  void the_first_minutes_go_as_the_readme_says_and_the_log_tool_reads_what_they_leave()
+      throws Exception {
+    try (Manual manual = new Manual("README.md", directory)) {
+      String tryIt = "Try it";
+      Tool cluster = manual.begin(tryIt, "bin/run-cluster");
+      cluster.awaitSaid("==> leader: ");
+      manual.means("mvn ", "true "); // this build
+      manual.type(tryIt, "mvn -B -ntp verify");
+      manual.means("curl ", "curl -s --retry 20 "); // a busy machine elects anew
+      manual.type(tryIt, "curl -X PUT --data-binary hello http://127.0.0.1:8081/kv/greeting");
+      assertThat(manual.type(tryIt, "curl http://127.0.0.1:8082/kv/greeting")).endsWith("hello");
+      assertThat(manual.type(tryIt, "bin/load")).contains("are on each of the 3 nodes");
+
+      Matcher leader = Pattern.compile("==> leader: (\\w) \\(pid (\\d+)").matcher(cluster.said());
+      assertThat(leader.find()).isTrue();
+      manual.means("<pid of the leader>", leader.group(2));
+      manual.means("<its name>", leader.group(1));
+      manual.type(tryIt, "kill -9 <pid of the leader>");
+      Tool again = manual.begin(tryIt, "bin/run-node <its name>");
+      again.awaitSaid(" leads term ");
+      Tool d = manual.begin(tryIt, "bin/run-node d --join");
+      assertThat(manual.type("bin/raft add d")).endsWith("d votes");
+      assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
+      end(d);
+      end(again);
+      end(cluster);
+
+      manual.turnTo("docs/storage.md");
+      for (String command : List.of("verify", "dump", "stats", "repair --torn-tail")) {
+        manual.type("The storage tool", "bin/log-tool " + command + " data/a");
+      }
+      archiveClasses(manual);
+      assertThat(manual.left()).as("commands that nobody has tried").containsOnlyKeys("PostgreSQL");
+    }
+  }
+
+  /** The log tool stands for the application. */
+  private static void archiveClasses(Manual manual) throws Exception {
+    manual.turnTo("docs/operations/tune.md");
+    manual.type("cp -R '" + Path.of("target/lib").toAbsolutePath() + "' lib");
+    manual.means(
+        "com.example.Shop", "-Xlog:class+load io.pekkoraft.persistence.tool.LogTool stats data/a");
+    String quicker = "A quicker start";
+    manual.type(quicker, "java -XX:ArchiveClassesAtExit=shop.jsa -cp 'lib/*' com.example.Shop");
+    assertThat(
+            manual.type(
+                quicker, "java -XX:SharedArchiveFile=shop.jsa -cp 'lib/*' com.example.Shop"))
+        .contains("LogTool source: shared objects file");
+  }
+
+  @Test
+  void a_node_that_is_secured_as_the_manual_says_takes_writes_with_a_token_or_a_certificate()
+      throws Exception {
+    Page secure = Page.of("docs/operations/secure.md");
+    Page node = Page.of("docs/node.md");
+    try (Manual manual = new Manual(secure.name(), directory)) {
+      manual.means("10.0.0.1", "127.0.0.1");
+      String passwords = "export KEY_STORE_PASSWORD=secret TRUST_STORE_PASSWORD=another\n";
+      manual.type(passwords + secure.blocks("").get(0));
+      manual.type(
+          "echo 0123456789abcdef0123456789abcdef > raft-token && cp authority.crt clients.crt");
+      Files.writeString(
+          directory.resolve("FILE"),
+          (node.blocks("hocon").get(0) + String.join("", secure.blocks("hocon")))
+              .replaceAll(".*id = [bc],.*", "")
+              .replaceAll("/(etc/shop|etc/raft|run/secrets|var/lib)/", "")
+              .replace("10.0.0.1", "127.0.0.1")
+              .replace(
+                  "2551, http-port = 8080", manual.port() + ", http-port = " + manual.httpPort()));
+      Tool a = manual.begin(passwords + node.blocks("").get(0));
+      a.awaitSaid("a leads term ");
+      a.awaitSaid("HTTP at");
+
+      String curl =
+          "curl -s -w '%{http_code}' --cacert authority.crt https://127.0.0.1:8081/kv/key";
+      String put = curl + " -X PUT -d value";
+      assertThat(manual.type(put)).endsWith("401");
+      assertThat(manual.type(put + " -H \"Authorization: Bearer $(cat raft-token)\""))
+          .isEqualTo("204");
+      assertThat(manual.type(put + " --cert node.crt --key node.key")).isEqualTo("204");
+      assertThat(manual.type(curl)).isEqualTo("value200");
+      assertThat(
+              manual.type(
+                  passwords + "bin/raft members --config FILE --member 127.0.0.1:" + manual.port()))
+          .containsPattern("a +leads ");
+    }
   }
 
   @Test
@@ -147,20 +237,12 @@ class ManualIT {
         .endsWith("d votes");
   }
 
-  private static void write(Manual manual, String key) {
-    byte[] value = key.getBytes(UTF_8);
-    Await.until(
-        key + " is written",
-        () -> manual.first().put(key, value).handle((a, f) -> f == null && isDone(a)).join(),
-        () -> "");
-  }
-
-  private static boolean isDone(HttpResponse<?> answer) {
-    return answer.statusCode() / 100 == 2;
-  }
-
   private static int read(Manual manual, String key) {
     return manual.first().get(key).join().statusCode();
+  }
+
+  private static int backups(Tool node) {
+    return node.said().split("\\.backup has all up to entry", -1).length - 1;
   }
 
   private static void end(Tool tool) throws InterruptedException {
@@ -173,22 +255,31 @@ class ManualIT {
     try (Manual manual = new Manual(BACKUP, directory.resolve("backup"))) {
       Tool cluster = manual.begin("bin/run-cluster");
       cluster.awaitSaid("==> leader: ");
-      write(manual, "before");
+      manual.write("before");
       assertThat(manual.type("Cut the log", "bin/raft snapshot"))
           .containsPattern("a  has a snapshot up to entry \\d+")
           .containsPattern("c  has a snapshot up to entry \\d+");
       assertThat(manual.type("Back up", "bin/raft backup kv.backup"))
           .containsPattern("^kv.backup has all up to entry \\d+, \\d+ bytes$");
-      write(manual, "after");
+      manual.write("after");
       end(cluster);
+
+      manual.type("mkdir backups");
+      String schedule = Page.of(BACKUP).blocks("hocon").get(0);
+      Files.writeString(
+          manual.directory().resolve("data/cluster.conf"),
+          schedule.replace("1 hour", "2 s").replace("/mnt/backups", "backups"),
+          StandardOpenOption.APPEND);
 
       String restore = "Restore";
       assertThat(manual.type(restore, "bin/raft restore kv.backup --into data/a --id a --replace"))
           .contains("done: start 'a'");
       Tool a = manual.begin(restore, "bin/run-node a");
-      write(manual, "anew");
+      manual.write("anew");
       assertThat(read(manual, "before")).isEqualTo(200);
       assertThat(read(manual, "after")).isEqualTo(404);
+      int backups = backups(a); // one may be under way
+      Await.until("a backup has that write", () -> backups(a) > backups + 1, a::said);
       manual.type(restore, "mv data/b data/b.kept");
       Tool b = manual.begin(restore, "bin/run-node b --join");
       assertThat(manual.type(restore, "bin/raft add b")).endsWith("b votes");
@@ -196,13 +287,13 @@ class ManualIT {
       end(a);
 
       String standby = "A standby elsewhere";
-      manual.type("mkdir backups && cp kv.backup backups");
       manual.type(standby, "mkdir standby");
       manual.type(standby, "cp data/cluster.conf standby");
-      manual.begin(standby, "bin/run-node a --restore backups standby");
-      write(manual, "there");
+      Tool there = manual.begin(standby, "bin/run-node a --restore backups standby");
+      manual.write("there");
       assertThat(read(manual, "before")).isEqualTo(200);
-      assertThat(read(manual, "anew")).isEqualTo(404);
+      assertThat(read(manual, "anew")).isEqualTo(200);
+      Await.until("the standby makes backups too", () -> backups(there) > 0, there::said);
       assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
     }
   }

@@ -3,15 +3,21 @@ package io.pekkoraft.testkit.example;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.testkit.scenario.Scenario;
+import io.pekkoraft.testkit.scenario.ScenarioRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The README and some pages below docs show what is compiled. {@code -Draft.docs=write} puts the
@@ -28,7 +34,7 @@ class DocumentedExamplesTest {
 
   @Test
   void the_page_shows_the_very_text_of_the_examples() throws IOException {
-    assertThat(shownBy("docs/testkit.md")).contains("partition", "faults", "singleton", "tickets");
+    assertThat(shownBy("docs/testkit.md")).contains("faults", "singleton");
     assertThat(shownBy("docs/embedding.md")).contains("start");
     assertThat(shownBy("docs/structures.md")).contains("map", "lock", "client", "bank");
     assertThat(shownBy("docs/operations/metrics.md")).contains("page", "metrics", "tracing");
@@ -37,10 +43,28 @@ class DocumentedExamplesTest {
   }
 
   @Test
-  void scenarios_are_read_as_their_page_writes_them() throws IOException {
+  void the_scenario_plays_as_its_page_says_and_all_steps_are_read(@TempDir Path directory)
+      throws IOException {
     String[] parts = Files.readString(root().resolve("docs/scenarios.md")).split("```\n", -1);
-    assertThat(Scenario.parse("the example", parts[1]).covers()).isEmpty();
+    ScenarioRunner.check(Files.writeString(directory.resolve("example.scenario"), parts[1]));
     assertThat(Scenario.parse("all steps", parts[4] + parts[6]).covers()).contains("E02");
+  }
+
+  @Test
+  void the_statement_with_a_fencing_token_refuses_an_older_instance()
+      throws IOException, SQLException {
+    String page = Files.readString(root().resolve("docs/singleton.md"));
+    String update = page.split("```sql\n", -1)[1].split("```", -1)[0];
+    try (Connection database = DriverManager.getConnection("jdbc:h2:mem:");
+        Statement sql = database.createStatement()) {
+      sql.execute("CREATE TABLE invoice (id INT, last_number BIGINT, token BIGINT)");
+      sql.execute("INSERT INTO invoice VALUES (1, 0, 0)");
+      List<Integer> rows = new ArrayList<>();
+      for (String token : List.of("7", "7", "8", "7")) {
+        rows.add(sql.executeUpdate(update.replace(":token", token)));
+      }
+      assertThat(rows).containsExactly(1, 1, 1, 0);
+    }
   }
 
   /** The examples of a page, which has been compared with their sources. */

@@ -65,6 +65,15 @@ class TicketsHistoryTest {
   }
 
   @Test
+  void the_first_ticket_has_number_one() {
+    History<Ask, Long> history = new History<>();
+
+    History.Call<Ask, Long> call = history.invoke("client 1", Ask.NEXT);
+    call.returned(1L);
+    new LinearizabilityChecker<>(new Tickets()).check(history).orFail();
+  }
+
+  @Test
   void an_atomic_counter_is_linearizable() throws InterruptedException {
     AtomicLong counter = new AtomicLong();
 
