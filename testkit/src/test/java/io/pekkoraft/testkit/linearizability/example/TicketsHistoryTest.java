@@ -21,7 +21,6 @@ class TicketsHistoryTest {
     HOW_MANY
   }
 
-  // docs: begin tickets
   static final class Tickets implements Specification<Long, Ask, Long> {
     @Override
     public Long initial() {
@@ -36,8 +35,6 @@ class TicketsHistoryTest {
       };
     }
   }
-
-  // docs: end
 
   /** Four clients at once ask the system under test. */
   private static Verdict check(LongSupplier next, LongSupplier howMany)
