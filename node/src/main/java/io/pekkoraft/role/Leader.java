@@ -44,6 +44,7 @@ public final class Leader extends Role {
   private final MembershipChange membership;
   private final Admission admission;
   private final LeaderReads reads;
+  private final StateFromLearners fromLearners;
   private final QuorumWatch quorum;
   private final long electedNanos;
   private final LogClock logTime;
@@ -74,6 +75,7 @@ public final class Leader extends Role {
         new MembershipChange(node, replication, attendance, transfer, version, this::append);
     this.admission = new Admission(node, replication);
     this.reads = new LeaderReads(node, replication, leadership);
+    this.fromLearners = new StateFromLearners(node, replication, leadership);
     this.timed = new TimedCommand(node);
     this.logTime = new LogClock(node::monotonicNanos, state().log().lastIndex() + 1);
   }
@@ -210,6 +212,9 @@ public final class Leader extends Role {
     node.snapshots().takeIfFull();
     replication.sendHeartbeats();
     transfer.beat();
+    if (!transfer.isUnderWay()) {
+      fromLearners.beat();
+    }
     attendance.beat();
     if (node.monotonicNanos() - electedNanos >= 2 * node.settings().electionTimeoutNanos()) {
       node.namesakes().decide();
@@ -268,6 +273,15 @@ public final class Leader extends Role {
   public Role onSnapshotPartRead(NodeCommand.SnapshotPartRead read) {
     replication.onPartRead(read);
     return super.onSnapshotPartRead(read);
+  }
+
+  @Override
+  public Role onSnapshotPartStored(NodeCommand.SnapshotPartStored stored) {
+    super.onSnapshotPartStored(stored);
+    if (stored.complete()) {
+      fromLearners.fetched(stored.snapshot());
+    }
+    return this;
   }
 
   @Override

@@ -1,0 +1,48 @@
+package io.pekkoraft.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A leader that needs another member's state, and has no voter to hand its leadership to. */
+class OnlyVoterTest {
+  private final Simulation simulation = new Simulation(1, Cluster.SETTINGS, 0, 1, "this test");
+  private final Cluster cluster = new Cluster(simulation);
+
+  private void startWithLearner() {
+    cluster.start("a");
+    cluster.commit(cluster.awaitLeader());
+    cluster.awaitChanged(cluster.changeMembers("a", List.of("a"), List.of(cluster.join())));
+    cluster.awaitConverged();
+  }
+
+  private void assertStopsAndGoesOn() {
+    Duration limit = Duration.ofSeconds(10);
+    cluster.await("it stops", limit, () -> cluster.status("a").stopped() != null);
+    cluster.await("it goes on", limit, () -> cluster.status("a").stopped() == null);
+    cluster.commit("a");
+    cluster.awaitConverged();
+    assertThat(cluster.leader()).isEqualTo("a");
+  }
+
+  @Test
+  void a_lost_database_is_fetched_from_a_learner() {
+    simulation.workload().keepOnDisk();
+    startWithLearner();
+    cluster.node("a").running().takeSnapshot();
+    cluster.elapse(500);
+    cluster.crash("a");
+    cluster.node("a").database().lose(1);
+    cluster.start("a");
+    assertStopsAndGoesOn();
+  }
+
+  @Test
+  void the_state_after_a_command_that_only_the_voter_cannot_apply_is_fetched_from_a_learner() {
+    startWithLearner();
+    simulation.poison().add(cluster.propose("a").id(), cluster.node("a"));
+    assertStopsAndGoesOn();
+  }
+}
