@@ -4,6 +4,7 @@ import io.pekkoraft.layout.WantedMembers;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Header;
 import io.pekkoraft.rules.AutopilotRule.Change;
 import io.pekkoraft.rules.AutopilotRule.Decision;
 import io.pekkoraft.rules.AutopilotRule.HandOver;
@@ -28,11 +29,18 @@ final class AutopilotChecks {
   /** By the leader of a term, which had led for so long. */
   private record Admitted(long term, long nanos) {}
 
+  private record Life(NodeId member, long number) {}
+
+  private record Link(NodeId from, NodeId to) {}
+
   private final Simulation simulation;
   private final Invariants invariants;
   private final List<Configuration> asked = new ArrayList<>();
   private final Map<SimulatedNode, Change> decided = new HashMap<>();
-  private final Map<SimulatedNode, Long> startedNanos = new HashMap<>();
+  private final Map<Life, Long> startedNanos = new HashMap<>();
+
+  /** The newest start of which a message has come: of a later one no leader can know. */
+  private final Map<Link, Long> heardStartNanos = new HashMap<>();
 
   private final Map<Member, Admitted> admitted = new HashMap<>();
 
@@ -48,9 +56,16 @@ final class AutopilotChecks {
     asked.add(members.wanted());
   }
 
-  void started(SimulatedNode node) {
-    startedNanos.put(node, simulation.nowNanos());
+  void started(SimulatedNode node, long life) {
+    startedNanos.put(new Life(node.id(), life), simulation.nowNanos());
     handedOver.put(node, new HashMap<>());
+  }
+
+  void arrives(SimulatedNode node, Header header) {
+    if (!node.settings().autopilot().preferredLeaders().isEmpty()) {
+      long started = startedNanos.getOrDefault(new Life(header.from(), header.fromLife()), 0L);
+      heardStartNanos.merge(new Link(header.from(), node.id()), started, Math::max);
+    }
   }
 
   /** A leader says what it does. Its log is looked at a moment later. */
@@ -186,7 +201,7 @@ final class AutopilotChecks {
     long least = settings.preferAfter().toNanos() << Math.min(times, MOST_DOUBLINGS);
     long steady =
         Math.min(
-            now - startedNanos.getOrDefault(simulation.node(to), 0L),
+            now - heardStartNanos.getOrDefault(new Link(to, leader.id()), 0L),
             invariants.elections().ledNanos(leader)
                 + 2 * leader.settings().heartbeatInterval().toNanos());
     return steady * TOLERANCE >= least

@@ -202,7 +202,7 @@ final class Invariants {
     states.started(node);
     acknowledgements.started(node);
     bounds.started(node);
-    autopilot.started(node);
+    autopilot.started(node, life);
     dismissals.started(node, life);
   }
 
@@ -260,6 +260,7 @@ final class Invariants {
     elections.arrives(node, envelope);
     conduct.arrives(node, envelope.message());
     logs.arrives(node, envelope);
+    autopilot.arrives(node, envelope.header());
     acknowledgements.arrives(node, envelope.message());
   }
 
