@@ -15,12 +15,19 @@ final class SimulatedDatabase {
   record Committed(byte[] state, byte[] place) {}
 
   private final Deque<Committed> newestFirst = new ArrayDeque<>();
+  private boolean older;
+
+  /** Whether it has lost commits, and made none since. */
+  boolean isOlder() {
+    return older;
+  }
 
   @Nullable Committed newest() {
     return newestFirst.peekFirst();
   }
 
   void commit(byte[] state, byte[] place) {
+    older = false;
     newestFirst.addFirst(new Committed(state, place));
     if (newestFirst.size() > KEPT) {
       newestFirst.removeLast();
@@ -29,6 +36,7 @@ final class SimulatedDatabase {
 
   /** The last commits are lost, all of them if there are no more: an older copy was put back. */
   void lose(int commits) {
+    older = true;
     for (int i = 0; i < commits && !newestFirst.isEmpty(); i++) {
       newestFirst.removeFirst();
     }

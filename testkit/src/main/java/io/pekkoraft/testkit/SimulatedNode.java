@@ -180,14 +180,22 @@ public final class SimulatedNode {
 
   /** Its database may be lost, or be an older copy than its log, if another member can help. */
   private void loseState(SplittableRandom random) {
-    boolean isHeldElsewhere =
-        simulation.nodes().stream()
-            .anyMatch(node -> node != this && node.disk.lastIndex() >= disk.snapshotIndex());
-    if (database.newest() != null && random.nextInt(4) == 0 && isHeldElsewhere) {
+    if (database.newest() != null && random.nextInt(4) == 0 && isHeldWithout(this)) {
       simulation.note(this, "finds an older database");
       simulation.counters().add(Counters.Kind.STATE_OLDER);
       database.lose(random.nextInt(1, 6));
     }
+  }
+
+  /** Whether all that this member has lost with its database would be gone with that disk. */
+  boolean needsStateOf(SimulatedNode other) {
+    return other != this && database.isOlder() && !isHeldWithout(other);
+  }
+
+  private boolean isHeldWithout(SimulatedNode other) {
+    return simulation.nodes().stream()
+        .filter(node -> node != this && node != other && !node.isOut() && !node.member().witness())
+        .anyMatch(node -> node.disk.lastIndex() >= disk.snapshotIndex());
   }
 
   /** Ends the process at once; what the disk has not got is gone, but for the toss of a coin. */

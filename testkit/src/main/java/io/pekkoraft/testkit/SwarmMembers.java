@@ -57,6 +57,9 @@ final class SwarmMembers {
     if (node.isOut() || (simulation.hasWitnesses() && !(readmits && node.member().witness()))) {
       return false; // the others might not have the commands
     }
+    if (simulation.nodes().stream().anyMatch(other -> other.needsStateOf(node))) {
+      return false;
+    }
     if (readmits) {
       return isMember(node) && possible().stream().allMatch(members -> canDoWithout(members, node));
     }
