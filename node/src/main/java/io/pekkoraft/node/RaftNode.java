@@ -12,6 +12,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.persistence.Journal;
@@ -304,7 +305,8 @@ public final class RaftNode {
                 settings.group(), settings.self(), settings.incarnation(), settings.members()),
             settings.mayFound(),
             settings.journalPlugin(),
-            settings.snapshotPlugin());
+            settings.snapshotPlugin(),
+            new UnloadRule(settings.protocol().retainedLogBytes()));
     PersistentJournal journal =
         PersistentJournal.open(
             Adapter.toClassic(context),

@@ -14,6 +14,7 @@ import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ public final class Applying {
 
   private final NodeContext node;
   private final NodePorts ports;
+  private final LogLoader loader;
 
   /** What the state machine's own store holds: a later leader may know of fewer commits. */
   private long heldIndex;
@@ -79,6 +81,7 @@ public final class Applying {
   Applying(NodeContext node, NodePorts ports) {
     this.node = node;
     this.ports = ports;
+    this.loader = new LogLoader(node, ports);
   }
 
   /** Of the state machine's behaviour, that is in force for what comes next. */
@@ -272,7 +275,11 @@ public final class Applying {
       verdict = decide(state);
     }
     if (stopped == null) {
-      hand(state, verdict.through());
+      if (handed < state.log().unloadedIndex()) {
+        handUnloaded(state, verdict.through());
+      } else {
+        hand(state, verdict.through(), state.log()::entry);
+      }
       if (verdict.awaits() > 0) {
         await(state, verdict);
       }
@@ -291,7 +298,30 @@ public final class Applying {
         stopped == null ? handed : stopped.index());
   }
 
-  private void hand(NodeState state, long through) {
+  /** The journal has answered. */
+  void read(NodeCommand.LogRead read) {
+    if (loader.read(read)) {
+      advance();
+    }
+  }
+
+  /** Called often. */
+  void look() {
+    if (loader.endsPause()) {
+      advance();
+    }
+  }
+
+  /** The next entries are read while the state machine applies those before. */
+  private void handUnloaded(NodeState state, long through) {
+    if (answered >= handed) {
+      aheadBytes = 0;
+      hand(state, loader.load(handed, through), loader::entry);
+    }
+    loader.load(handed, through);
+  }
+
+  private void hand(NodeState state, long through, LongFunction<LogEntry> log) {
     if (through <= handed) {
       return;
     }
@@ -304,7 +334,7 @@ public final class Applying {
     long end = handed;
     while (end < through && aheadBytes < mostBytes) {
       end++;
-      LogEntry entry = state.log().entry(end);
+      LogEntry entry = log.apply(end);
       aheadBytes += entry.heapBytes();
       entries.add(entry);
     }

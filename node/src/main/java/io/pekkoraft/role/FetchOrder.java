@@ -109,9 +109,15 @@ final class FetchOrder implements Delivery {
     long newest = 0;
     for (Progress other : others()) {
       long its = other.snapshotIndex();
-      newest = node.state().log().reaches(its) ? Math.max(newest, its) : newest;
+      newest = isFollowed(its) ? Math.max(newest, its) : newest;
     }
     return newest > 0 ? newest : node.state().snapshotIndex();
+  }
+
+  private boolean isFollowed(long index) {
+    RaftLog log = node.state().log();
+    return log.reaches(index)
+        && index >= Math.min(log.unloadedIndex(), node.state().snapshotIndex());
   }
 
   /** The followers that can give one, the newest first. */

@@ -280,7 +280,7 @@ final class Forwards {
    * @return the request that it is, to be answered with its result; or null
    */
   @Nullable ClientRequest committed(LogEntry entry) {
-    if (terms.isEmpty()) {
+    if (terms.isEmpty() || entry.isUnloaded()) { // that was seen before, or is of an earlier life
       return null;
     }
     settleBefore(entry.term());

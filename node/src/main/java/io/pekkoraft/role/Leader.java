@@ -287,7 +287,7 @@ public final class Leader extends Role {
   @Override
   public Role onLogRead(NodeCommand.LogRead read) {
     replication.onLogRead(read);
-    return this;
+    return super.onLogRead(read);
   }
 
   @Override

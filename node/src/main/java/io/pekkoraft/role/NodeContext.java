@@ -403,6 +403,7 @@ public final class NodeContext {
     if (!failed) {
       namesakes.look();
       fetch.look();
+      applying.look();
       reads.proceed();
       outbox.flush(ports::transmit); // first: the others' disks are farther away than this one
       if (journal.writeNext()) {

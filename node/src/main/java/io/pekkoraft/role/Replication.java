@@ -22,6 +22,7 @@ import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -229,7 +230,7 @@ final class Replication {
     while (progress.maySend(node.settings().maxInflightAppends())) {
       RaftLog log = node.state().log();
       long previous = progress.nextIndex() - 1;
-      if (previous < log.base().index()) {
+      if (previous < log.unloadedIndex() && (previous < mayHave || !log.reaches(previous))) {
         sendFromDisk(progress, previous);
         return;
       }
@@ -263,8 +264,7 @@ final class Replication {
 
   /** From the journal if it has the log from there on, else by a snapshot. */
   private void sendFromDisk(Progress progress, long previous) {
-    SnapshotDescriptor had = node.snapshots().retention().of(progress.follower);
-    long from = had != null && had.index() == previous ? previous + 1 : previous;
+    long from = position(progress, previous) == null ? previous : previous + 1;
     if (!node.snapshots().retention().hasLogFrom(from)) {
       startSnapshot(progress);
     } else if (progress.readFrom() != from && hasRoomForARead(progress)) {
@@ -273,29 +273,50 @@ final class Replication {
     }
   }
 
+  /** Of an entry before those that are read; null if it has to be read too. */
+  private @Nullable LogPosition position(Progress progress, long index) {
+    RaftLog log = node.state().log();
+    SnapshotDescriptor had = node.snapshots().retention().of(progress.follower);
+    if (log.reaches(index)) {
+      return new LogPosition(log.termAt(index), index);
+    }
+    return had != null && had.index() == index ? had.position() : null;
+  }
+
   /** Entries that are read and cannot be sent at once would have to be read again. */
   private boolean hasRoomForARead(Progress progress) {
     return progress.maySend(Math.max(1, node.settings().maxInflightAppends() - APPENDS_READ));
   }
 
   void onLogRead(LogRead read) {
-    if (read.entries().isEmpty()) {
+    List<LogEntry> entries = read.entries();
+    boolean isGone = entries.isEmpty() && read.firstIndex() <= node.state().snapshotIndex();
+    if (isGone) {
       node.snapshots().retention().lacks(read.firstIndex());
     }
+    boolean isOfThisLog = !entries.isEmpty() && isOfThisLog(entries.get(entries.size() - 1));
     for (Progress progress : followers) {
       if (progress.readFrom() == read.firstIndex()) {
         progress.readFrom(0);
-        if (!read.entries().isEmpty()) {
-          appendRead(progress, read.entries());
+        if (isOfThisLog) {
+          appendRead(progress, entries);
         }
-        send(progress);
+        if (isOfThisLog || isGone) { // else when it answers the next heartbeat
+          send(progress);
+        }
       }
     }
   }
 
+  /** An entry that was asked for in an earlier term may have been replaced since. */
+  private boolean isOfThisLog(LogEntry entry) {
+    RaftLog log = node.state().log();
+    return entry.index() < log.base().index() || log.holds(entry);
+  }
+
   private void appendRead(Progress progress, List<LogEntry> entries) {
-    SnapshotDescriptor had = node.snapshots().retention().of(progress.follower);
-    LogPosition previous = had == null ? LogPosition.ZERO : had.position();
+    LogPosition previous =
+        Objects.requireNonNullElse(position(progress, progress.nextIndex() - 1), LogPosition.ZERO);
     int end = (int) Math.min(entries.size(), mayHave(progress) - entries.get(0).index() + 1);
     int at = 0;
     if (progress.nextIndex() == entries.get(0).index() + 1) {
@@ -547,7 +568,10 @@ final class Replication {
     for (Progress progress : followers) {
       boolean answers =
           nowNanos - progress.ackedSentNanos() < node.settings().electionTimeoutNanos();
-      double lacks = log.retainedBytes() / entries * (log.lastIndex() - progress.matchIndex());
+      double lacks =
+          (log.retainedBytes() + log.unloadedBytes())
+              / entries
+              * (log.lastIndex() - progress.matchIndex());
       if (progress.delivery() == null && progress.hasCaughtUp(log.lastIndex())) {
         retention.caughtUp(progress.follower);
       } else if (answers) {

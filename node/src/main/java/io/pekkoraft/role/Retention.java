@@ -81,13 +81,13 @@ final class Retention {
   /**
    * The log is cut.
    *
-   * @param dropped what has left the memory
+   * @param dropped the size of the entries that it loses
    * @return what stays on disk all the same
    */
   Kept cut(SnapshotDescriptor newest, long dropped) {
     needs.values().removeIf(this::isOver);
     bytes = needs.isEmpty() ? 0 : bytes + dropped;
-    if (bytes > node.settings().snapshots().keptLogBytes()) {
+    if (bytes - node.snapshots().diskBytes() > node.settings().snapshots().keptLogBytes()) {
       needs.clear(); // they begin with the newest snapshot
       bytes = 0;
     }

@@ -487,9 +487,11 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand>
     return this;
   }
 
-  /** Only a leader sends entries. */
   @Override
   public Role onLogRead(NodeCommand.LogRead read) {
+    if (participates()) {
+      node.applying().read(read);
+    }
     return this;
   }
 

@@ -6,6 +6,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.message.NodeCommand.SnapshotTaken;
 import io.pekkoraft.message.NodeCommand.TakeSnapshot;
 import io.pekkoraft.state.NodeState;
@@ -52,6 +53,7 @@ final class SnapshotKeeper {
   private long beganNanos;
   private @Nullable SnapshotTaken waitingForJournal;
   private @Nullable SnapshotDescriptor installed;
+  private final UnloadRule unloading;
   private final Retention retention;
   private final StateExport export;
 
@@ -69,6 +71,7 @@ final class SnapshotKeeper {
   SnapshotKeeper(NodeContext node, NodePorts ports) {
     this.node = node;
     this.ports = ports;
+    this.unloading = new UnloadRule(node.settings().retainedLogBytes());
     this.retention = new Retention(node);
     this.export = new StateExport(node, retention);
     this.takenNanos = ports.monotonicNanos();
@@ -261,6 +264,9 @@ final class SnapshotKeeper {
    */
   private boolean makesRoom(RaftLog log) {
     long rooms = followerCatchesUp ? ROOMS_FOR_FOLLOWERS : 1;
+    if (log.unloadedBytes() > rooms * diskBytes() && appliedIndex >= log.unloadedIndex()) {
+      return true;
+    }
     return log.retainedBytes() > rooms * node.settings().retainedLogBytes()
         && isWorthASnapshot(log.base().index(), appliedIndex);
   }
@@ -405,7 +411,23 @@ final class SnapshotKeeper {
       installed = null;
       ports.compact(received, export.cut(received, 0));
     }
+    unload();
     compactTaken();
+  }
+
+  /** {@link UnloadRule#diskBytes}. A store of the state machine's own commits at little cost. */
+  long diskBytes() {
+    boolean hasStore = ports.storedIndex() != Applier.NO_STORE;
+    return hasStore ? 0 : unloading.diskBytes(node.state().snapshot());
+  }
+
+  /** If snapshots fail or lag, the log fills its rooms on disk, and then those in the heap. */
+  private void unload() {
+    NodeState state = node.state();
+    if (state.log().unloadedBytes() < MAX_ROOMS * diskBytes()) {
+      long through = Math.min(appliedIndex, node.durableIndex());
+      state.unload(through, node.settings().retainedLogBytes() / 2);
+    }
   }
 
   private void compactTaken() {
@@ -429,9 +451,13 @@ final class SnapshotKeeper {
   private void compact(NodeState state, SnapshotTaken taken) {
     takenNanos = node.monotonicNanos();
     SnapshotDescriptor snapshot = descriptor(state, taken);
-    long before = state.log().retainedBytes();
+    long before = size(state.log());
     node.record(new RaftEvent.LogCompacted(snapshot, firstIndexToKeep(state.log(), taken.index())));
-    ports.compact(snapshot, export.cut(snapshot, before - state.log().retainedBytes()));
+    ports.compact(snapshot, export.cut(snapshot, before - size(state.log())));
+  }
+
+  private static long size(RaftLog log) {
+    return log.retainedBytes() + log.unloadedBytes();
   }
 
   private static SnapshotDescriptor descriptor(NodeState state, SnapshotTaken taken) {
@@ -453,7 +479,7 @@ final class SnapshotKeeper {
     long room =
         node.settings().retainedLogBytes() / 2 - log.heapBytes(snapshotIndex, log.lastIndex());
     long first = snapshotIndex + 1;
-    while (first > log.firstIndex() && room >= log.heapBytes(first - 1)) {
+    while (first - 1 > log.unloadedIndex() && room >= log.heapBytes(first - 1)) {
       first--;
       room -= log.heapBytes(first);
     }

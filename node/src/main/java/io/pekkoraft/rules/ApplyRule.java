@@ -57,7 +57,7 @@ public final class ApplyRule {
    * What is named and was not tried yet is not tried before it is known whether the entry that
    * names it is committed: so both are handed over at once, and no snapshot is taken between them.
    */
-  private static long notBetween(List<LogEntry> skips, long through, long tried) {
+  public static long notBetween(List<LogEntry> skips, long through, long tried) {
     long end = through;
     boolean moved = true;
     while (moved) {

@@ -44,6 +44,7 @@ public final class SkipRule {
       return "entry %d is no command: no state machine is given it".formatted(index);
     }
     if (entry.kind() == LogEntry.Kind.SESSION
+        && !entry.isUnloaded()
         && SessionEntry.ofPayload(entry.payload()).request()
             instanceof SessionRequest.RaiseVersion raise) {
       return "entry %d is no command: start the member with a state machine that knows version %d"

@@ -24,7 +24,8 @@ final class LogPage {
     /** Whether they are those of a witness. */
     private final boolean lackPayloads;
 
-    private final byte[] payloads;
+    /** Null once they are unloaded. */
+    private byte @Nullable [] payloads;
 
     /** Where in the payloads each one ends. */
     private final int[] ends = new int[PLACES];
@@ -62,6 +63,16 @@ final class LogPage {
         return LogEntry.withoutPayload(
             hashes[place], hashes[place + 1], firstIndex + place, term, LogEntry.Kind.COMMAND);
       }
+      if (payloads == null) {
+        int bytes = ends[place] - start(place);
+        return LogEntry.unloaded(
+            hashes[place],
+            hashes[place + 1],
+            firstIndex + place,
+            term,
+            LogEntry.Kind.COMMAND,
+            bytes);
+      }
       return LogEntry.again(
           hashes[place],
           hashes[place + 1],
@@ -94,7 +105,7 @@ final class LogPage {
 
   int payloadBytes(int place) {
     return packed == null
-        ? present(entries[place]).payload().length
+        ? present(entries[place]).payloadBytes()
         : packed.ends[place] - packed.start(place);
   }
 
@@ -117,6 +128,15 @@ final class LogPage {
 
   void put(int place, LogEntry entry) {
     entries[place] = entry;
+  }
+
+  /** To be called in the order of the places: packed entries are unloaded with the last one. */
+  void unload(int place) {
+    if (packed == null) {
+      entries[place] = present(entries[place]).unloaded();
+    } else if (place == PLACES - 1) {
+      packed.payloads = null;
+    }
   }
 
   /** Keeps the entries before this place. */
@@ -150,12 +170,13 @@ final class LogPage {
       if (first == null
           || entry == null
           || entry.kind() != LogEntry.Kind.COMMAND
+          || entry.isUnloaded()
           || entry.term() != first.term()
           || entry.lacksPayload() != first.lacksPayload()
-          || entry.payload().length > SMALL_BYTES * PLACES - payloadBytes) {
+          || entry.payloadBytes() > SMALL_BYTES * PLACES - payloadBytes) {
         return;
       }
-      payloadBytes += entry.payload().length;
+      payloadBytes += entry.payloadBytes();
     }
     packed = new Packed(entries, payloadBytes);
     entries = new LogEntry[0];

@@ -146,6 +146,14 @@ public final class NodeState {
   }
 
   /**
+   * Leaves the commands up to an entry to the journal, which has to have them; the newest {@code
+   * keptBytes} of the log stay. No event: the log is the same.
+   */
+  public void unload(long through, long keptBytes) {
+    log.unload(through, keptBytes);
+  }
+
+  /**
    * Folds an event in. Live operation and recovery go through here and nowhere else.
    *
    * @throws IllegalArgumentException if the event cannot follow this state

@@ -11,7 +11,8 @@ import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * The retained part of the log, in memory: the entries after {@link #base()}. It consists of pages,
- * so that both ends move without copying; old pages are packed.
+ * so that both ends move without copying; old pages are packed. The oldest entries may be
+ * {@linkplain LogEntry#unloaded unloaded}.
  *
  * <p>Not safe for use by several threads; {@link NodeState} changes it, all others read.
  */
@@ -25,6 +26,8 @@ public final class RaftLog {
 
   private long lastIndex;
   private long retainedBytes;
+  private long unloadedIndex;
+  private long unloadedBytes;
 
   /** The retained entries of the kind {@code SKIP}: mostly none. */
   private final List<LogEntry> skips = new ArrayList<>();
@@ -58,6 +61,21 @@ public final class RaftLog {
     return retainedBytes;
   }
 
+  /** The commands up to here are in the journal alone, or gone; the base at the least. */
+  public long unloadedIndex() {
+    return unloadedIndex;
+  }
+
+  /** The size of the retained commands that are in the journal alone. */
+  public long unloadedBytes() {
+    return unloadedBytes;
+  }
+
+  /** Whether this very entry is retained, or is the base. */
+  public boolean holds(LogEntry entry) {
+    return reaches(entry.index()) && hashAt(entry.index()) == entry.hash();
+  }
+
   /** The retained entries that have an earlier one skipped, in order. */
   public List<LogEntry> skips() {
     return skips;
@@ -79,13 +97,14 @@ public final class RaftLog {
 
   /** The heap that this entry costs. */
   public long heapBytes(long index) {
-    return LogEntry.heapBytes(page(index).payloadBytes(place(index)));
+    return heapBytes(index - 1, index);
   }
 
   /** The heap that all entries after one index cost, up to another. */
   public long heapBytes(long after, long through) {
-    long sum = 0;
-    long index = after + 1;
+    long unloaded = Math.max(0, Math.min(through, unloadedIndex) - after);
+    long sum = unloaded * LogEntry.heapBytes(0);
+    long index = after + unloaded + 1;
     while (index <= through) {
       int from = place(index);
       int to = (int) Math.min(LogPage.PLACES, from + through - index + 1);
@@ -185,11 +204,26 @@ public final class RaftLog {
         }
       }
       pages.get(pages.size() - 1).put(place(lastIndex), entry);
-      retainedBytes += entry.heapBytes();
+      retainedBytes += LogEntry.heapBytes(entry.payloadBytes());
+      if (entry.isUnloaded()) {
+        unload(lastIndex, 0);
+      }
       term = entry.term();
       if (entry.kind() == LogEntry.Kind.SKIP) {
         skips.add(entry);
       }
+    }
+  }
+
+  /** Unloads entries up to an index, while the others take more heap than {@code keptBytes}. */
+  void unload(long through, long keptBytes) {
+    while (unloadedIndex < through
+        && retainedBytes - heapBytes(base.index(), unloadedIndex) > keptBytes) {
+      LogPage page = page(++unloadedIndex);
+      int bytes = page.payloadBytes(place(unloadedIndex));
+      page.unload(place(unloadedIndex));
+      retainedBytes -= bytes;
+      unloadedBytes += bytes;
     }
   }
 
@@ -201,7 +235,9 @@ public final class RaftLog {
       return;
     }
     retainedBytes -= heapBytes(index - 1, lastIndex);
+    unloadedBytes -= payloadBytes(index - 1, unloadedIndex);
     lastIndex = index - 1;
+    unloadedIndex = Math.min(unloadedIndex, lastIndex);
     int kept = pageNumber(index);
     if (index > firstIndex() && place(index) > 0) {
       pages.get(kept).truncate(place(index));
@@ -221,6 +257,8 @@ public final class RaftLog {
     }
     long newBase = Math.min(index, lastIndex);
     retainedBytes -= heapBytes(base.index(), newBase);
+    unloadedBytes -= payloadBytes(base.index(), Math.min(newBase, unloadedIndex));
+    unloadedIndex = Math.max(unloadedIndex, newBase);
     LogPosition newPosition = new LogPosition(termAt(newBase), newBase);
     baseHash = hashAt(newBase);
     pages.subList(0, newBase == lastIndex ? pages.size() : pageNumber(newBase + 1)).clear();
@@ -236,6 +274,8 @@ public final class RaftLog {
     pages.clear();
     lastIndex = position.index();
     retainedBytes = 0;
+    unloadedIndex = lastIndex;
+    unloadedBytes = 0;
     skips.clear();
     base = position;
     baseHash = hash;

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RaftLogTest {
 
   /**
-   * Against a plain list, whatever is appended, truncated and dropped: few entries or many, with
-   * payloads or as a witness has them.
+   * Against a plain list, whatever is appended, truncated, unloaded and dropped: few entries or
+   * many, with payloads or as a witness has them.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
@@ -29,7 +29,7 @@ class RaftLogTest {
     long term = 1;
     for (int step = 0; step < 60_000 / mostAppended; step++) {
       long base = log.base().index();
-      switch (random.nextInt(4)) {
+      switch (random.nextInt(5)) {
         case 0, 1 -> {
           term += random.nextInt(2);
           for (int i = random.nextInt(mostAppended); i > 0; i--) {
@@ -50,6 +50,7 @@ class RaftLogTest {
           log.truncateFrom(base + keep + 1);
           model.subList(keep, model.size()).clear();
         }
+        case 3 -> log.unload(base + random.nextInt(model.size() + 1), 0);
         default -> {
           int drop = model.isEmpty() ? 0 : random.nextInt(model.size() + 1) / 2;
           log.dropTo(base + drop);
@@ -63,13 +64,20 @@ class RaftLogTest {
   private static void check(RaftLog log, List<LogEntry> model) {
     assertThat(log.lastIndex() - log.base().index()).isEqualTo(model.size());
     long bytes = 0;
+    int unloaded = (int) (log.unloadedIndex() - log.base().index());
+    long unloadedBytes = 0;
     for (int i = 0; i < model.size(); i++) {
-      assertThat(log.entry(log.firstIndex() + i)).isEqualTo(model.get(i));
+      LogEntry entry = log.entry(log.firstIndex() + i);
+      boolean isGone = i < unloaded - LogPage.PLACES || (i < unloaded && entry.isUnloaded());
+      assertThat(entry).isEqualTo(isGone ? model.get(i).unloaded() : model.get(i));
       assertThat(log.hashAt(log.firstIndex() + i)).isEqualTo(model.get(i).hash());
       bytes += model.get(i).heapBytes();
+      unloadedBytes += i < unloaded ? model.get(i).payloadBytes() : 0;
     }
-    assertThat(log.retainedBytes()).isEqualTo(bytes);
-    assertThat(log.slice(log.base().index(), 1 << 20, 1 << 30).entries()).isEqualTo(model);
+    assertThat(log.unloadedBytes()).isEqualTo(unloadedBytes);
+    assertThat(log.retainedBytes()).isEqualTo(bytes - unloadedBytes);
+    assertThat(log.slice(log.unloadedIndex(), 1 << 20, 1 << 30).entries())
+        .isEqualTo(model.subList(unloaded, model.size()));
   }
 
   @Test

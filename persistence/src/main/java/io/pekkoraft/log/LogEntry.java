@@ -72,7 +72,13 @@ public final class LogEntry {
    */
   private static final int OVERHEAD_BYTES = 80;
 
-  private static final byte[] NOTHING = {};
+  /** An entry of a session that is no larger may be one that the protocol reads. */
+  private static final int PROTOCOLS_OWN_BYTES = 32;
+
+  /** These very arrays stand for a command that only others have, and for one in the journal. */
+  private static final byte[] WITHHELD = {};
+
+  private static final byte[] UNLOADED = {};
 
   private final long index;
   private final long term;
@@ -80,7 +86,7 @@ public final class LogEntry {
   private final byte[] payload;
   private final long previousHash;
   private final long hash;
-  private final boolean lacksPayload;
+  private final int payloadBytes;
 
   private LogEntry(
       long index,
@@ -89,14 +95,14 @@ public final class LogEntry {
       byte[] payload,
       long previousHash,
       long hash,
-      boolean lacksPayload) {
+      int payloadBytes) {
     this.index = index;
     this.term = term;
     this.kind = kind;
     this.payload = payload;
     this.previousHash = previousHash;
     this.hash = hash;
-    this.lacksPayload = lacksPayload;
+    this.payloadBytes = payloadBytes;
   }
 
   /** The entry that follows one whose chain hash is {@code previousHash}. */
@@ -107,14 +113,14 @@ public final class LogEntry {
           "entries start at index 1 and term 1, not " + index + "@" + term);
     }
     long hash = ChainHash.of(previousHash, index, term, kind, payload);
-    return new LogEntry(index, term, kind, payload, previousHash, hash, false);
+    return new LogEntry(index, term, kind, payload, previousHash, hash, payload.length);
   }
 
   /** An entry that was there before: its chain hash is known. */
   @InternalApi
   public static LogEntry again(
       long previousHash, long hash, long index, long term, Kind kind, byte[] payload) {
-    return new LogEntry(index, term, kind, payload, previousHash, hash, false);
+    return new LogEntry(index, term, kind, payload, previousHash, hash, payload.length);
   }
 
   /**
@@ -126,12 +132,37 @@ public final class LogEntry {
   @InternalApi
   public static LogEntry withoutPayload(
       long previousHash, long hash, long index, long term, Kind kind) {
-    return new LogEntry(index, term, kind, NOTHING, previousHash, hash, true);
+    return new LogEntry(index, term, kind, WITHHELD, previousHash, hash, 0);
   }
 
   /** This entry as a witness keeps it: what the protocol itself reads is whole. */
   public LogEntry forWitness() {
     return kind.mayHoldCommand() ? withoutPayload(previousHash, hash, index, term, kind) : this;
+  }
+
+  /**
+   * This entry without its command, which stays in the journal alone. Entries that the protocol
+   * itself reads stay whole.
+   */
+  @InternalApi
+  public LogEntry unloaded() {
+    boolean isCommand =
+        kind == Kind.COMMAND || (kind == Kind.SESSION && payloadBytes > PROTOCOLS_OWN_BYTES);
+    return isCommand && payload.length > 0
+        ? unloaded(previousHash, hash, index, term, kind, payloadBytes)
+        : this;
+  }
+
+  /** An entry that was there before, and is unloaded. */
+  @InternalApi
+  public static LogEntry unloaded(
+      long previousHash, long hash, long index, long term, Kind kind, int payloadBytes) {
+    return new LogEntry(index, term, kind, UNLOADED, previousHash, hash, payloadBytes);
+  }
+
+  @InternalApi
+  public boolean isUnloaded() {
+    return payload == UNLOADED;
   }
 
   public long index() {
@@ -146,14 +177,26 @@ public final class LogEntry {
     return kind;
   }
 
-  /** Shared, not copied: do not change it. */
+  /**
+   * Shared, not copied: do not change it.
+   *
+   * @throws IllegalStateException if the command is in the journal alone
+   */
   public byte[] payload() {
+    if (isUnloaded()) {
+      throw new IllegalStateException("the command of " + this + " is in the journal alone");
+    }
     return payload;
+  }
+
+  /** The length of the payload, wherever that is. */
+  public int payloadBytes() {
+    return payloadBytes;
   }
 
   /** True of a command of which only place and chain hash are known, as on a witness. */
   public boolean lacksPayload() {
-    return lacksPayload;
+    return payload == WITHHELD;
   }
 
   /**
@@ -189,7 +232,7 @@ public final class LogEntry {
         && term == that.term
         && kind == that.kind
         && hash == that.hash
-        && lacksPayload == that.lacksPayload
+        && lacksPayload() == that.lacksPayload()
         && Arrays.equals(payload, that.payload);
   }
 
@@ -206,6 +249,6 @@ public final class LogEntry {
         + term
         + "("
         + kind
-        + (lacksPayload ? ", of a witness)" : ", " + payload.length + " B)");
+        + (lacksPayload() ? ", of a witness)" : ", " + payloadBytes + " B)");
   }
 }

@@ -16,6 +16,12 @@ import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsFailure;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
+import org.apache.pekko.persistence.JournalProtocol.RecoverySuccess;
+import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
+import org.apache.pekko.persistence.JournalProtocol.ReplayMessagesFailure;
+import org.apache.pekko.persistence.JournalProtocol.ReplayedMessage;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
@@ -38,6 +44,14 @@ import org.slf4j.LoggerFactory;
  */
 class JournalActor extends AbstractPersistentActor {
   private static final Logger LOG = LoggerFactory.getLogger(JournalActor.class);
+
+  /**
+   * So many events are replayed at a time: a journal sends all that it is asked for at once, and
+   * the log above a large snapshot may not fit into the heap.
+   */
+  private static final int PAGE = 4096;
+
+  private static final int PAGE_OF_LARGE_LOG = 32;
 
   /** Asks to write a batch. */
   record Write(long ticket, LogBatch batch) implements NoSerializationVerificationNeeded {}
@@ -65,6 +79,7 @@ class JournalActor extends AbstractPersistentActor {
   private @Nullable Saving saving;
   private @Nullable Compact compactNext;
   private long savedSequenceNr;
+  private long pageEnd;
   private boolean failed;
 
   /** Only {@link #create} makes one. */
@@ -102,12 +117,17 @@ class JournalActor extends AbstractPersistentActor {
 
   // --- recovery
 
+  /** Pekko finds the descriptor and the highest sequence number; the events follow in pages. */
+  @Override
+  public Recovery recovery() {
+    return Recovery.create(SnapshotSelectionCriteria.latest(), Long.MAX_VALUE, 0);
+  }
+
   @Override
   public Receive createReceiveRecover() {
     return receiveBuilder()
         .match(SnapshotOffer.class, this::onSnapshotOffer)
-        .match(JournalEvent.class, this::onReplayed)
-        .match(RecoveryCompleted.class, done -> orFail(this::onRecoveryCompleted))
+        .match(RecoveryCompleted.class, done -> orFail(this::replayNextPage))
         .matchAny(this::onUnknown)
         .build();
   }
@@ -121,10 +141,30 @@ class JournalActor extends AbstractPersistentActor {
     }
   }
 
-  private void onReplayed(JournalEvent event) {
-    recovering().onEvent(lastSequenceNr(), event);
-    if (event instanceof LogBatch batch) {
-      retained.add(lastSequenceNr(), batch);
+  private void replayNextPage() {
+    long replayed = recovering().lastSequenceNr();
+    if (replayed >= lastSequenceNr() || replayed < pageEnd) {
+      onRecoveryCompleted(); // which refuses a log that lacks events
+      return;
+    }
+    boolean isLarge = settings.unloading().diskBytes(recovering().newestSnapshot()) > 0;
+    pageEnd = replayed + (isLarge ? PAGE_OF_LARGE_LOG : PAGE);
+    journal()
+        .tell(
+            new ReplayMessages(replayed + 1, pageEnd, Long.MAX_VALUE, persistenceId(), getSelf()),
+            getSelf());
+  }
+
+  private void onReplayed(PersistentRepr stored) {
+    RecoveryCheck check = recovering();
+    if (stored.payload() instanceof LogBatch batch) {
+      check.onEvent(
+          stored.sequenceNr(), settings.unloading().recovered(check.newestSnapshot(), batch));
+      retained.add(stored.sequenceNr(), batch);
+    } else if (stored.payload() instanceof JournalEvent event) {
+      check.onEvent(stored.sequenceNr(), event);
+    } else {
+      onUnknown(stored.payload());
     }
   }
 
@@ -178,6 +218,9 @@ class JournalActor extends AbstractPersistentActor {
         .match(Write.class, write -> orFail(() -> onWrite(write)))
         .match(Compact.class, compact -> orFail(() -> onCompact(compact)))
         .match(Read.class, read -> orFail(() -> onRead(read)))
+        .match(ReplayedMessage.class, one -> orFail(() -> onReplayed(one.persistent())))
+        .match(RecoverySuccess.class, page -> orFail(this::replayNextPage))
+        .match(ReplayMessagesFailure.class, failure -> fail(failure.cause()))
         .match(SaveSnapshotSuccess.class, saved -> orFail(this::onSaved))
         .match(SaveSnapshotFailure.class, failure -> orFail(() -> onSaveFailed(failure.cause())))
         .match(DeleteMessagesFailure.class, failure -> onDeleteFailed("events", failure.cause()))

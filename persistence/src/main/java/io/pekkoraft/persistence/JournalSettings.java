@@ -3,6 +3,7 @@ package io.pekkoraft.persistence;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.UnloadRule;
 
 /**
  * Which journal to open, and what it must hold.
@@ -14,11 +15,22 @@ import io.pekkoraft.log.NodeId;
  * @param journalPlugin configuration path of the journal plug-in; empty for the actor system's
  *     default
  * @param snapshotPlugin configuration path of the snapshot-store plug-in; empty for the default
+ * @param unloading which commands a start leaves in the journal
  */
 public record JournalSettings(
-    Founded founded, boolean mayFound, String journalPlugin, String snapshotPlugin) {
+    Founded founded,
+    boolean mayFound,
+    String journalPlugin,
+    String snapshotPlugin,
+    UnloadRule unloading) {
 
   private static final String PREFIX = "pekko-raft|";
+
+  /** A start gives all commands. */
+  public JournalSettings(
+      Founded founded, boolean mayFound, String journalPlugin, String snapshotPlugin) {
+    this(founded, mayFound, journalPlugin, snapshotPlugin, UnloadRule.NEVER);
+  }
 
   /** The id of a founder's log; no name can hold a bar. */
   public static String persistenceId(GroupIdentity group, NodeId node) {

@@ -56,6 +56,11 @@ final class LogContinuity {
     return append(batch.entries());
   }
 
+  /** The newest so far, own or received; null if there is none. */
+  @Nullable SnapshotDescriptor snapshot() {
+    return snapshot;
+  }
+
   private void clear() {
     runs.clear();
     last = null;

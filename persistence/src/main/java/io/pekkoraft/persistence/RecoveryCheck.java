@@ -74,6 +74,16 @@ public final class RecoveryCheck {
     }
   }
 
+  /** Of the newest event so far, or of the descriptor. */
+  long lastSequenceNr() {
+    return lastSequenceNr;
+  }
+
+  /** {@link LogContinuity#snapshot}. */
+  @Nullable SnapshotDescriptor newestSnapshot() {
+    return log.snapshot();
+  }
+
   private void onFounded(long sequenceNr, Founded first) {
     if (founded != null) {
       throw damaged("its event " + sequenceNr + " founds it a second time");

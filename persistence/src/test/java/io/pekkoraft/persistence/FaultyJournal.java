@@ -109,9 +109,9 @@ final class FaultyJournal extends AsyncWriteJournal {
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> replay) {
     synchronized (disk) {
       try {
-        disk.events
-            .subMap(from, true, to, true)
-            .forEach((nr, bytes) -> replay.accept(event(persistenceId, nr, bytes)));
+        disk.events.subMap(from, true, to, true).entrySet().stream()
+            .limit(max)
+            .forEach(one -> replay.accept(event(persistenceId, one.getKey(), one.getValue())));
         return Futures.successful(null);
       } catch (RuntimeException e) {
         return Futures.failed(e);

@@ -8,6 +8,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.log.UnloadRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -187,5 +188,21 @@ class JournalCompactionTest extends JournalActorFixture {
     assertThat(told).isIn(snapshotAt(4), snapshotAt(6), snapshotAt(7));
     RecoveredLog recovered = (RecoveredLog) reopen(false).next();
     assertThat(batches).contains(recovered.batches().get(0));
+  }
+
+  @Test
+  void above_a_large_snapshot_a_start_leaves_the_commands_in_the_journal() throws Exception {
+    Opened opened = founded();
+    for (int tens = 0; tens < 7; tens++) { // several pages
+      writeTen(opened);
+    }
+    opened.compact(snapshotAt(4));
+
+    var found =
+        (RecoveredLog)
+            reopen(new JournalSettings(FOUNDED, false, "", "", new UnloadRule(1))).next();
+    assertThat(found.batches().stream().flatMap(batch -> batch.entries().stream()))
+        .allMatch(LogEntry::isUnloaded)
+        .isEqualTo(log.stream().skip(4).map(LogEntry::unloaded).toList());
   }
 }

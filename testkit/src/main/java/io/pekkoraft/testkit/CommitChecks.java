@@ -201,7 +201,8 @@ final class CommitChecks {
         node,
         () -> "entry " + commit + ": left are " + holding + " of " + members);
     for (long i = index() + 1; i <= commit; i++) {
-      LogEntry entry = state.log().entry(i);
+      LogEntry held = state.log().entry(i);
+      LogEntry entry = held.isUnloaded() ? node.disk().readLog(i, 0).get(0) : held;
       boolean changes = entry.kind() == LogEntry.Kind.CONFIGURATION;
       history.add(
           new Committed(

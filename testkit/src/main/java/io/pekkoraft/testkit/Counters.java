@@ -37,6 +37,7 @@ public final class Counters {
     TRUNCATION,
     SNAPSHOT_TAKEN,
     SNAPSHOT_BESIDE,
+    UNLOADED_READ,
     STATE_HELD,
     STATE_OLDER,
     SNAPSHOT_INSTALLED,

@@ -6,6 +6,7 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -14,6 +15,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.persistence.Readmission;
+import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.NodePorts;
 import java.io.IOException;
@@ -133,8 +135,16 @@ final class SimulatedProcess implements NodePorts {
       node.deliver(new NodeCommand.StorageFailed(Readmission.ofLostLog())); // as RecoveryCheck says
       return;
     }
-    node.deliver(new NodeCommand.Recovered(node.disk().read()));
+    node.deliver(new NodeCommand.Recovered(unloaded(node.disk().read())));
     invariants.recovered(node);
+  }
+
+  /** As the journal's actor gives it. */
+  private RecoveredLog unloaded(RecoveredLog log) {
+    UnloadRule rule = new UnloadRule(simulation.settings().retainedLogBytes());
+    SnapshotDescriptor newest = log.newestSnapshot();
+    var batches = log.batches().stream().map(batch -> rule.recovered(newest, batch)).toList();
+    return new RecoveredLog(log.founded(), log.snapshot(), batches, log.fresh());
   }
 
   void crash() {
@@ -268,6 +278,9 @@ final class SimulatedProcess implements NodePorts {
 
   @Override
   public void readLog(long firstIndex, long maxBytes) {
+    if (firstIndex > node.state().snapshotIndex()) {
+      simulation.counters().add(Counters.Kind.UNLOADED_READ);
+    }
     onDisk(
         simulation.diskLatency(),
         () ->

@@ -128,6 +128,7 @@ final class FaultModel {
           Kind.TRUNCATION,
           Kind.SNAPSHOT_TAKEN,
           Kind.SNAPSHOT_BESIDE,
+          Kind.UNLOADED_READ,
           Kind.STATE_HELD,
           Kind.STATE_OLDER,
           Kind.SNAPSHOT_INSTALLED,
