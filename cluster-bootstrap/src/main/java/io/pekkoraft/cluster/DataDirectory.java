@@ -6,7 +6,6 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.StoreDirectories;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
-import io.pekkoraft.persistence.file.DurableText;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
 import java.io.IOException;
@@ -16,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory that holds all that a node must not forget, in all its groups, and says whose it
@@ -25,13 +26,15 @@ import java.util.regex.Pattern;
  * comes back without its directory comes back as another one.
  */
 final class DataDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
   static final String IDENTITY = "IDENTITY";
 
   /** Before a group's name: a name alone could be that of another file, or "..". */
   static final String GROUP = "group-";
 
   /** Before a group's name, too; its incarnation follows. */
-  private static final String SET_ASIDE = "set-aside-";
+  static final String SET_ASIDE = "set-aside-";
 
   /** So that a disk that loses everything again and again does not fill up. */
   private static final int MOST_SET_ASIDE = 3;
@@ -69,21 +72,12 @@ final class DataDirectory implements AutoCloseable {
    */
   static DataDirectory open(
       StorageProvider provider, Path path, String cluster, NodeId node, LongSupplier random) {
-    return open(provider, path, cluster, node, false, random);
+    return open(provider, path, new Ownership.Claim(cluster, node, false, false), random);
   }
 
-  /**
-   * The same.
-   *
-   * @param witness whether the node is one; a directory is a witness's for good, or never
-   */
+  /** The same, for any kind of node. */
   static DataDirectory open(
-      StorageProvider provider,
-      Path path,
-      String cluster,
-      NodeId node,
-      boolean witness,
-      LongSupplier random) {
+      StorageProvider provider, Path path, Ownership.Claim claim, LongSupplier random) {
     boolean local = provider instanceof DirectoryStorageProvider;
     Path directory =
         local ? LocalDirectory.requireUnambiguous(path) : path.toAbsolutePath().normalize();
@@ -93,9 +87,9 @@ final class DataDirectory implements AutoCloseable {
       }
       Storage files = provider.open(directory);
       try {
-        LocalNode owner = owner(directory, files, cluster, node, witness, random);
+        Ownership found = Ownership.of(provider, directory, files, claim, random);
         return new DataDirectory(
-            provider, directory, files, owner, random, incarnations(directory, files));
+            provider, directory, files, found.owner(), random, found.incarnations());
       } catch (IOException | RuntimeException failed) {
         files.close();
         throw failed;
@@ -134,16 +128,31 @@ final class DataDirectory implements AutoCloseable {
    */
   synchronized GroupDirectory group(String name) {
     try {
-      Long own = incarnations.get(name);
-      return GroupDirectory.open(
-          provider,
-          path.resolve(GROUP + name),
-          own == null ? owner.in(name) : new Identity(owner.cluster(), name, owner.id(), own),
-          own != null,
-          setAside(name).isEmpty());
+      GroupDirectory found = part(name);
+      if (found.hasReturned() && !found.isLater()) {
+        // The first member must not run again. One that has no log finds that it has to come back.
+        LOG.warn(
+            "the data directory {} has lost what {} said of '{}'",
+            path,
+            IncarnationsFile.NAME,
+            name);
+        incarnations.put(name, Incarnation.another(owner.incarnation(), random.getAsLong()));
+        return part(name);
+      }
+      return found;
     } catch (IOException failed) {
       throw refuse(path, "cannot be used: " + failed);
     }
+  }
+
+  private GroupDirectory part(String name) throws IOException {
+    Long own = incarnations.get(name);
+    return GroupDirectory.open(
+        provider,
+        path.resolve(GROUP + name),
+        own == null ? owner.in(name) : new Identity(owner.cluster(), name, owner.id(), own),
+        own != null,
+        setAside(name).isEmpty());
   }
 
   /**
@@ -190,81 +199,6 @@ final class DataDirectory implements AutoCloseable {
   @Override
   public void close() throws IOException {
     files.close();
-  }
-
-  private static LocalNode owner(
-      Path directory,
-      Storage files,
-      String cluster,
-      NodeId node,
-      boolean witness,
-      LongSupplier random)
-      throws IOException {
-    if (!files.list().contains(IDENTITY)) {
-      LocalNode fresh = new LocalNode(cluster, node, random.getAsLong(), witness);
-      DurableText.replace(files, IDENTITY, IdentityFile.write(fresh));
-      return fresh;
-    }
-    // Whoever gave the file its name may have been killed before that was durable.
-    files.syncDirectory();
-    LocalNode found = read(directory, files);
-    String difference =
-        !found.cluster().equals(cluster)
-            ? "the cluster '"
-                + found.cluster()
-                + "', not '"
-                + cluster
-                + "' (pekko-raft.node.cluster)"
-            : !found.id().equals(node)
-                ? "the node '" + found.id() + "', not '" + node + "' (pekko-raft.node.id)"
-                : "";
-    if (!difference.isEmpty()) {
-      throw refuse(
-          directory,
-          "belongs to "
-              + difference
-              + ". Correct the configuration, or choose another data directory");
-    }
-    if (found.witness() != witness) {
-      throw refuse(
-          directory,
-          witness
-              ? "belongs to a full member, and pekko-raft.node.witness is true. To make a witness"
-                  + " of it, remove it from its groups, and let it join again with an empty"
-                  + " directory"
-              : "belongs to a witness, which has no commands. Set pekko-raft.node.witness = true"
-                  + " (PEKKO_RAFT_WITNESS). To make a full member of it, remove it from its groups,"
-                  + " and let it join again with an empty directory");
-    }
-    return found;
-  }
-
-  private static LocalNode read(Path directory, Storage files) throws IOException {
-    try {
-      return IdentityFile.read(DurableText.read(files, IDENTITY));
-    } catch (IllegalArgumentException malformed) {
-      throw damaged(directory, IDENTITY, malformed);
-    }
-  }
-
-  private static Map<String, Long> incarnations(Path directory, Storage files) throws IOException {
-    try {
-      return IncarnationsFile.read(files);
-    } catch (IllegalArgumentException malformed) {
-      throw damaged(directory, IncarnationsFile.NAME, malformed);
-    }
-  }
-
-  private static OperatorException damaged(
-      Path directory, String file, IllegalArgumentException malformed) {
-    return refuse(
-        directory,
-        "has a damaged "
-            + file
-            + " file: "
-            + malformed.getMessage()
-            + ". Restore it from a backup, or empty the directory: this node then comes back as a"
-            + " new member");
   }
 
   static OperatorException refuse(Path directory, String what) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 /** What a data directory holds for one group alone; its log is in the journal of all groups. */
 final class GroupDirectory {
   private static final String STARTED = "STARTED";
+  private static final String RETURNED = "RETURNED";
   static final String SNAPSHOTS = "snapshots";
 
   private final StorageProvider provider;
@@ -17,6 +18,7 @@ final class GroupDirectory {
   private final boolean later;
   private final boolean first;
   private volatile boolean started;
+  private volatile boolean returned;
 
   private GroupDirectory(
       StorageProvider provider,
@@ -24,13 +26,15 @@ final class GroupDirectory {
       Identity identity,
       boolean later,
       boolean first,
-      boolean started) {
+      boolean started,
+      boolean returned) {
     this.provider = provider;
     this.path = path;
     this.identity = identity;
     this.later = later;
     this.first = first;
     this.started = started;
+    this.returned = returned;
   }
 
   /**
@@ -51,7 +55,8 @@ final class GroupDirectory {
       }
       // Only a member has snapshots: they say so too, should the mark be lost with the journal.
       boolean started = marked || !snapshots.list().isEmpty();
-      return new GroupDirectory(provider, path, identity, later, first, started);
+      return new GroupDirectory(
+          provider, path, identity, later, first, started, files.list().contains(RETURNED));
     }
   }
 
@@ -82,14 +87,27 @@ final class GroupDirectory {
     return started;
   }
 
+  /** True if a member that came back as a new one has run here, whatever INCARNATIONS says now. */
+  boolean hasReturned() {
+    return returned;
+  }
+
   /** Makes {@link #wasStarted} true for good. Blocks. */
   void markStarted() throws IOException {
     if (!started) {
-      try (Storage files = provider.open(path)) {
-        files.create(STARTED).close();
-        files.syncDirectory();
-      }
+      mark(STARTED);
       started = true;
+    }
+    if (later && !returned) {
+      mark(RETURNED);
+      returned = true;
+    }
+  }
+
+  private void mark(String name) throws IOException {
+    try (Storage files = provider.open(path)) {
+      files.create(name).close();
+      files.syncDirectory();
     }
   }
 }

@@ -28,14 +28,16 @@ final class IdentityFile {
   static String write(LocalNode node) {
     return HEAD
         + FORMAT
-        + "\ncluster = "
-        + node.cluster()
-        + "\nnode = "
-        + node.id()
-        + "\nincarnation = "
+        + names(node.cluster(), node.id())
+        + "incarnation = "
         + String.format("%016x", node.incarnation())
         + (node.witness() ? "\n" + WITNESS : "")
         + "\n";
+  }
+
+  /** The lines that say whose the directory is. */
+  static String names(String cluster, NodeId node) {
+    return "\ncluster = " + cluster + "\nnode = " + node + "\n";
   }
 
   /**

@@ -27,11 +27,15 @@ final class IncarnationsFile {
    * @throws IllegalArgumentException if it is damaged
    */
   static Map<String, Long> read(Storage directory) throws IOException {
+    return directory.list().contains(NAME) ? parse(DurableText.read(directory, NAME)) : Map.of();
+  }
+
+  /**
+   * @throws IllegalArgumentException if it is not what {@link #write} wrote
+   */
+  static Map<String, Long> parse(String text) {
     Map<String, Long> incarnations = new TreeMap<>();
-    if (!directory.list().contains(NAME)) {
-      return incarnations;
-    }
-    List<String> lines = DurableText.read(directory, NAME).lines().toList();
+    List<String> lines = text.lines().toList();
     if (lines.isEmpty() || !lines.get(0).equals(HEAD)) {
       throw new IllegalArgumentException("it does not start with '" + HEAD + "'");
     }

@@ -56,7 +56,8 @@ final class LocalDirectory {
   static void prepare(Path directory) throws IOException {
     DirectoryStorage.requirePermissions(directory);
     create(directory);
-    if (!Files.exists(directory.resolve(DataDirectory.IDENTITY), NOFOLLOW_LINKS)) {
+    if (!Files.exists(directory.resolve(DataDirectory.IDENTITY), NOFOLLOW_LINKS)
+        && !hasGroup(directory)) {
       refuseForeignContent(directory);
     }
     for (String name : NO_LINKS) {
@@ -171,6 +172,16 @@ final class LocalDirectory {
       before = before.resolve(name);
     }
     return walked.normalize();
+  }
+
+  /** Whether a node has used it, so that its IDENTITY is lost if it is not there. */
+  private static boolean hasGroup(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .filter(file -> String.valueOf(file.getFileName()).startsWith(DataDirectory.GROUP))
+          .filter(group -> Files.isDirectory(group, NOFOLLOW_LINKS))
+          .anyMatch(group -> Files.isDirectory(group.resolve(GroupDirectory.SNAPSHOTS)));
+    }
   }
 
   private static void refuseForeignContent(Path directory) throws IOException {

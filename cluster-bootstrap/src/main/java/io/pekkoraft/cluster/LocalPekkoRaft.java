@@ -149,12 +149,15 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     StorageProvider provider =
         StorageProvider.named(
             system.settings().config().getString(STORAGE), system.dynamicAccess().classLoader());
+    boolean hasOthers = configuration.members().size() > 1 || joins(system);
     return DataDirectory.open(
         provider,
         configuration.dataDirectory(),
-        configuration.cluster(),
-        self.id(),
-        self.witness(),
+        new Ownership.Claim(
+            configuration.cluster(),
+            self.id(),
+            self.witness(),
+            configuration.readmitsItself() && hasOthers),
         TimeAndChance.of(system).random()::nextLong);
   }
 

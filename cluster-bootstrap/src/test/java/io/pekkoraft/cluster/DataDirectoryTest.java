@@ -6,20 +6,27 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
+import io.pekkoraft.persistence.file.DurableText;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class DataDirectoryTest {
   private static final StorageProvider FILES = new DirectoryStorageProvider();
@@ -144,7 +151,7 @@ class DataDirectoryTest {
   }
 
   private static DataDirectory open(Path path, LongSupplier random) {
-    return DataDirectory.open(FILES, path, "demo", NodeId.of("a"), false, random);
+    return DataDirectory.open(FILES, path, "demo", NodeId.of("a"), random);
   }
 
   @Test
@@ -200,8 +207,51 @@ class DataDirectoryTest {
       byte[] changed = bytes.clone();
       changed[i] ^= 1;
       Files.write(path.resolve("IDENTITY"), changed);
-      refused(() -> open(path, "a", 1), "IDENTITY");
+      assertThatThrownBy(() -> open(path, "a", 1)).hasMessageContaining("a damaged IDENTITY");
     }
+  }
+
+  private static DataDirectory comeBack(Path path, String cluster, String node) {
+    Ownership.Claim claim = new Ownership.Claim(cluster, NodeId.of(node), false, true);
+    return DataDirectory.open(FILES, path, claim, new Random(1)::nextLong);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void without_its_identity_a_directory_is_known_by_its_log(Damage damage) throws IOException {
+    StoredDataTest.unpack(temporary);
+    Path path = temporary.resolve("a");
+    damage.to(path.resolve("IDENTITY"));
+    Map<String, String> before = LostMajorityTest.contents(path);
+    refused(() -> comeBack(path, "stored", "b"), "belongs to the node 'a', not 'b'");
+    refused(() -> comeBack(path, "prod", "a"), "belongs to the cluster 'stored', not 'prod'");
+    assertThat(LostMajorityTest.contents(path)).isEqualTo(before);
+    try (DataDirectory data = comeBack(path, "stored", "a")) {
+      assertThat(data.group("kv").isLater()).isTrue();
+    }
+    assertThat(LostMajorityTest.contents(path).values()).containsAll(before.values());
+  }
+
+  @Test
+  void where_the_log_is_elsewhere_the_rest_of_the_identity_has_to_name_the_node()
+      throws IOException {
+    Path path = temporary.resolve("data");
+    open(path, "a", 1).close();
+    Files.writeString(path.resolve("IDENTITY"), "?", StandardOpenOption.APPEND);
+    refused(() -> comeBack(path, "demo", "b"), "no log in it says whose it is");
+    comeBack(path, "demo", "a").close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"IDENTITY, data directory", "INCARNATIONS, incarnations"})
+  void a_file_of_a_newer_version_is_no_damage(String file, String what) throws IOException {
+    StoredDataTest.unpack(temporary);
+    Path path = temporary.resolve("a");
+    Files.writeString(
+        path.resolve(file), DurableText.withChecksum("pekko-raft " + what + ", format 2\n"));
+    Map<String, String> before = LostMajorityTest.contents(path);
+    refused(() -> comeBack(path, "stored", "a"), "a newer version (" + file);
+    assertThat(LostMajorityTest.contents(path)).isEqualTo(before);
   }
 
   /** A process that was killed in between may have left a name that a power loss takes away. */

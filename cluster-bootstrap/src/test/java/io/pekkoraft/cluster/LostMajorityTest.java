@@ -72,7 +72,7 @@ class LostMajorityTest {
     return code == 0 ? "" : said.toString(UTF_8);
   }
 
-  private static Map<String, String> contents(Path data) throws IOException {
+  static Map<String, String> contents(Path data) throws IOException {
     Map<String, String> contents = new TreeMap<>();
     try (Stream<Path> files = Files.walk(data)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {

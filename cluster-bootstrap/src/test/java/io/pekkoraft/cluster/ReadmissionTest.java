@@ -67,11 +67,11 @@ class ReadmissionTest {
     return cluster.await("an answer of " + name, SOON, answer);
   }
 
-  private static RaftStatus status(ApplicationCluster cluster, String name, String group) {
+  static RaftStatus status(ApplicationCluster cluster, String name, String group) {
     return ask(cluster, name, group, RaftMember::status);
   }
 
-  private static long count(ApplicationCluster cluster, String name, String group, String command) {
+  static long count(ApplicationCluster cluster, String name, String group, String command) {
     for (int i = 0; i < 200; i++) {
       Outcome outcome =
           ask(cluster, name, group, member -> member.propose(command.getBytes(UTF_8), SOON));
@@ -95,8 +95,7 @@ class ReadmissionTest {
     return member == null ? 0 : member.incarnation();
   }
 
-  private static boolean votes(
-      ApplicationCluster cluster, String asked, String name, String group) {
+  static boolean votes(ApplicationCluster cluster, String asked, String name, String group) {
     Configuration members = status(cluster, asked, group).configuration();
     long own = member(cluster, name, group).identity().incarnation();
     return !members.isJoint()

@@ -28,6 +28,7 @@ final class ToolRun {
       List.of(StoreDirectories.JOURNAL, StoreDirectories.DESCRIPTORS);
 
   private static final String IDENTITY = "IDENTITY";
+  private static final String INCARNATIONS = "INCARNATIONS";
   private static final String GROUP = "group-";
   private static final String STARTED = "STARTED";
   private static final String SNAPSHOTS = "snapshots";
@@ -75,6 +76,9 @@ final class ToolRun {
 
   private int inDataDirectory(Path directory) throws IOException {
     int worst = onIdentity(directory);
+    if (worst <= LogTool.DAMAGED && Files.exists(directory.resolve(INCARNATIONS), NOFOLLOW_LINKS)) {
+      worst = Math.max(worst, onText(directory, INCARNATIONS));
+    }
     for (String name : PARTS) {
       Path part = directory.resolve(name);
       if (Files.exists(part, NOFOLLOW_LINKS)) {
@@ -98,20 +102,24 @@ final class ToolRun {
       return nothing(
           "["
               + identity
-              + "] is not there: if this is a node's data directory, a start refuses it. Put the"
-              + " file back");
+              + "] is not there: if this is a node's data directory, its members can only come back"
+              + " as new ones, unless the file is put back");
     }
+    return onText(directory, IDENTITY);
+  }
+
+  private int onText(Path directory, String file) {
     try (DirectoryStorage storage = DirectoryStorage.openExisting(directory)) {
-      String unused = DurableText.read(storage, IDENTITY);
+      String unused = DurableText.read(storage, file);
       return LogTool.OK;
     } catch (IllegalArgumentException damaged) {
       return problem(
           LogTool.DAMAGED,
           "["
-              + identity
+              + directory.resolve(file)
               + "] is damaged: "
               + damaged.getMessage()
-              + ". A start refuses the directory. The file never changes: put it back from a copy");
+              + ". The members of this directory can only come back as new ones");
     } catch (IOException failure) {
       return failed(directory, failure);
     }

@@ -295,7 +295,7 @@ class LogToolTest {
     Path data = dataDirectory();
     Path identity = data.resolve("IDENTITY");
     Result without = run("verify", data.toString());
-    assertThat(without.out()).contains(identity + "] is not there", "a start refuses it");
+    assertThat(without.out()).contains(identity + "] is not there", "come back as new ones");
     identify(data);
     Result whole = run("verify", data.toString());
     assertThat(whole.code()).isZero();
@@ -306,6 +306,16 @@ class LogToolTest {
     Result damaged = run("verify", data.toString());
     assertThat(damaged.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(damaged.err()).contains(identity + "] is damaged: its checksum does not fit");
+  }
+
+  @Test
+  void damaged_incarnations_are_named() throws IOException {
+    Path data = dataDirectory();
+    identify(data);
+    Path file = Files.writeString(data.resolve("INCARNATIONS"), "pekko-raft incarn");
+    Result damaged = run("verify", data.toString());
+    assertThat(damaged.code()).isEqualTo(LogTool.DAMAGED);
+    assertThat(damaged.err()).contains(file + "] is damaged");
   }
 
   @Test

@@ -1,0 +1,206 @@
+package io.pekkoraft.cluster;
+
+import static io.pekkoraft.cluster.ReadmissionTest.count;
+import static io.pekkoraft.cluster.ReadmissionTest.status;
+import static io.pekkoraft.cluster.ReadmissionTest.votes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.SimulatedStorageProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Whatever befalls a file of its data directory, a member counts again without a person. */
+class DamagedFileTest {
+  private static final SimulatedStorageProvider DISK = new SimulatedStorageProvider();
+  private static final Path DATA = Path.of("/data");
+
+  /** So many that the group 'counter' has a snapshot; 'other' has none. */
+  private static final int COMMANDS = 30;
+
+  /** Done once, by the next process that starts, before it opens anything. */
+  private final Queue<Runnable> atStart = new ArrayDeque<>();
+
+  private final List<OperatorException> refusals = new ArrayList<>();
+
+  private void run(ActorSystem<?> system) {
+    while (!atStart.isEmpty()) {
+      atStart.remove().run();
+    }
+    try {
+      PekkoRaft.get(system).start("counter", new Counter());
+      PekkoRaft.get(system).start("other", new Counter());
+    } catch (OperatorException refused) {
+      refusals.add(refused);
+    }
+  }
+
+  private ApplicationCluster cluster(int processes, String settings) {
+    ApplicationCluster cluster =
+        ApplicationTestKit.of(this::run)
+            .config("include classpath(\"pekko-raft-application.conf\")")
+            .config("pekko-raft.retained-log-bytes = 1 KiB")
+            .config("pekko-raft.persistence.journal.segment-size = 16 KiB")
+            .config(settings)
+            .processes(processes)
+            .seed(1)
+            .start();
+    count(cluster, "a", "other", "one");
+    for (int i = 0; i < COMMANDS; i++) {
+      count(cluster, "a", "counter", "command " + i);
+    }
+    cluster.elapse(Duration.ofSeconds(1));
+    cluster.crash("a");
+    cluster.machine("a").disk().settle(); // the deleted files are gone for sure
+    cluster.start("a");
+    cluster.elapse(Duration.ofSeconds(2));
+    return cluster;
+  }
+
+  /** All files in and below a directory of a process that runs, with their content. */
+  private static Map<Path, byte[]> files(ApplicationCluster cluster, String name, Path directory)
+      throws IOException {
+    Map<Path, byte[]> files = new TreeMap<>();
+    try (Storage here = cluster.machine(name).disk().durable(directory.toString())) {
+      for (String file : here.list()) {
+        files.put(directory.resolve(file), Damage.read(here, file));
+      }
+    }
+    for (String below : cluster.on(name, system -> DISK.directories(directory))) {
+      files.putAll(files(cluster, name, directory.resolve(below)));
+    }
+    return files;
+  }
+
+  private void restart(ApplicationCluster cluster, String name, Path file, Damage damage) {
+    cluster.crash(name);
+    atStart.add(() -> damage.to(DISK, file));
+    cluster.start(name);
+    cluster.elapse(Duration.ofSeconds(2));
+  }
+
+  private void votesAgain(ApplicationCluster cluster) {
+    assertThat(refusals).isEmpty();
+    for (String group : List.of("counter", "other")) {
+      for (int i = 0; i < 200 && !votes(cluster, "b", "a", group); i++) {
+        cluster.elapse(Duration.ofMillis(100));
+      }
+      assertThat(votes(cluster, "b", "a", group)).as("%s", status(cluster, "a", group)).isTrue();
+    }
+  }
+
+  private void countsAgain(ApplicationCluster cluster) {
+    votesAgain(cluster);
+    cluster.elapse(Duration.ofMillis(500));
+    cluster.crash("c");
+    assertThat(count(cluster, "a", "counter", "last")).isEqualTo(COMMANDS + 1);
+    assertThat(count(cluster, "a", "other", "last")).isEqualTo(2);
+  }
+
+  @Test
+  void a_member_that_cannot_read_who_it_is_comes_back_as_a_new_one() {
+    try (ApplicationCluster cluster = cluster(3, "")) {
+      restart(cluster, "a", DATA.resolve("IDENTITY"), Damage.FLIPPED);
+      votesAgain(cluster);
+      restart(cluster, "a", DATA.resolve("INCARNATIONS"), Damage.TRUNCATED);
+      votesAgain(cluster);
+      restart(cluster, "a", DATA.resolve("INCARNATIONS"), Damage.REMOVED);
+      countsAgain(cluster);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, pekko-raft.node.readmission = by-operator", "1, ''"})
+  void a_member_that_is_not_to_come_back_or_is_alone_waits_for_a_person(
+      int processes, String settings) throws IOException {
+    try (ApplicationCluster cluster = cluster(processes, settings)) {
+      Set<Path> before = files(cluster, "a", DATA).keySet();
+      restart(cluster, "a", DATA.resolve("IDENTITY"), Damage.FLIPPED);
+      assertThat(refusals).hasSize(1);
+      assertThat(refusals.get(0)).hasMessageContainingAll("NEEDS_READMISSION", "damaged IDENTITY");
+      assertThat(refusals.get(0).exitCode()).isEqualTo(OperatorException.REFUSED);
+      assertThat(files(cluster, "a", DATA).keySet()).isEqualTo(before);
+    }
+  }
+
+  @Tag("sweep")
+  @ParameterizedTest
+  @EnumSource
+  void any_file_of_a_founder_is_damaged(Damage damage) throws IOException {
+    damageEachFile(damage, cluster -> {});
+  }
+
+  @Tag("sweep")
+  @ParameterizedTest
+  @EnumSource
+  void any_file_of_a_member_that_has_come_back_is_damaged(Damage damage) throws IOException {
+    damageEachFile(
+        damage,
+        cluster -> {
+          restart(cluster, "a", DATA.resolve("IDENTITY"), Damage.FLIPPED);
+          votesAgain(cluster);
+        });
+  }
+
+  private void damageEachFile(Damage damage, Consumer<ApplicationCluster> before)
+      throws IOException {
+    SoftAssertions all = new SoftAssertions();
+    for (int i = 0, count = 1; i < count; i++) {
+      refusals.clear();
+      try (ApplicationCluster cluster = cluster(3, "pekko-raft.coordination.start = at-once")) {
+        before.accept(cluster);
+        List<Path> files =
+            files(cluster, "a", DATA).keySet().stream()
+                .filter(file -> !file.toString().matches(".*/(set-aside-|group-coordination).*"))
+                .filter(
+                    file ->
+                        damage == Damage.REMOVED
+                            || !(file.endsWith("STARTED") || file.endsWith("RETURNED")))
+                .toList();
+        count = files.size();
+        restart(cluster, "a", files.get(i), damage);
+        all.assertThatCode(() -> countsAgain(cluster))
+            .as("%s", files.get(i))
+            .doesNotThrowAnyException();
+      }
+    }
+    all.assertAll();
+  }
+
+  @Tag("sweep")
+  @Test
+  void the_power_goes_while_the_identity_is_replaced() {
+    for (int calls = 1; calls <= 25; calls++) {
+      try (ApplicationCluster cluster = cluster(3, "")) {
+        int more = calls;
+        cluster.crash("a");
+        atStart.add(() -> Damage.FLIPPED.to(DISK, DATA.resolve("IDENTITY")));
+        atStart.add(() -> cluster.machine("a").disk().losePowerAfter(more));
+        cluster.start("a");
+        cluster.await("the power goes", Duration.ofSeconds(20), () -> !cluster.isRunning("a"));
+        refusals.clear();
+        cluster.start("a");
+        cluster.elapse(Duration.ofSeconds(2));
+        countsAgain(cluster);
+      }
+    }
+  }
+}
