@@ -189,6 +189,11 @@ final class DataDirectory implements AutoCloseable {
 
   /** The directories in this one that hold what was set aside of a group. Blocks. */
   List<String> setAside(String name) throws IOException {
+    return setAside(provider, path, name);
+  }
+
+  static List<String> setAside(StorageProvider provider, Path path, String name)
+      throws IOException {
     Pattern ofGroup = Pattern.compile(Pattern.quote(SET_ASIDE + name) + "-[0-9a-f]{16}");
     return provider.directories(path).stream()
         .filter(directory -> ofGroup.matcher(directory).matches())

@@ -14,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -40,21 +42,16 @@ final class LostGroup {
    * @throws OperatorException if the group cannot go on from any of them
    */
   static LostGroup of(List<Part> parts) {
-    GroupIdentity newest = parts.get(0).group();
-    for (Part part : parts) {
-      newest = newest.isReplacedBy(part.group()) ? part.group() : newest;
-    }
-    for (Part part : parts) {
-      if (!part.group().equals(newest)) {
-        throw OperatorException.refused(
-            "%s has %s, and others have %s, which is another group: name only directories of one"
-                .formatted(part.id(), part.group(), newest));
-      }
-    }
-    List<Part> ranked = parts.stream().sorted(Comparator.comparing(Part::last).reversed()).toList();
+    GroupIdentity newest = identity(parts);
+    List<Part> others = parts.stream().filter(part -> !part.group().equals(newest)).toList();
+    List<Part> ranked =
+        parts.stream()
+            .filter(part -> part.group().equals(newest))
+            .sorted(Comparator.comparing(Part::last).reversed())
+            .toList();
     Part best = ranked.stream().filter(part -> part.defect().isEmpty()).findFirst().orElse(null);
     boolean isDamaged = ranked.stream().anyMatch(part -> !part.defect().isEmpty());
-    Part joined = isDamaged ? JoinedLog.of(ranked) : null;
+    Part joined = isDamaged ? JoinedLog.of(ranked, others) : null;
     if (joined != null && (best == null || joined.last().compareTo(best.last()) > 0)) {
       best = joined;
     }
@@ -66,6 +63,34 @@ final class LostGroup {
             .formatted(
                 newest.group(),
                 ranked.stream().map(part -> part.id() + ": " + part.defect()).toList()));
+  }
+
+  /**
+   * @throws OperatorException if the present members are of several groups, or nothing says of
+   *     which
+   */
+  private static GroupIdentity identity(List<Part> parts) {
+    List<Part> known = parts.stream().filter(Part::knowsGroup).toList();
+    if (known.isEmpty()) {
+      throw OperatorException.refused(
+          "the group '%s' cannot go on from any of these: no log says any more how it was formed"
+              .formatted(parts.get(0).group().group()));
+    }
+    List<Part> present = known.stream().filter(part -> !part.former()).toList();
+    GroupIdentity newest = (present.isEmpty() ? known : present).get(0).group();
+    for (Part part : known) {
+      newest = newest.isReplacedBy(part.group()) ? part.group() : newest;
+    }
+    for (Part part : known) {
+      boolean isLeftBehind =
+          part.former() && (!present.isEmpty() || part.group().isReplacedBy(newest));
+      if (!part.group().equals(newest) && !isLeftBehind) {
+        throw OperatorException.refused(
+            "%s has %s, and others have %s, which is another group: name only directories of one"
+                .formatted(part.id(), part.group(), newest));
+      }
+    }
+    return newest;
   }
 
   String name() {
@@ -89,7 +114,7 @@ final class LostGroup {
   /** Above all that a member of the lost majority can have reached. */
   long term() {
     long newest = ranked.stream().mapToLong(part -> part.state().term()).max().orElse(0);
-    return GroupAnew.termAfter(newest);
+    return GroupAnew.termAfter(Math.max(newest, best.last().term()));
   }
 
   // --- for people
@@ -103,9 +128,9 @@ final class LostGroup {
           "  %s %s has entries to %d of term %d%s%s"
               .formatted(
                   part.equals(best) ? "*" : " ",
-                  part.id(),
-                  part.last().index(),
-                  part.last().term(),
+                  part.id() + (part.former() ? " (set aside)" : ""),
+                  part.newest().index(),
+                  part.newest().term(),
                   part.whole() ? "" : "; it cannot take part as it is",
                   part.defect().isEmpty() ? "" : "; it cannot be used: " + part.defect()));
     }
@@ -117,8 +142,8 @@ final class LostGroup {
                 source(),
                 best.last().index(),
                 committed == 0 ? "" : "; those to %d were confirmed".formatted(committed)));
-    Part newest = ranked.get(0);
-    if (newest.last().compareTo(best.last()) > 0) {
+    Part newest = Collections.max(ranked, Comparator.comparing(Part::newest));
+    if (newest.newest().compareTo(best.last()) > 0) {
       lines.add(
           "  lost: entries after %d, of which %s knows; some may have been confirmed"
               .formatted(best.last().index(), newest.id()));
@@ -135,7 +160,10 @@ final class LostGroup {
     return ranked.contains(best)
         ? best.id().value()
         : "what is intact of "
-            + ranked.stream().map(part -> part.id().value()).collect(Collectors.joining(", "));
+            + ranked.stream()
+                .map(part -> part.id().value())
+                .distinct()
+                .collect(Collectors.joining(", "));
   }
 
   // --- the new beginning
@@ -161,7 +189,8 @@ final class LostGroup {
   private void keepSnapshot(GroupDirectory directory) throws IOException {
     SnapshotDescriptor snapshot = best.state().snapshot();
     if (snapshot != null && snapshot.hasState()) {
-      keep(best.snapshots(), directory.snapshots(), snapshot.file());
+      Path from = Objects.requireNonNull(best.snapshots().at(snapshot.index())).directory();
+      keep(from, directory.snapshots(), snapshot.file());
     }
   }
 

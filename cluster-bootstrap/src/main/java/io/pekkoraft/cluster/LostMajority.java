@@ -7,6 +7,7 @@ import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.snapshot.SnapshotInspection;
 import io.pekkoraft.persistence.wal.OfflineLog;
+import io.pekkoraft.persistence.wal.WalDamagedException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -27,10 +28,12 @@ import java.util.function.LongSupplier;
 public final class LostMajority implements AutoCloseable {
   private final List<Survivor> survivors;
   private final List<LostGroup> groups;
+  private final PrintStream err;
 
-  private LostMajority(List<Survivor> survivors, List<LostGroup> groups) {
+  private LostMajority(List<Survivor> survivors, List<LostGroup> groups, PrintStream err) {
     this.survivors = survivors;
     this.groups = groups;
+    this.err = err;
   }
 
   /**
@@ -47,7 +50,7 @@ public final class LostMajority implements AutoCloseable {
       for (Path directory : directories) {
         survivors.add(Survivor.open(directory, err));
       }
-      return new LostMajority(survivors, groups(survivors));
+      return new LostMajority(survivors, groups(survivors), err);
     } catch (IOException | RuntimeException refused) {
       closeAll(survivors);
       throw refused;
@@ -146,7 +149,15 @@ public final class LostMajority implements AutoCloseable {
   private void keepOthers(Path into, OfflineLog log) throws IOException {
     Path journal = directory().resolve(StoreDirectories.JOURNAL);
     if (Files.exists(journal)) {
-      log.copyFrom(journal, id -> !JournalSettings.isOfGroup(id));
+      try {
+        log.copyFrom(journal, id -> !JournalSettings.isOfGroup(id));
+      } catch (WalDamagedException nothingLeft) {
+        err.println(
+            journal
+                + " cannot be read: events of the application's own persistent actors are lost, if"
+                + " it had any. "
+                + nothingLeft.getMessage());
+      }
     }
     Path from = directory().resolve(StoreDirectories.DESCRIPTORS);
     if (Files.exists(from)) {

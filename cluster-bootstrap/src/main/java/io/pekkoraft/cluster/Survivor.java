@@ -1,18 +1,26 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.cluster.formation.FormationActor;
+import io.pekkoraft.cluster.formation.FormationEvent;
+import io.pekkoraft.cluster.formation.FormationSerializer;
+import io.pekkoraft.cluster.formation.Proposal;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.DurableText;
-import io.pekkoraft.persistence.snapshot.SnapshotFileInspection;
+import io.pekkoraft.persistence.tool.LogOwner;
 import io.pekkoraft.persistence.tool.StoredLog;
+import io.pekkoraft.persistence.wal.LogInspection;
+import io.pekkoraft.persistence.wal.WalException;
 import io.pekkoraft.state.LogRecovery;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
@@ -21,17 +29,18 @@ import java.io.PrintStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data directory of a stopped process, or a copy of it, and what it has of each group. Nothing
  * in it is changed, and no process can use it while it is open here.
  */
 final class Survivor implements AutoCloseable {
-  private static final String NO_SNAPSHOT = "its snapshot ";
-
-  /** Incarnation of an owner whose own files do not say it: each log in the directory counts. */
+  /** In the place of an incarnation that no file says any more. */
   private static final long UNKNOWN = 0;
 
   private final Path path;
@@ -45,7 +54,7 @@ final class Survivor implements AutoCloseable {
    * @param owner whose it is
    * @param incarnation of the member
    * @param founded the members that the group was formed with
-   * @param snapshots the directory of the snapshot files
+   * @param former true if another member has taken its place in the directory
    * @param entries all that can be read of the log, also such as were cut off, if it is damaged
    * @param whole false if it lacks what it had acknowledged, or is damaged: the member would not
    *     count if it were started
@@ -58,12 +67,22 @@ final class Survivor implements AutoCloseable {
       Configuration founded,
       NodeState state,
       List<LogEntry> entries,
-      Path snapshots,
+      LeftSnapshots snapshots,
+      boolean former,
       boolean whole,
       String defect) {
-    /** Whether the group can go on from its snapshot, if there is one. */
-    boolean hasSnapshot() {
-      return state.snapshot() != null && !defect.startsWith(NO_SNAPSHOT) && !owner.witness();
+    /** False if it may be of any group of this name. */
+    boolean knowsGroup() {
+      return group.incarnation() != UNKNOWN;
+    }
+
+    /** The newest entry that it knows of, also behind a gap. */
+    LogPosition newest() {
+      return defect.isEmpty()
+          ? last()
+          : entries.stream()
+              .map(LogEntry::position)
+              .reduce(last(), BinaryOperator.maxBy(LogPosition::compareTo));
     }
 
     NodeId id() {
@@ -99,16 +118,51 @@ final class Survivor implements AutoCloseable {
     }
     boolean opened = false;
     try {
-      List<StoredLog> logs = StoredLog.in(path, err);
+      List<StoredLog> logs = StoredLog.in(path, Survivor::founded, err);
       LocalNode owner = owner(path, files, logs, err);
       Survivor survivor = new Survivor(path, files, owner, parts(path, files, owner, logs, err));
       opened = true;
       return survivor;
+    } catch (WalException unusable) {
+      throw OperatorException.refused(path + " cannot be read: " + unusable.getMessage());
     } finally {
       if (!opened) {
         files.close();
       }
     }
+  }
+
+  /**
+   * Of a log that does not say it any more: its member has noted the group when that was formed.
+   */
+  private static Founded founded(String id, LogInspection log) throws IOException {
+    LogOwner owner = LogOwner.of(id);
+    NodeId node = NodeId.of(owner.node());
+    FormationSerializer serializer = new FormationSerializer();
+    List<Object> events = new ArrayList<>();
+    for (String formation : FormationActor.persistenceIdsBeside(id)) {
+      log.replay(
+          formation, 0, one -> events.add(serializer.fromBinary(one.payload(), one.manifest())));
+    }
+    for (Object event : events) {
+      Proposal proposal = proposal(event);
+      if (proposal != null) {
+        return new Founded(proposal.group(), node, UNKNOWN, proposal.configuration());
+      }
+    }
+    GroupIdentity any = new GroupIdentity(owner.cluster(), JournalSettings.groupOf(id), UNKNOWN);
+    return new Founded(
+        any, node, UNKNOWN, new Configuration(List.of(new Member(node, UNKNOWN, ""))));
+  }
+
+  private static @Nullable Proposal proposal(Object event) {
+    if (event instanceof FormationEvent.Promised promised) {
+      return promised.proposal();
+    }
+    if (event instanceof FormationEvent.Formed formed) {
+      return formed.proposal();
+    }
+    return event instanceof FormationEvent.Joins joins ? joins.proposal() : null;
   }
 
   /** Also if the file that says it is damaged: each log in it says it, too. */
@@ -152,34 +206,40 @@ final class Survivor implements AutoCloseable {
       ownerIs = UNKNOWN;
     }
     List<Part> parts = new ArrayList<>();
+    Map<String, LeftSnapshots> ofGroups = new HashMap<>();
     for (StoredLog stored : logs) {
       Founded founded = stored.log().founded();
       String group = founded.group().group();
       long present = incarnations.getOrDefault(group, ownerIs);
-      if (founded.nodeIncarnation() == present || present == UNKNOWN) { // or what it was before
-        Path snapshots =
-            path.resolve(DataDirectory.GROUP + group).resolve(GroupDirectory.SNAPSHOTS);
-        NodeState state =
-            stored.whole() ? LogRecovery.recover(stored.log()) : withoutLog(stored.log());
-        String defect =
-            owner.witness()
-                ? "a witness has no commands"
-                : defect(state, snapshots) + (stored.whole() ? "" : "its log is damaged");
-        parts.add(
-            new Part(
-                owner,
-                founded.group(),
-                founded.nodeIncarnation(),
-                founded.configuration(),
-                state,
-                entries(stored.log()),
-                snapshots,
-                stored.whole()
-                    && !stored.log().needsReadmission()
-                    && ownerIs != UNKNOWN
-                    && (owner.witness() || defect.isEmpty()),
-                defect));
+      long own = founded.nodeIncarnation();
+      boolean former = own != present && own != UNKNOWN && present != UNKNOWN;
+      LeftSnapshots snapshots = ofGroups.get(group);
+      if (snapshots == null) {
+        snapshots = new LeftSnapshots(path, group, err);
+        ofGroups.put(group, snapshots);
       }
+      NodeState state =
+          stored.whole() ? LogRecovery.recover(stored.log()) : withoutLog(stored.log());
+      String defect =
+          owner.witness() || isOfWitness(stored.log())
+              ? "a witness has no commands"
+              : stored.whole() ? defect(state, snapshots) : "its log is damaged";
+      parts.add(
+          new Part(
+              owner,
+              founded.group(),
+              own,
+              founded.configuration(),
+              state,
+              entries(stored.log()),
+              snapshots,
+              former,
+              stored.whole()
+                  && !former
+                  && !stored.log().needsReadmission()
+                  && ownerIs != UNKNOWN
+                  && (owner.witness() || defect.isEmpty()),
+              defect));
     }
     return parts;
   }
@@ -202,18 +262,15 @@ final class Survivor implements AutoCloseable {
     return state;
   }
 
-  private static String defect(NodeState state, Path snapshots) {
+  private static String defect(NodeState state, LeftSnapshots snapshots) {
     SnapshotDescriptor snapshot = state.snapshot();
     if (snapshot == null || !snapshot.hasState()) {
       return "";
     }
-    try (DirectoryStorage storage = DirectoryStorage.openExisting(snapshots)) {
-      SnapshotFileInspection.File file = SnapshotFileInspection.inspect(storage, snapshot.file());
-      boolean same = file.contentHash().equals(snapshot.contentHash());
-      return same ? "" : NO_SNAPSHOT + snapshot.file() + " is damaged: " + file.defect() + ". ";
-    } catch (IOException lost) {
-      return NO_SNAPSHOT + "cannot be read: " + lost + ". ";
-    }
+    LeftSnapshots.Intact found = snapshots.at(snapshot.index());
+    return found != null && found.file().contentHash().equals(snapshot.contentHash())
+        ? ""
+        : "its snapshot " + snapshot.file() + " is damaged or lost";
   }
 
   Path path() {

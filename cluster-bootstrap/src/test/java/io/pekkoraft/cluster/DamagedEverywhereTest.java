@@ -18,11 +18,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * All members of a group are damaged, at random: each part of what they have stored on one of them.
@@ -71,14 +74,13 @@ class DamagedEverywhereTest {
       }
     }
 
-    /** A file of the state is worth nothing without the one that says what it is. */
     private void findSnapshots(Path data) throws IOException {
       String descriptors = "snapshot-descriptors";
       try (DirectoryStorage files = DirectoryStorage.openExisting(data.resolve(descriptors))) {
         for (SnapshotInspection.Snapshot one : SnapshotInspection.inspect(files)) {
           if (JournalSettings.isOfGroup(one.persistenceId())) {
             String group = JournalSettings.groupOf(one.persistenceId());
-            add("snapshot of " + group, data, descriptors + "/" + one.file(), 60);
+            add("descriptor of " + group, data, descriptors + "/" + one.file(), 60);
           }
         }
       }
@@ -86,12 +88,17 @@ class DamagedEverywhereTest {
 
     /** Changes a bit of each part, on one member. */
     void damage(Random random) throws IOException {
-      for (Map<String, List<Place>> part : places.values()) {
-        for (Place place : part.getOrDefault(IDS.get(random.nextInt(IDS.size())), List.of())) {
-          byte[] bytes = Files.readAllBytes(place.file());
-          bytes[(int) place.offset()] ^= 1;
-          Files.write(place.file(), bytes);
-        }
+      for (String part : places.keySet()) {
+        damage(part, IDS.get(random.nextInt(IDS.size())));
+      }
+    }
+
+    void damage(String part, String member) throws IOException {
+      for (Place place :
+          Objects.requireNonNull(places.get(part), part).getOrDefault(member, List.of())) {
+        byte[] bytes = Files.readAllBytes(place.file());
+        bytes[(int) place.offset()] ^= 1;
+        Files.write(place.file(), bytes);
       }
     }
   }
@@ -118,6 +125,10 @@ class DamagedEverywhereTest {
                 : "event " + record.sequenceNr();
         String part = JournalSettings.groupOf(record.persistenceId()) + ", " + what;
         parts.add(part, data, "journal/" + record.file(), record.offset() + 40);
+      } else if (record.payload().length > 0 && JournalSettings.isOfGroup(record.persistenceId())) {
+        String part =
+            JournalSettings.groupOf(record.persistenceId()) + ", formation " + record.sequenceNr();
+        parts.add(part, data, "journal/" + record.file(), record.offset() + 40);
       }
     }
 
@@ -132,7 +143,7 @@ class DamagedEverywhereTest {
    *
    * @param without so many of the last ones
    */
-  private static Map<String, String> ends(Path data, int without) throws IOException {
+  static Map<String, String> ends(Path data, int without) throws IOException {
     Map<String, String> ends = new TreeMap<>();
     PrintStream err = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
     try (Survivor survivor = Survivor.open(data, err)) {
@@ -142,6 +153,73 @@ class DamagedEverywhereTest {
       }
     }
     return ends;
+  }
+
+  private LostMajority look() throws IOException {
+    return LostMajorityTest.look(IDS.stream().map(directory::resolve).toArray(Path[]::new));
+  }
+
+  /**
+   * @param damage as in "part: a b; other part: c"
+   */
+  private void damage(String damage) throws IOException {
+    Parts parts = new Parts();
+    for (String id : IDS) {
+      parts.findIn(directory.resolve(id));
+    }
+    for (String one : damage.split("; ", -1)) {
+      String[] partAndMembers = one.split(": ", -1);
+      for (String member : partAndMembers[1].split(" ", -1)) {
+        parts.damage(partAndMembers[0], member);
+      }
+    }
+  }
+
+  private void goesOnWith(Map<String, String> sound) throws IOException {
+    Path anew = directory.resolve("anew");
+    try (LostMajority lost = look()) {
+      lost.startAnew(anew, new Random(1)::nextLong);
+    }
+    assertThat(LostMajorityTest.verified(anew)).isEmpty();
+    assertThat(ends(anew, 1)).isEqualTo(sound);
+  }
+
+  /** The snapshots of 'kv' end at 105 on a, 101 on b and 103 on c. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "snapshot of kv: a; descriptor of kv: b; kv, entry 104: c",
+        "snapshot of kv: a; descriptor of kv: b; kv, entry 104: c; kv, formation 1: b; kv,"
+            + " formation 2: b",
+        "snapshot of kv: a c; descriptor of kv: b",
+        "descriptor of kv: a b c"
+      })
+  void a_lost_descriptor_takes_neither_the_log_nor_the_snapshot_with_it(String damage)
+      throws IOException {
+    StoredDataTest.unpack(directory);
+    Map<String, String> sound = ends(directory.resolve("a"), 0);
+    damage(damage);
+    goesOnWith(sound);
+  }
+
+  @Test
+  void the_last_snapshot_counts_although_its_log_is_gone() throws IOException {
+    StoredDataTest.unpack(directory);
+    Map<String, String> sound = ends(directory.resolve("a"), 0);
+    damage("snapshot of kv: b c");
+    try (Stream<Path> files = Files.list(directory.resolve("a/journal"))) {
+      files.filter(file -> file.toString().endsWith(".wal")).toList().forEach(Damage.EMPTIED::to);
+    }
+    goesOnWith(sound);
+  }
+
+  @Test
+  void the_plan_names_what_is_lost_behind_an_entry_that_is_damaged_on_all() throws IOException {
+    StoredDataTest.unpack(directory);
+    damage("kv, entry 107: a b c");
+    try (LostMajority lost = look()) {
+      assertThat(lost.describe()).anyMatch(line -> line.startsWith("  lost: entries after 106,"));
+    }
   }
 
   @Test

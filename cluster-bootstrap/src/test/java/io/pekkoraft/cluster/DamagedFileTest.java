@@ -10,6 +10,7 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.SimulatedStorageProvider;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -24,9 +26,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever befalls a file of its data directory, a member counts again without a person. */
 class DamagedFileTest {
@@ -139,6 +143,43 @@ class DamagedFileTest {
       assertThat(refusals.get(0).exitCode()).isEqualTo(OperatorException.REFUSED);
       assertThat(files(cluster, "a", DATA).keySet()).isEqualTo(before);
     }
+  }
+
+  /** Damage shows at a start, and by then each member has set its data aside. */
+  @ParameterizedTest
+  @ValueSource(strings = {"IDENTITY", "journal/store"})
+  void when_all_wait_to_come_back_the_groups_start_anew_from_what_is_set_aside(
+      String file, @TempDir Path copies) throws IOException {
+    List<Path> survivors = new ArrayList<>();
+    Map<String, String> sound;
+    try (ApplicationCluster cluster = cluster(3, "")) {
+      sound = DamagedEverywhereTest.ends(copy(cluster, "b", copies.resolve("sound")), 0);
+      cluster.names().forEach(cluster::crash);
+      for (String name : cluster.names()) {
+        atStart.add(() -> Damage.FLIPPED.to(DISK, DATA.resolve(file)));
+        cluster.start(name);
+      }
+      cluster.elapse(Duration.ofSeconds(3));
+      for (String name : cluster.names()) {
+        assertThat(status(cluster, name, "counter").reason()).contains("is to come back");
+        survivors.add(copy(cluster, name, copies.resolve(name)));
+      }
+    }
+    Path anew = copies.resolve("anew");
+    try (LostMajority lost = LostMajorityTest.look(survivors.toArray(Path[]::new))) {
+      lost.startAnew(anew, new Random(1)::nextLong);
+    }
+    assertThat(LostMajorityTest.verified(anew)).isEmpty();
+    assertThat(DamagedEverywhereTest.ends(anew, 1)).hasSize(2).isEqualTo(sound);
+  }
+
+  private static Path copy(ApplicationCluster cluster, String name, Path into) throws IOException {
+    for (Map.Entry<Path, byte[]> file : files(cluster, name, DATA).entrySet()) {
+      Path copy = into.resolve(DATA.relativize(file.getKey()));
+      Files.createDirectories(copy.getParent());
+      Files.write(copy, file.getValue());
+    }
+    return into;
   }
 
   @Tag("sweep")

@@ -56,6 +56,8 @@ public final class FormationActor
 
   private static final Logger LOG = LoggerFactory.getLogger(FormationActor.class);
 
+  private static final String FORMATION = "|formation";
+
   /** Statements of nodes that are not listed: kept for the message only, so few are enough. */
   private static final int MAX_UNLISTED = 16;
 
@@ -118,7 +120,12 @@ public final class FormationActor
         + "|"
         + identity.node()
         + (returns ? JournalSettings.suffix(identity.incarnation()) : "")
-        + "|formation";
+        + FORMATION;
+  }
+
+  /** Those that the member with this log can have used: if it has come back, and if not. */
+  public static List<String> persistenceIdsBeside(String log) {
+    return List.of(log + FORMATION, log.replaceFirst("#.*", "") + FORMATION);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.pekkoraft.persistence.tool;
 
+import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.persistence.RecoveredLog;
+import io.pekkoraft.persistence.wal.LogInspection;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -16,15 +18,24 @@ import java.util.List;
  */
 public record StoredLog(String persistenceId, RecoveredLog log, boolean whole) {
 
+  /** Says whose a log is that has lost both its first event and its descriptor. */
+  public interface Founder {
+    /**
+     * @param log where it stands, ready to replay
+     */
+    Founded of(String persistenceId, LogInspection log) throws IOException;
+  }
+
   /**
-   * All that can be said whose they are, of all groups; changes nothing.
+   * Those of all groups, also such as were set aside; changes nothing.
    *
    * @param err is told what is wrong with the damaged ones
    * @throws IOException if the directory is in use, or cannot be read
    */
-  public static List<StoredLog> in(Path dataDirectory, PrintStream err) throws IOException {
+  public static List<StoredLog> in(Path dataDirectory, Founder founder, PrintStream err)
+      throws IOException {
     List<StoredLog> found = new ArrayList<>();
-    new StoredMembers(err, found::add).read(dataDirectory);
+    new StoredMembers(err, found, founder).read(dataDirectory);
     return found;
   }
 }

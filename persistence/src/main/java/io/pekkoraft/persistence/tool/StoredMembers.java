@@ -16,6 +16,7 @@ import io.pekkoraft.persistence.RecoveryCheck;
 import io.pekkoraft.persistence.StoreDirectories;
 import io.pekkoraft.persistence.StoredSnapshot;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.snapshot.SnapshotInspection;
 import io.pekkoraft.persistence.snapshot.SnapshotInspection.Snapshot;
 import io.pekkoraft.persistence.wal.LogInspection;
@@ -33,7 +34,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,8 @@ final class StoredMembers {
   private static final JournalSerializer SERIALIZER = new JournalSerializer();
 
   private final PrintStream err;
-  private final @Nullable Consumer<StoredLog> found;
+  private final @Nullable List<StoredLog> found;
+  private final StoredLog.@Nullable Founder founder;
   private final Map<String, Descriptor> descriptors = new HashMap<>();
   private final List<NeededSnapshot> needed = new ArrayList<>();
   private final Set<String> groups = new HashSet<>();
@@ -59,15 +60,17 @@ final class StoredMembers {
   private record Descriptor(long sequenceNr, StoredSnapshot stored) {}
 
   StoredMembers(PrintStream err) {
-    this(err, null);
+    this(err, null, null);
   }
 
   /**
    * @param found is given each log, of a damaged one what is left; null if nobody wants them
    */
-  StoredMembers(PrintStream err, @Nullable Consumer<StoredLog> found) {
+  StoredMembers(
+      PrintStream err, @Nullable List<StoredLog> found, StoredLog.@Nullable Founder founder) {
     this.err = err;
     this.found = found;
+    this.founder = founder;
   }
 
   /** Takes all that the stores of a data directory hold. */
@@ -85,8 +88,29 @@ final class StoredMembers {
         if (log.isLog()) {
           read(log);
         }
+        if (found != null) {
+          readRemains(storage, found);
+        }
       }
     }
+  }
+
+  /** What no start reads: logs that were set aside, and descriptors whose log is gone. */
+  private void readRemains(Storage journal, List<StoredLog> logs) throws IOException {
+    opens = false;
+    for (SetAsideLog files : SetAsideLog.allIn(journal)) {
+      LogInspection log = LogInspection.of(files);
+      if (log.isLog()) {
+        read(log);
+      }
+    }
+    descriptors.forEach(
+        (id, descriptor) -> {
+          if (logs.stream().noneMatch(log -> log.persistenceId().equals(id))) {
+            StoredSnapshot stored = descriptor.stored();
+            logs.add(pieces(id, stored.founded(), stored.snapshot(), List.of()));
+          }
+        });
   }
 
   /** The exit code for what was found so far; all of it was said. */
@@ -190,7 +214,7 @@ final class StoredMembers {
         return;
       }
       if (found != null) {
-        found.accept(new StoredLog(id.id(), recovered, opens));
+        found.add(new StoredLog(id.id(), recovered, opens));
       }
       if (recovered.needsReadmission()) {
         throw Readmission.ofLostLog();
@@ -220,10 +244,10 @@ final class StoredMembers {
     }
   }
 
-  /** Of a damaged log, all that can be read, unless nothing says whose it is. */
+  /** Of a damaged log, all that can be read. */
   private void tellPieces(LogInspection log, PersistenceId id, @Nullable Descriptor descriptor)
       throws IOException {
-    if (found == null) {
+    if (found == null || founder == null) {
       return;
     }
     @Nullable Founded[] founded = {descriptor == null ? null : descriptor.stored().founded()};
@@ -244,11 +268,13 @@ final class StoredMembers {
           }
         });
     Founded owner = founded[0];
-    if (owner != null) {
-      SnapshotDescriptor snapshot = descriptor == null ? null : descriptor.stored().snapshot();
-      found.accept(
-          new StoredLog(id.id(), new RecoveredLog(owner, snapshot, batches, false), false));
-    }
+    SnapshotDescriptor snapshot = descriptor == null ? null : descriptor.stored().snapshot();
+    found.add(pieces(id.id(), owner == null ? founder.of(id.id(), log) : owner, snapshot, batches));
+  }
+
+  private static StoredLog pieces(
+      String id, Founded owner, @Nullable SnapshotDescriptor snapshot, List<LogBatch> batches) {
+    return new StoredLog(id, new RecoveredLog(owner, snapshot, batches, false), false);
   }
 
   private static JournalEvent decoded(LogInspection.Entry event) {
