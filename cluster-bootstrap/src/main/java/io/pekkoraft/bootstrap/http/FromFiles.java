@@ -63,7 +63,8 @@ final class FromFiles<T> implements Supplier<T> {
     return made;
   }
 
-  private void look() {
+  /** Reads the files now. */
+  synchronized void look() {
     try {
       List<byte[]> now = read(files);
       if (!Arrays.deepEquals(now.toArray(), contents.toArray())) {

@@ -6,10 +6,14 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.SignatureException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
@@ -113,7 +117,12 @@ public final class HttpProtection {
       throws IOException, GeneralSecurityException {
     KeyStore own = KeyStore.getInstance("PKCS12");
     own.load(null, null);
-    own.setKeyEntry("node", key(files.get(1)), NO_PASSWORD, certificates(files.get(0)));
+    PrivateKey key = key(files.get(1));
+    Certificate[] chain = certificates(files.get(0));
+    if (!isPair(key, chain[0].getPublicKey())) {
+      throw new IllegalArgumentException("the key is not that of the first certificate");
+    }
+    own.setKeyEntry("node", key, NO_PASSWORD, chain);
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(own, NO_PASSWORD);
     KeyStore trusted = KeyStore.getInstance("PKCS12");
@@ -129,6 +138,28 @@ public final class HttpProtection {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys.getKeyManagers(), files.size() > 2 ? trust.getTrustManagers() : null, null);
     return context;
+  }
+
+  /** A key store takes any two, and then every handshake fails. */
+  private static boolean isPair(PrivateKey key, PublicKey certified)
+      throws GeneralSecurityException {
+    Signature signature =
+        Signature.getInstance(
+            switch (key.getAlgorithm()) {
+              case "RSA" -> "SHA256withRSA";
+              case "EC" -> "SHA256withECDSA";
+              default -> key.getAlgorithm();
+            });
+    signature.initSign(key);
+    signature.update((byte) 0);
+    byte[] signed = signature.sign();
+    try {
+      signature.initVerify(certified);
+      signature.update((byte) 0);
+      return signature.verify(signed);
+    } catch (InvalidKeyException | SignatureException ofAnotherKind) {
+      return false;
+    }
   }
 
   private static PrivateKey key(byte[] pem) throws GeneralSecurityException {

@@ -17,6 +17,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -96,9 +97,22 @@ class HttpProtectionTest {
     file("token", "other");
     await(() -> put(client, address, "other") == 204);
     assertThat(put(client, address, "sesame")).isEqualTo(401);
+  }
 
-    file("token", "");
-    assertThat(put(client, address, "other")).as("an empty file is no token").isEqualTo(204);
+  @Test
+  void a_file_that_cannot_be_used_leaves_the_one_before_in_use() throws IOException {
+    Path file = file("number", "1");
+    FromFiles<Integer> number =
+        new FromFiles<>(List.of(file), all -> Integer.valueOf(new String(all.get(0), US_ASCII)));
+    file("number", "");
+    number.look();
+    assertThat(number.get()).isEqualTo(1);
+    Files.delete(file);
+    number.look();
+    assertThat(number.get()).isEqualTo(1);
+    file("number", "2");
+    number.look();
+    assertThat(number.get()).isEqualTo(2);
   }
 
   @Test
@@ -118,6 +132,8 @@ class HttpProtectionTest {
     KeyStore next = newKey("next");
     assertThatThrownBy(() -> get(client(next, null), address)).isInstanceOf(IOException.class);
     file("node.key", key(next)); // for a moment the two do not belong together
+    assertThatThrownBy(() -> HttpProtection.of(null, certificate, key, authorities))
+        .hasMessageContaining("the key is not that of the first certificate");
     file("node.crt", certificate(next));
     await(() -> get(client(next, null), address) == 200);
   }
