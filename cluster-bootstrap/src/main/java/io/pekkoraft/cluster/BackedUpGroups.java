@@ -5,10 +5,8 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.persistence.StoreDirectories;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
-import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
@@ -191,25 +189,25 @@ public final class BackedUpGroups {
 
   private void write(NodeId node, String cluster, Path into, LongSupplier random)
       throws IOException {
-    DirectoryAnew.requireEmpty(into);
     String ofBackups = groups.values().iterator().next().header().group().cluster();
     String name = cluster.isEmpty() ? ofBackups : cluster;
-    try (DataDirectory data =
-            DataDirectory.open(new DirectoryStorageProvider(), into, name, node, random);
-        OfflineLog log = OfflineLog.create(into.resolve(StoreDirectories.JOURNAL))) {
-      for (Backup backup : groups.values()) {
-        GroupIdentity before = backup.header().group();
-        GroupDirectory directory = data.group(before.group());
-        NodeState state = state(directory, backup);
-        GroupAnew.write(
-            directory,
-            log,
-            new GroupIdentity(name, before.group(), before.incarnation())
-                .startedAnew(random.getAsLong()),
-            "",
-            state,
-            GroupAnew.termAfter(backup.header().last().term()));
-      }
+    DirectoryAnew.write(into, name, node, random, (data, log) -> writeGroups(data, log, random));
+  }
+
+  private void writeGroups(DataDirectory data, OfflineLog log, LongSupplier random)
+      throws IOException {
+    for (Backup backup : groups.values()) {
+      GroupIdentity before = backup.header().group();
+      GroupDirectory directory = data.group(before.group());
+      NodeState state = state(directory, backup);
+      GroupAnew.write(
+          directory,
+          log,
+          new GroupIdentity(data.owner().cluster(), before.group(), before.incarnation())
+              .startedAnew(random.getAsLong()),
+          "",
+          state,
+          GroupAnew.termAfter(backup.header().last().term()));
     }
   }
 

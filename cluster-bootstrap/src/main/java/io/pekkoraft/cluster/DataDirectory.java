@@ -87,6 +87,7 @@ final class DataDirectory implements AutoCloseable {
       }
       Storage files = provider.open(directory);
       try {
+        DirectoryAnew.requireFinished(directory, files);
         Ownership found = Ownership.of(provider, directory, files, claim, random);
         return new DataDirectory(
             provider, directory, files, found.owner(), random, found.incarnations());

@@ -1,11 +1,17 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.StoreDirectories;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.DirectoryStorageProvider;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.wal.OfflineLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -16,11 +22,19 @@ final class DirectoryAnew {
   private static final String UNFINISHED = ".anew";
   private static final String KEPT = ".kept-";
 
+  /** A file that is there until all else is. Half a log looks like a whole one, and would serve. */
+  private static final String MARK = "UNFINISHED";
+
   private final Path directory;
 
   /** Writes a data directory. */
   interface Writing {
     void write(Path into) throws IOException;
+  }
+
+  /** Writes the groups into a new data directory. */
+  interface Content {
+    void write(DataDirectory data, OfflineLog log) throws IOException;
   }
 
   DirectoryAnew(Path directory) {
@@ -66,6 +80,38 @@ final class DirectoryAnew {
     DirectoryStorage.sync(Objects.requireNonNull(directory.getParent()));
   }
 
+  /**
+   * Writes a data directory that nobody takes before it is whole. Blocks.
+   *
+   * @param into does not exist yet, or is empty
+   */
+  static void write(Path into, String cluster, NodeId node, LongSupplier random, Content content)
+      throws IOException {
+    requireEmpty(into);
+    try (DataDirectory data =
+        DataDirectory.open(new DirectoryStorageProvider(), into, cluster, node, random)) {
+      data.files().create(MARK).close();
+      data.files().syncDirectory();
+      try (OfflineLog log = OfflineLog.create(into.resolve(StoreDirectories.JOURNAL))) {
+        content.write(data, log);
+      }
+      data.files().delete(MARK);
+      data.files().syncDirectory();
+    }
+  }
+
+  /**
+   * @throws OperatorException if {@link #write} was cut short there
+   */
+  static void requireFinished(Path directory, Storage files) throws IOException {
+    if (files.list().contains(MARK)) {
+      throw DataDirectory.refuse(
+          directory,
+          "is unfinished: bin/raft recover or restore was cut short. Empty it, and give that"
+              + " command again");
+    }
+  }
+
   static boolean isEmpty(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return true;
@@ -78,7 +124,7 @@ final class DirectoryAnew {
   /**
    * @throws OperatorException if there is something in it
    */
-  static void requireEmpty(Path into) throws IOException {
+  private static void requireEmpty(Path into) throws IOException {
     if (!isEmpty(into)) {
       throw OperatorException.configuration(
           into + " is not empty. If a start anew was cut short, delete it and begin again");

@@ -4,7 +4,6 @@ import io.pekkoraft.cluster.Survivor.Part;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.StoreDirectories;
 import io.pekkoraft.persistence.file.DirectoryStorage;
-import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.snapshot.SnapshotInspection;
 import io.pekkoraft.persistence.wal.OfflineLog;
 import io.pekkoraft.persistence.wal.WalDamagedException;
@@ -131,18 +130,18 @@ public final class LostMajority implements AutoCloseable {
    * @param into does not exist yet, or is empty
    */
   public void startAnew(Path into, LongSupplier random) throws IOException {
-    DirectoryAnew.requireEmpty(into);
     LocalNode self = survivors.get(0).owner();
-    Path journal = into.resolve(StoreDirectories.JOURNAL);
-    try (DataDirectory data =
-            DataDirectory.open(
-                new DirectoryStorageProvider(), into, self.cluster(), self.id(), random);
-        OfflineLog log = OfflineLog.create(journal)) {
-      for (LostGroup group : groups) {
-        group.startAnew(data.group(group.name()), log, random.getAsLong());
-      }
-      keepOthers(into, log);
-    }
+    DirectoryAnew.write(
+        into,
+        self.cluster(),
+        self.id(),
+        random,
+        (data, log) -> {
+          for (LostGroup group : groups) {
+            group.startAnew(data.group(group.name()), log, random.getAsLong());
+          }
+          keepOthers(into, log);
+        });
   }
 
   /** An application may have persistent actors of its own in the stores of its process. */

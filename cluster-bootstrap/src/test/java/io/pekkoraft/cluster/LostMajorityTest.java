@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.tool.LogTool;
 import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.Structures;
@@ -19,8 +21,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
@@ -121,6 +126,25 @@ class LostMajorityTest {
       Systems.awaitVoter(again.counter(), "b");
       assertThat(Systems.count(b.counter(), "order 102")).isEqualTo(102);
     }
+  }
+
+  @Test
+  void a_directory_that_was_not_written_to_its_end_is_taken_by_nobody() throws IOException {
+    StoredDataTest.unpack(directory);
+    Path anew = directory.resolve("anew");
+    try (LostMajority lost = look(directory.resolve("a"))) {
+      LongSupplier endsAfterTheFirstGroup = LongStream.of(1, 2).iterator()::nextLong;
+      assertThatThrownBy(() -> lost.startAnew(anew, endsAfterTheFirstGroup))
+          .isInstanceOf(NoSuchElementException.class);
+    }
+    assertThatThrownBy(
+            () ->
+                DataDirectory.open(
+                        new DirectoryStorageProvider(), anew, "stored", NodeId.of("a"), () -> 1)
+                    .close())
+        .hasMessageContaining("was cut short");
+    assertThatThrownBy(() -> look(anew)).hasMessageContaining("was cut short");
+    assertThat(verified(anew)).contains("was cut short");
   }
 
   @Test

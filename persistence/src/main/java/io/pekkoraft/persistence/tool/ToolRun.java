@@ -29,6 +29,7 @@ final class ToolRun {
 
   private static final String IDENTITY = "IDENTITY";
   private static final String INCARNATIONS = "INCARNATIONS";
+  private static final String UNFINISHED = "UNFINISHED";
   private static final String GROUP = "group-";
   private static final String STARTED = "STARTED";
   private static final String SNAPSHOTS = "snapshots";
@@ -78,6 +79,10 @@ final class ToolRun {
     int worst = onIdentity(directory);
     if (worst <= LogTool.DAMAGED && Files.exists(directory.resolve(INCARNATIONS), NOFOLLOW_LINKS)) {
       worst = Math.max(worst, onText(directory, INCARNATIONS));
+    }
+    if (Files.exists(directory.resolve(UNFINISHED), NOFOLLOW_LINKS)) {
+      String why = "a start refuses [" + directory + "]: bin/raft recover or restore was cut short";
+      worst = Math.max(worst, problem(LogTool.DAMAGED, why));
     }
     for (String name : PARTS) {
       Path part = directory.resolve(name);
