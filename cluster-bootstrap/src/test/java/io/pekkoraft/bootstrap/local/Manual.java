@@ -162,8 +162,13 @@ final class Manual implements AutoCloseable {
     return end(begin(command));
   }
 
-  private static String end(Tool tool) throws InterruptedException {
-    assertThat(tool.awaitEnd()).as(tool.said()).isZero();
+  private String end(Tool tool) throws InterruptedException {
+    try {
+      assertThat(tool.awaitEnd()).as(tool.said()).isZero();
+    } catch (AssertionError failed) { // the cause is mostly in another terminal
+      running.forEach(one -> System.out.println("--- pid " + one.pid() + "\n" + one.said()));
+      throw failed;
+    }
     return tool.said();
   }
 
