@@ -109,4 +109,14 @@ class SnapshotPartsActorTest {
       assertThat(in.readAllBytes()).isEqualTo(CONTENT);
     }
   }
+
+  /** Whoever goes on with a transfer begins with the first part, to learn how much is there. */
+  @Test
+  void a_part_that_comes_twice_is_stored_once() throws GeneralSecurityException {
+    SnapshotDescriptor snapshot = snapshot(5);
+    store(snapshot, 0);
+    store(snapshot, PART);
+    assertThat(store(snapshot, 0).nextOffset()).isEqualTo(2 * PART);
+    assertThat(store(snapshot, 2 * PART).complete()).isTrue();
+  }
 }

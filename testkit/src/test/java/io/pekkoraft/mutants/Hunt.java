@@ -13,7 +13,10 @@ final class Hunt {
 
   private final MutantCompiler compiler =
       new MutantCompiler(ROOT, System.getProperty("java.class.path", ""));
-  private final List<Path> more = List.of(ROOT.resolve("persistence/target/test-classes"));
+  private final List<Path> more =
+      List.of(
+          ROOT.resolve("persistence/target/test-classes"),
+          ROOT.resolve("node/target/test-classes"));
 
   /**
    * @param seed that noticed it

@@ -119,7 +119,7 @@ class MutantsTest {
 
   private Map<Mutant, Hunt.Catch> caught(Seeds seeds) throws InterruptedException {
     Map<Mutant, Hunt.Catch> caught = Collections.synchronizedMap(new LinkedHashMap<>());
-    ExecutorService workers = Executors.newFixedThreadPool(2);
+    ExecutorService workers = Executors.newFixedThreadPool(Integer.getInteger("raft.threads", 2));
     try {
       List<Callable<Void>> hunts = new ArrayList<>();
       for (Mutant mutant : mutants) {

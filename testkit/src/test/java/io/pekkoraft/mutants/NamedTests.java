@@ -18,8 +18,8 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
- * Runs tests of the persistence module or of this one, and scenarios, by name, with the classes of
- * a given loader.
+ * Runs tests of this module and of those below it, and scenarios, by name, with the classes of a
+ * given loader.
  */
 final class NamedTests {
   private static final String ROOT = "io.pekkoraft.";
@@ -65,7 +65,7 @@ final class NamedTests {
     String method = test.substring(hash + 1);
     Class<?> type =
         loader.loadClass(
-            (test.startsWith("testkit.") ? ROOT : PERSISTENCE) + test.substring(0, hash));
+            (test.matches("(node|testkit)\\..*") ? ROOT : PERSISTENCE) + test.substring(0, hash));
     List<MethodSelector> selected =
         Arrays.stream(type.getDeclaredMethods())
             .filter(candidate -> candidate.getName().equals(method))
