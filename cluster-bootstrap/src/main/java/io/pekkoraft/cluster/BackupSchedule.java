@@ -4,8 +4,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.node.TimeAndChance;
+import io.pekkoraft.persistence.snapshot.BackupFile;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,12 +55,12 @@ final class BackupSchedule {
    *
    * @param every zero: never
    */
-  record Settings(Duration every, Path directory, int keep) {
+  record Settings(String cluster, Duration every, Path directory, int keep) {
 
     /**
      * @throws OperatorException naming the key that is wrong
      */
-    static Settings of(Config config) {
+    static Settings of(String cluster, Config config) {
       try {
         boolean isOff = config.getString(ROOT + "every").equals(OFF);
         Duration every = isOff ? Duration.ZERO : config.getDuration(ROOT + "every");
@@ -74,7 +76,7 @@ final class BackupSchedule {
         if (keep < 1) {
           throw OperatorException.configuration(ROOT + "keep must be 1 or more.");
         }
-        return new Settings(every, Path.of(directory), keep);
+        return new Settings(cluster, every, Path.of(directory), keep);
       } catch (ConfigException wrong) {
         throw OperatorException.configuration("configuration: " + wrong.getMessage());
       }
@@ -152,9 +154,10 @@ final class BackupSchedule {
       Instant now = Instant.EPOCH.plus(timeOfDayMicros.getAsLong(), ChronoUnit.MICROS);
       Path file = file(name, now);
       Path before = file(name, now.minus(settings.every()));
+      List<Path> present = files(name, BackedUpGroups.SUFFIX);
+      requireOwn(present);
       boolean isThere =
-          backups(name).stream()
-              .anyMatch(one -> one.compareTo(before) > 0 && one.compareTo(file) <= 0);
+          present.stream().anyMatch(one -> one.compareTo(before) > 0 && one.compareTo(file) <= 0);
       if (isThere) {
         return CompletableFuture.completedFuture(null);
       }
@@ -170,27 +173,49 @@ final class BackupSchedule {
     }
   }
 
+  /** Two clusters in one directory would delete, and restore, each other's backups. */
+  private void requireOwn(List<Path> backups) throws IOException {
+    for (int i = backups.size() - 1; i >= 0; i--) {
+      String cluster;
+      try {
+        cluster = BackupFile.header(backups.get(i)).group().cluster();
+      } catch (IOException unreadable) {
+        continue; // the one before says whose they are
+      }
+      if (cluster.equals(settings.cluster())) {
+        return;
+      }
+      throw new IOException(
+          "it has the backups of the cluster '%s': give '%s' another %sdirectory"
+              .formatted(cluster, settings.cluster(), ROOT));
+    }
+  }
+
   /** Their order is that of the times. */
   private Path file(String group, Instant time) {
     return settings.directory().resolve(group + "-" + TIME.format(time) + BackedUpGroups.SUFFIX);
   }
 
   /** Those of a group that were written by a schedule, the newest last. */
-  private List<Path> backups(String group) throws IOException {
+  private List<Path> files(String group, String suffix) throws IOException {
     Pattern ofGroup =
-        Pattern.compile(
-            Pattern.quote(group) + "-\\d{8}T\\d{6}Z" + Pattern.quote(BackedUpGroups.SUFFIX));
+        Pattern.compile(Pattern.quote(group) + "-\\d{8}T\\d{6}Z" + Pattern.quote(suffix));
     try (Stream<Path> files = Files.list(settings.directory())) {
       return files
           .filter(file -> ofGroup.matcher(file.getFileName().toString()).matches())
           .sorted()
           .toList();
+    } catch (NoSuchFileException missing) {
+      throw new IOException("there is no such directory: create or mount it");
     }
   }
 
   private void deleteOld(String group) {
     try {
-      List<Path> present = backups(group);
+      for (Path broken : files(group, BackedUpGroups.SUFFIX + BackupFile.UNFINISHED)) {
+        Files.deleteIfExists(broken); // by the end of a process
+      }
+      List<Path> present = files(group, BackedUpGroups.SUFFIX);
       for (Path old : present.subList(0, Math.max(0, present.size() - settings.keep()))) {
         Files.deleteIfExists(old);
       }

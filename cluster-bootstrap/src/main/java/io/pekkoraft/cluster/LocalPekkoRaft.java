@@ -94,7 +94,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   static LocalPekkoRaft create(ActorSystem<?> system) {
     Config config = system.settings().config();
     NodeConfiguration configuration = NodeConfiguration.of(config);
-    BackupSchedule.Settings backups = BackupSchedule.Settings.of(config);
+    BackupSchedule.Settings backups = BackupSchedule.Settings.of(configuration.cluster(), config);
     OwnAddress address = OwnAddress.of(system);
     address.requireConfigured(configuration);
     requireRemoting(system, configuration);

@@ -124,9 +124,11 @@ class BackupTest {
       Systems.await("it leads", () -> a.leadership() != null);
       BackupSchedule schedule =
           new BackupSchedule(
-              new BackupSchedule.Settings(Duration.ofHours(1), backups, 2),
+              new BackupSchedule.Settings(
+                  status(a).group().cluster(), Duration.ofHours(1), backups, 2),
               () -> Map.of("counter", a),
               micros::get);
+      Files.createFile(backups.resolve("counter-20241003T000000Z.backup.part"));
       List<Path> written = new ArrayList<>();
       for (int i = 0; i < 6; i++) {
         schedule.look().toCompletableFuture().join();
@@ -149,6 +151,15 @@ class BackupTest {
       RaftGroup trial = start(others, "a", "pekko-raft.node.cluster = trial");
       assertThat(Systems.count(trial, "order 2")).isEqualTo(2);
       assertThat(Systems.count(a, "order 3")).as("it goes on by itself").isEqualTo(2);
+
+      List<Path> own = files(backups);
+      Systems.await("it leads", () -> trial.leadership() != null);
+      var same = new BackupSchedule.Settings("trial", Duration.ofHours(1), backups, 2);
+      new BackupSchedule(same, () -> Map.of("counter", trial), micros::get)
+          .look()
+          .toCompletableFuture()
+          .join();
+      assertThat(files(backups)).as("another cluster leaves them alone").isEqualTo(own);
     }
 
     Path newest = Collections.max(files(backups));
@@ -170,12 +181,13 @@ class BackupTest {
   @Test
   void a_schedule_that_cannot_be_kept_is_refused_at_the_start() throws IOException {
     String wanted = Page.of("docs/operations/backup.md").blocks("hocon").get(0);
-    assertThat(BackupSchedule.Settings.of(ConfigFactory.parseString(wanted)).every())
+    assertThat(BackupSchedule.Settings.of("shop", ConfigFactory.parseString(wanted)).every())
         .isEqualTo(Duration.ofHours(1));
     for (String wrong : List.of("every = 1 s", "every = 1 ms, directory = x", "keep = 0")) {
       assertThatThrownBy(
               () ->
                   BackupSchedule.Settings.of(
+                      "shop",
                       ConfigFactory.parseString("pekko-raft.backup { " + wrong + " }")
                           .withFallback(ConfigFactory.defaultReference())))
           .isInstanceOf(OperatorException.class)

@@ -24,7 +24,9 @@ import java.util.Objects;
  * when it is whole and durable, and is used only if all of it is as it was written.
  */
 public final class BackupFile {
-  private static final String UNFINISHED = ".part";
+  /** Ends the name of a backup while it is written. */
+  public static final String UNFINISHED = ".part";
+
   private static final int BUFFER = 256 << 10;
 
   private BackupFile() {}
