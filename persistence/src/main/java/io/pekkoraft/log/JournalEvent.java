@@ -34,5 +34,12 @@ public sealed interface JournalEvent {
       @Nullable SnapshotDescriptor snapshot,
       long truncateFrom,
       List<LogEntry> entries)
-      implements JournalEvent {}
+      implements JournalEvent {
+
+    /** The same, with entries that are {@linkplain LogEntry#unloaded unloaded}. */
+    public LogBatch unloaded() {
+      return new LogBatch(
+          hardState, snapshot, truncateFrom, entries.stream().map(LogEntry::unloaded).toList());
+    }
+  }
 }

@@ -23,12 +23,6 @@ public record UnloadRule(long heapBytes) {
 
   /** A batch above this snapshot, as a start keeps it. */
   public LogBatch recovered(@Nullable SnapshotDescriptor newest, LogBatch batch) {
-    return diskBytes(newest) == 0
-        ? batch
-        : new LogBatch(
-            batch.hardState(),
-            batch.snapshot(),
-            batch.truncateFrom(),
-            batch.entries().stream().map(LogEntry::unloaded).toList());
+    return diskBytes(newest) == 0 ? batch : batch.unloaded();
   }
 }

@@ -1,5 +1,7 @@
 package io.pekkoraft.persistence;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.log.JournalEvent;
 import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.log.JournalEvent.LogBatch;
@@ -11,6 +13,7 @@ import io.pekkoraft.persistence.wal.WalDamagedException;
 import java.util.List;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.ReceiveTimeout;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
@@ -20,9 +23,11 @@ import org.apache.pekko.persistence.JournalProtocol.RecoverySuccess;
 import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
 import org.apache.pekko.persistence.JournalProtocol.ReplayMessagesFailure;
 import org.apache.pekko.persistence.JournalProtocol.ReplayedMessage;
+import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
+import org.apache.pekko.persistence.RecoveryTimedOut;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
@@ -51,7 +56,8 @@ class JournalActor extends AbstractPersistentActor {
    */
   private static final int PAGE = 4096;
 
-  private static final int PAGE_OF_LARGE_LOG = 32;
+  /** Above a large snapshot, and at first: an event may name one. */
+  private static final int SMALL_PAGE = 32;
 
   /** Asks to write a batch. */
   record Write(long ticket, LogBatch batch) implements NoSerializationVerificationNeeded {}
@@ -127,7 +133,7 @@ class JournalActor extends AbstractPersistentActor {
   public Receive createReceiveRecover() {
     return receiveBuilder()
         .match(SnapshotOffer.class, this::onSnapshotOffer)
-        .match(RecoveryCompleted.class, done -> orFail(this::replayNextPage))
+        .match(RecoveryCompleted.class, done -> orFail(this::replay))
         .matchAny(this::onUnknown)
         .build();
   }
@@ -141,6 +147,22 @@ class JournalActor extends AbstractPersistentActor {
     }
   }
 
+  private void replay() {
+    Config plugin =
+        Persistence.get(getContext().getSystem())
+            .journalConfigFor(journalPluginId(), ConfigFactory.empty());
+    getContext().setReceiveTimeout(plugin.getDuration("recovery-event-timeout"));
+    replayNextPage();
+  }
+
+  private void onSilence() {
+    if (recovery != null) {
+      fail(
+          new RecoveryTimedOut(
+              "the journal has replayed no event within its recovery-event-timeout"));
+    }
+  }
+
   private void replayNextPage() {
     long replayed = recovering().lastSequenceNr();
     if (replayed >= lastSequenceNr() || replayed < pageEnd) {
@@ -148,7 +170,7 @@ class JournalActor extends AbstractPersistentActor {
       return;
     }
     boolean isLarge = settings.unloading().diskBytes(recovering().newestSnapshot()) > 0;
-    pageEnd = replayed + (isLarge ? PAGE_OF_LARGE_LOG : PAGE);
+    pageEnd = replayed + (isLarge || pageEnd == 0 ? SMALL_PAGE : PAGE);
     journal()
         .tell(
             new ReplayMessages(replayed + 1, pageEnd, Long.MAX_VALUE, persistenceId(), getSelf()),
@@ -179,6 +201,7 @@ class JournalActor extends AbstractPersistentActor {
   }
 
   private void onRecoveryCompleted() {
+    getContext().cancelReceiveTimeout();
     RecoveredLog found = recovering().complete(lastSequenceNr());
     recovery = null;
     if (found != null) {
@@ -221,6 +244,7 @@ class JournalActor extends AbstractPersistentActor {
         .match(ReplayedMessage.class, one -> orFail(() -> onReplayed(one.persistent())))
         .match(RecoverySuccess.class, page -> orFail(this::replayNextPage))
         .match(ReplayMessagesFailure.class, failure -> fail(failure.cause()))
+        .match(ReceiveTimeout.class, timeout -> onSilence())
         .match(SaveSnapshotSuccess.class, saved -> orFail(this::onSaved))
         .match(SaveSnapshotFailure.class, failure -> orFail(() -> onSaveFailed(failure.cause())))
         .match(DeleteMessagesFailure.class, failure -> onDeleteFailed("events", failure.cause()))

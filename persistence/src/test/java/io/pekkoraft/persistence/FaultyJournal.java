@@ -25,6 +25,7 @@ final class FaultyJournal extends AsyncWriteJournal {
 
   /** What is stored, and what is to go wrong; shared with the test. */
   static final class Disk {
+    volatile boolean replayHangs;
     private final TreeMap<Long, byte[]> events = new TreeMap<>();
     private long highest;
     private @Nullable Exception failure;
@@ -107,6 +108,9 @@ final class FaultyJournal extends AsyncWriteJournal {
   @Override
   public Future<Void> doAsyncReplayMessages(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> replay) {
+    if (disk.replayHangs && max > 0) {
+      return Futures.<Void>promise().future();
+    }
     synchronized (disk) {
       try {
         disk.events.subMap(from, true, to, true).entrySet().stream()

@@ -70,6 +70,8 @@ abstract class JournalActorFixture {
                         "OFF",
                         "faulty.class",
                         FaultyJournal.class.getName(),
+                        "faulty.recovery-event-timeout",
+                        disk.replayHangs ? "2 s" : "1 m",
                         "faulty.disk",
                         name))
                 .withFallback(ConfigFactory.load()));

@@ -8,6 +8,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.JournalRefusedException.Reason;
 import java.io.IOException;
 import java.util.List;
+import org.apache.pekko.persistence.RecoveryTimedOut;
 import org.junit.jupiter.api.Test;
 
 /** Founding, and writing, over a journal and a snapshot store of Pekko's. */
@@ -68,5 +69,12 @@ class JournalActorTest extends JournalActorFixture {
 
     assertThat(opened.next()).isEqualTo(cause);
     opened.awaitStopped();
+  }
+
+  @Test
+  void a_replay_that_hangs_fails_by_the_time_limit_of_its_journal() throws InterruptedException {
+    founded();
+    disk.replayHangs = true;
+    assertThat(reopen(false).next()).isInstanceOf(RecoveryTimedOut.class);
   }
 }

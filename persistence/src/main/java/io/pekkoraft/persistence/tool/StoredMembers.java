@@ -200,6 +200,11 @@ final class StoredMembers {
     }
   }
 
+  /** A check alone needs no commands, and they may not fit into the heap. */
+  private JournalEvent kept(JournalEvent event) {
+    return found == null && event instanceof LogBatch batch ? batch.unloaded() : event;
+  }
+
   private void read(LogInspection log, PersistenceId id, @Nullable Descriptor descriptor)
       throws IOException {
     RecoveryCheck check = RecoveryCheck.ofAnyOwner(id.id());
@@ -208,7 +213,7 @@ final class StoredMembers {
         check.onSnapshot(descriptor.sequenceNr(), descriptor.stored());
       }
       long from = descriptor == null ? 1 : descriptor.sequenceNr() + 1;
-      log.replay(id.id(), from, event -> check.onEvent(event.sequenceNr(), decoded(event)));
+      log.replay(id.id(), from, event -> check.onEvent(event.sequenceNr(), kept(decoded(event))));
       RecoveredLog recovered = check.whole(id.highest());
       if (recovered == null) {
         return;
