@@ -6,6 +6,7 @@ import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.rules.SkipRule;
+import io.pekkoraft.state.RaftLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,8 @@ final class Admission {
       return new Outcome.TooLarge(settings.maxCommandBytes());
     }
     boolean full =
-        uncommittedBytes + bytes > settings.maxUncommittedBytes() || !node.snapshots().hasRoom();
+        uncommittedBytes + bytes > settings.maxUncommittedBytes()
+            || !node.snapshots().room().isLeft();
     return full ? new Outcome.Overloaded(settings.heartbeatInterval()) : null;
   }
 
@@ -75,6 +77,17 @@ final class Admission {
             node.self(),
             skip,
             voter -> replication.snapshotIndex(voter) < skip.index());
-    return obstacle.isEmpty() ? null : new Outcome.Rejected(obstacle);
+    return obstacle.isEmpty() ? refusalOfOld(skip) : new Outcome.Rejected(obstacle);
+  }
+
+  /** Members need all commands since the skipped one in their heaps at once. */
+  private @Nullable Outcome refusalOfOld(SkippedEntry skip) {
+    RaftLog log = node.state().log();
+    long since = log.payloadBytes(skip.index(), log.unloadedIndex());
+    return node.applying().stopped() != null || since <= node.settings().retainedLogBytes()
+        ? null
+        : new Outcome.Rejected(
+            "entry %d is too old to be undone: a member that cannot apply it takes the state of another"
+                .formatted(skip.index()));
   }
 }

@@ -60,6 +60,9 @@ public final class Applying {
   /** The entry whose state was restored last. */
   private long base;
 
+  /** The state machine had been given the entries up to here when its state went back last. */
+  private long reached;
+
   /** Of committed entries that are not handed over, those up to here were told so. */
   private long refused;
 
@@ -109,7 +112,7 @@ public final class Applying {
       return awaitsStateAt;
     }
     boolean isDue = node.monotonicNanos() - threwNanos >= pauseNanos(threw);
-    return isDue || !node.snapshots().hasRoom() ? stopped.index() : 0;
+    return isDue || !node.snapshots().room().isLeft() ? stopped.index() : 0;
   }
 
   private long pauseNanos(long exceptions) {
@@ -128,6 +131,14 @@ public final class Applying {
   /** The last entry that the state machine was given: what it is given next comes behind. */
   long handedIndex() {
     return handed;
+  }
+
+  /**
+   * Whether the state of this entry is one that the state machine passes again, without a skipped
+   * command. Nobody reads it, or acts on it.
+   */
+  boolean isPast(long index) {
+    return index < reached;
   }
 
   /** The entry whose state the state machine was given last. */
@@ -182,6 +193,7 @@ public final class Applying {
     if (leadership != null) {
       leadership.stateGoesBack();
     }
+    reached = Math.max(reached, handed);
     SnapshotDescriptor own = node.state().snapshot();
     ports.restore(own == null ? beforeAnyCommand() : own);
     restored(node.state().snapshotIndex());
@@ -280,7 +292,7 @@ public final class Applying {
       } else {
         hand(state, verdict.through(), state.log()::entry);
       }
-      if (verdict.awaits() > 0) {
+      if (verdict.awaits() > 0 && handed >= verdict.through()) {
         await(state, verdict);
       }
     }

@@ -297,7 +297,7 @@ public final class Follower extends Role {
    */
   private boolean holdsBack(List<LogEntry> entries) {
     return !entries.isEmpty()
-        && node.snapshots().holdsBack()
+        && node.snapshots().room().holdsBack()
         && entries.stream().anyMatch(entry -> entry.kind().mayHoldCommand());
   }
 

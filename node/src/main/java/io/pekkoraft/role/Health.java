@@ -62,7 +62,7 @@ final class Health {
 
   /** Once that costs commands there is none. */
   private long patienceNanos() {
-    int timeouts = node.snapshots().hasRoom() ? PATIENCE_ELECTION_TIMEOUTS : 1;
+    int timeouts = node.snapshots().room().isLeft() ? PATIENCE_ELECTION_TIMEOUTS : 1;
     return timeouts * node.settings().electionTimeoutNanos();
   }
 
@@ -82,7 +82,7 @@ final class Health {
     behind =
         node.applying().stopped() == null
             && applied < node.state().commitIndex()
-            && !(behind ? node.snapshots().isHalfEmpty() : node.snapshots().hasRoom());
+            && !(behind ? node.snapshots().room().isHalfEmpty() : node.snapshots().room().isLeft());
     String trouble =
         diskHangs() ? "disk" : stateMachineHangs() ? "state machine" : behind ? "behind" : "";
     if (!trouble.equals(told)) {

@@ -146,16 +146,23 @@ public final class Leader extends Role {
     }
     timed.proceed();
     logTime.applied(applied);
-    if (logTime.isKnown()) {
+    boolean isPresent = logTime.isKnown() && !node.applying().isPast(applied.index());
+    if (isPresent) {
       version.applied(applied);
     }
     long before = effectIndex;
-    effectIndex = logTime.isKnown() ? applied.effectIndex() : 0;
+    effectIndex = isPresent ? applied.effectIndex() : 0;
     if (effectIndex > before) {
-      node.carryOutEffects();
+      carryOutEffects();
     }
     leadership.prove();
     return this;
+  }
+
+  private void carryOutEffects() {
+    if (!node.applying().isPast(node.applying().handedIndex())) {
+      node.carryOutEffects();
+    }
   }
 
   // --- handing the leadership over (thesis 3.10)
@@ -225,7 +232,7 @@ public final class Leader extends Role {
     }
     leadership.prove();
     if (effectIndex > 0) {
-      node.carryOutEffects();
+      carryOutEffects();
     }
     take(logTime.tick());
     take(version.raise());

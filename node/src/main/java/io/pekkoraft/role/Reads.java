@@ -35,9 +35,8 @@ final class Reads {
   }
 
   /**
-   * Called when a message has been handled: the state machine may have been given more. A state
-   * that is made anew has been given all of it again by then, so no read sees an older one than
-   * before.
+   * Called when a message has been handled: the state machine may have been given more. No read
+   * sees an older state than one before.
    */
   void proceed() {
     if (waiting.isEmpty()) {
@@ -49,6 +48,9 @@ final class Reads {
       return;
     }
     long handed = node.applying().handedIndex();
+    if (node.applying().isPast(handed)) {
+      return;
+    }
     List<ClientRequest> ready = new ArrayList<>();
     while (!waiting.isEmpty() && waiting.element().index() <= handed) {
       ready.add(waiting.remove().read());

@@ -58,6 +58,11 @@ final class Retention {
     return need == null || isOver(need) ? null : need.snapshot();
   }
 
+  /** Whether a cut would leave the log on disk. */
+  boolean keepsLog() {
+    return !needs.values().stream().allMatch(this::isOver);
+  }
+
   private boolean isOver(Need need) {
     return node.monotonicNanos() - need.heardNanos()
         >= PATIENCE_ELECTION_TIMEOUTS * node.settings().electionTimeoutNanos();
@@ -87,7 +92,7 @@ final class Retention {
   Kept cut(SnapshotDescriptor newest, long dropped) {
     needs.values().removeIf(this::isOver);
     bytes = needs.isEmpty() ? 0 : bytes + dropped;
-    if (bytes - node.snapshots().diskBytes() > node.settings().snapshots().keptLogBytes()) {
+    if (bytes - node.snapshots().room().diskBytes() > node.settings().snapshots().keptLogBytes()) {
       needs.clear(); // they begin with the newest snapshot
       bytes = 0;
     }

@@ -670,7 +670,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand>
                     new Queue(
                         "uncommitted", uncommittedBytes(), node.settings().maxUncommittedBytes()),
                     new Queue(
-                        "log", state().log().retainedBytes(), node.snapshots().roomBytes()))));
+                        "log",
+                        state().log().retainedBytes(),
+                        node.snapshots().room().mostBytes()))));
     return this;
   }
 

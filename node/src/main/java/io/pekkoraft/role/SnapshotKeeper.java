@@ -6,7 +6,6 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.message.NodeCommand.SnapshotTaken;
 import io.pekkoraft.message.NodeCommand.TakeSnapshot;
 import io.pekkoraft.state.NodeState;
@@ -17,19 +16,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the log within its memory: has snapshots taken of what is applied, and drops what they
- * cover (Raft 7).
+ * Keeps the log within its {@link LogRoom}: has snapshots taken of what is applied, and drops what
+ * they cover (Raft 7).
  */
 final class SnapshotKeeper {
-
-  /**
-   * A log in memory that outgrows its room by this factor, because applying or snapshots lag, takes
-   * no more commands: neither a leader's from clients, nor a follower's from its leader.
-   */
-  private static final int MAX_ROOMS = 4;
-
-  /** So many of them are used before the next snapshot while a follower needs the last one. */
-  private static final int ROOMS_FOR_FOLLOWERS = 3;
 
   /**
    * After a failure, while commands are taken all the same: an attempt holds up the state machine.
@@ -53,7 +43,7 @@ final class SnapshotKeeper {
   private long beganNanos;
   private @Nullable SnapshotTaken waitingForJournal;
   private @Nullable SnapshotDescriptor installed;
-  private final UnloadRule unloading;
+  private final LogRoom room;
   private final Retention retention;
   private final StateExport export;
 
@@ -71,8 +61,8 @@ final class SnapshotKeeper {
   SnapshotKeeper(NodeContext node, NodePorts ports) {
     this.node = node;
     this.ports = ports;
-    this.unloading = new UnloadRule(node.settings().retainedLogBytes());
     this.retention = new Retention(node);
+    this.room = new LogRoom(node, ports, retention);
     this.export = new StateExport(node, retention);
     this.takenNanos = ports.monotonicNanos();
   }
@@ -112,40 +102,13 @@ final class SnapshotKeeper {
     ports.readLog(firstIndex, maxBytes);
   }
 
-  /** Whether the log may take more commands. */
-  boolean hasRoom() {
-    return node.state().log().retainedBytes() <= roomBytes();
-  }
-
-  /** So much of the log may be in memory while commands are taken. */
-  long roomBytes() {
-    return MAX_ROOMS * node.settings().retainedLogBytes();
-  }
-
-  /** Whether it takes at most half of what it may. */
-  boolean isHalfEmpty() {
-    return node.state().log().retainedBytes() <= MAX_ROOMS * node.settings().retainedLogBytes() / 2;
-  }
-
-  /**
-   * Whether a follower takes no more commands from its leader: its state machine has to get on, or
-   * what it has yet to apply would fill the memory. What is not committed is no reason: it may take
-   * this member to commit it.
-   */
-  boolean holdsBack() {
-    return !hasRoom()
-        && !node.applying().needsMoreEntries()
-        && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
-  }
-
-  /** Whether these entries take much room: a snapshot may take long to write. */
-  private boolean isWorthASnapshot(long after, long through) {
-    return node.state().log().heapBytes(after, through) >= node.settings().retainedLogBytes() / 2;
+  LogRoom room() {
+    return room;
   }
 
   /** Whether the log takes no command until the state machine has written a snapshot. */
   boolean holdsUpCommands() {
-    return taking && waitingForJournal == null && !hasRoom();
+    return taking && waitingForJournal == null && !room.isLeft();
   }
 
   void applied(long index) {
@@ -250,25 +213,13 @@ final class SnapshotKeeper {
       return;
     }
     boolean isAskedFor = askedFor > state.snapshotIndex() && askedFor <= appliedIndex;
-    if ((isAskedFor || isDue(state) || makesRoom(state.log())) && mayTake()) {
+    if ((isAskedFor || isDue(state) || room.needsSnapshot(appliedIndex, followerCatchesUp))
+        && mayTake()) {
       taking = true;
       begunIndex = node.applying().handedIndex();
       beganNanos = node.monotonicNanos();
       ports.takeSnapshot();
     }
-  }
-
-  /**
-   * Whether the log is full, and a snapshot would drop much of it. A log that is full of what has
-   * yet to be applied waits for the state machine, which each snapshot would hold up.
-   */
-  private boolean makesRoom(RaftLog log) {
-    long rooms = followerCatchesUp ? ROOMS_FOR_FOLLOWERS : 1;
-    if (log.unloadedBytes() > rooms * diskBytes() && appliedIndex >= log.unloadedIndex()) {
-      return true;
-    }
-    return log.retainedBytes() > rooms * node.settings().retainedLogBytes()
-        && isWorthASnapshot(log.base().index(), appliedIndex);
   }
 
   private boolean isDue(NodeState state) {
@@ -362,7 +313,7 @@ final class SnapshotKeeper {
   }
 
   private boolean mayTry() {
-    int pause = hasRoom() ? PAUSE_ELECTION_TIMEOUTS : PAUSE_WITHOUT_ROOM_ELECTION_TIMEOUTS;
+    int pause = room.isLeft() ? PAUSE_ELECTION_TIMEOUTS : PAUSE_WITHOUT_ROOM_ELECTION_TIMEOUTS;
     long pauseNanos = pause * node.settings().electionTimeoutNanos();
     return failedNanos == null || node.monotonicNanos() - failedNanos >= pauseNanos;
   }
@@ -411,23 +362,8 @@ final class SnapshotKeeper {
       installed = null;
       ports.compact(received, export.cut(received, 0));
     }
-    unload();
+    room.unload(appliedIndex);
     compactTaken();
-  }
-
-  /** {@link UnloadRule#diskBytes}. A store of the state machine's own commits at little cost. */
-  long diskBytes() {
-    boolean hasStore = ports.storedIndex() != Applier.NO_STORE;
-    return hasStore ? 0 : unloading.diskBytes(node.state().snapshot());
-  }
-
-  /** If snapshots fail or lag, the log fills its rooms on disk, and then those in the heap. */
-  private void unload() {
-    NodeState state = node.state();
-    if (state.log().unloadedBytes() < MAX_ROOMS * diskBytes()) {
-      long through = Math.min(appliedIndex, node.durableIndex());
-      state.unload(through, node.settings().retainedLogBytes() / 2);
-    }
   }
 
   private void compactTaken() {
@@ -452,7 +388,7 @@ final class SnapshotKeeper {
     takenNanos = node.monotonicNanos();
     SnapshotDescriptor snapshot = descriptor(state, taken);
     long before = size(state.log());
-    node.record(new RaftEvent.LogCompacted(snapshot, firstIndexToKeep(state.log(), taken.index())));
+    node.record(new RaftEvent.LogCompacted(snapshot, room.firstIndexToKeep(taken.index())));
     ports.compact(snapshot, export.cut(snapshot, before - size(state.log())));
   }
 
@@ -469,20 +405,5 @@ final class SnapshotKeeper {
         taken.file(),
         taken.length(),
         taken.contentHash());
-  }
-
-  /**
-   * Followers that are a little behind are served from the log: up to half of the room stays filled
-   * with what is covered.
-   */
-  private long firstIndexToKeep(RaftLog log, long snapshotIndex) {
-    long room =
-        node.settings().retainedLogBytes() / 2 - log.heapBytes(snapshotIndex, log.lastIndex());
-    long first = snapshotIndex + 1;
-    while (first - 1 > log.unloadedIndex() && room >= log.heapBytes(first - 1)) {
-      first--;
-      room -= log.heapBytes(first);
-    }
-    return first;
   }
 }

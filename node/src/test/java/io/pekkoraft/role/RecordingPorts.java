@@ -54,6 +54,7 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   private final Random random = new Random(7);
   @Nullable Kept kept;
   int snapshotsAskedFor;
+  int carried;
   long now;
 
   RecordingPorts(long now) {
@@ -74,6 +75,11 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   public void compact(SnapshotDescriptor snapshot, Kept kept) {
     compacted.add(snapshot);
     this.kept = kept;
+  }
+
+  @Override
+  public void carryOutEffects() {
+    carried++;
   }
 
   @Override

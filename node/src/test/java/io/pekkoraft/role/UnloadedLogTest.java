@@ -1,9 +1,12 @@
 package io.pekkoraft.role;
 
+import static io.pekkoraft.role.ReplicationTest.accept;
+import static io.pekkoraft.role.ReplicationTest.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.HardState;
@@ -13,8 +16,11 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.NodeCommand.Applied;
 import io.pekkoraft.message.NodeCommand.LogRead;
+import io.pekkoraft.message.NodeCommand.Proposals;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.SnapshotWanted;
+import io.pekkoraft.role.OutcomeTest.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +49,10 @@ class UnloadedLogTest {
 
   private List<LogEntry> entries(int first, int last) {
     return List.of(log).subList(first - 1, last);
+  }
+
+  private byte[] skipOf(int index) {
+    return new SkippedEntry(index, log[index - 1].hash()).toPayload();
   }
 
   private void startWith(int last) {
@@ -84,6 +94,16 @@ class UnloadedLogTest {
     assertThat(node.ports.snapshotsAskedFor).isZero();
     assertThat(node.state().log().retainedBytes()).isLessThan(ROOM);
     apply(14, 14);
+    assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
+  }
+
+  @Test
+  void it_waits_three_times_as_long_while_another_member_needs_the_log() {
+    startWith(1);
+    node.from(B, new SnapshotWanted(1, 1, node.state().snapshot(), 0, 0));
+    apply(2, 33);
+    assertThat(node.ports.snapshotsAskedFor).isZero();
+    apply(34, 34);
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
   }
 
@@ -135,7 +155,7 @@ class UnloadedLogTest {
 
   @Test
   void a_skipped_command_is_not_handed_over_before_the_entry_that_has_it_skipped() {
-    put(6, LogEntry.Kind.SKIP, new SkippedEntry(3, log[2].hash()).toPayload());
+    put(6, LogEntry.Kind.SKIP, skipOf(3));
     startWith(6);
     commit(6, 6);
     read(2, 4);
@@ -154,5 +174,73 @@ class UnloadedLogTest {
     read(2, 5);
     assertThat(node.lastTo(B, AppendEntries.class).slice().entries()).isEqualTo(entries(2, 5));
     assertThat(node.sentTo(B, FetchSnapshot.class)).isEmpty();
+  }
+
+  // --- a command is undone: the state goes back, and follows as the log is read
+
+  @Test
+  void no_read_sees_the_state_before_it_is_as_new_as_it_was() {
+    put(11, LogEntry.Kind.SKIP, skipOf(10));
+    startWith(1);
+    apply(2, 10);
+    commit(10, 11);
+    node.deliver(new Proposals(List.of(Request.read(1, ReadConsistency.local()))));
+    node.deliver(new Applied(1));
+    assertThat(node.ports.queried).isEmpty();
+    read(2, 11);
+    assertThat(node.ports.queried).hasSize(1);
+  }
+
+  @Test
+  void the_state_goes_back_once_though_a_later_skip_needs_that_of_another_member() {
+    put(11, LogEntry.Kind.SKIP, skipOf(10));
+    put(12, LogEntry.Kind.SKIP, skipOf(1));
+    startWith(1);
+    apply(2, 10);
+    commit(10, 12);
+    node.deliver(new Applied(1));
+    read(2, 12);
+    assertThat(node.ports.restored).as("at the start, and now").hasSize(2);
+    assertThat(node.runtime.applying().awaitsStateAt()).isEqualTo(12);
+  }
+
+  private void leadAfterTen() {
+    startWith(1);
+    apply(2, 10);
+    node.greeted();
+    node.win().persistAll();
+    accept(node, B);
+    node.deliver(withAnEffect(11));
+    node.from(B, heartbeatReply(2, node.ports.now, 11, 11));
+  }
+
+  private static Applied withAnEffect(long index) {
+    return new Applied(index, 0, Long.MAX_VALUE, index, 1, new int[0]);
+  }
+
+  private Request skip(int index) {
+    Request request = new Request(LogEntry.Kind.SKIP, skipOf(index), 0);
+    node.deliver(new Proposals(List.of(request)));
+    return request;
+  }
+
+  @Test
+  void a_leader_carries_out_no_effect_of_a_state_that_is_past() {
+    leadAfterTen();
+    skip(10);
+    accept(node, B);
+    node.persistAll().beat(1);
+    node.deliver(withAnEffect(1));
+    node.beat(1);
+    assertThat(node.ports.carried).isEqualTo(1);
+    read(2, 10);
+    node.deliver(withAnEffect(12));
+    assertThat(node.ports.carried).isEqualTo(2);
+  }
+
+  @Test
+  void a_command_is_not_undone_after_more_than_the_heap_has_room_for() {
+    leadAfterTen();
+    assertThat(skip(2).outcomes).singleElement().asString().contains("too old to be undone");
   }
 }
