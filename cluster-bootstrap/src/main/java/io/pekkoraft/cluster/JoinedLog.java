@@ -8,6 +8,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JoinedLog {
   private final List<Part> parts;
+  private final List<Holder> holders = new ArrayList<>();
   private final Set<LeftSnapshots> doubtful;
   private final Map<Long, LogEntry> entries = new HashMap<>();
 
@@ -47,12 +49,19 @@ final class JoinedLog {
    */
   private record Base(Part holder, SnapshotDescriptor snapshot) {}
 
+  /**
+   * @param provenTo up to this index its history is the group's, and so are its snapshots
+   */
+  private record Holder(Part part, long provenTo) {}
+
   private JoinedLog(List<Part> parts, List<Part> others) {
     this.parts = parts;
     this.doubtful =
         others.stream().filter(Part::knowsGroup).map(Part::snapshots).collect(Collectors.toSet());
-    Stream.concat(commands(others), commands(parts))
-        .forEach(entry -> entries.put(entry.hash(), entry));
+    commands(parts).forEach(entry -> entries.put(entry.hash(), entry));
+    parts.forEach(part -> holders.add(new Holder(part, Long.MAX_VALUE)));
+    others.forEach(other -> holders.add(new Holder(other, lastKnownIndex(other))));
+    commands(others).forEach(entry -> entries.put(entry.hash(), entry));
     for (Part part : parts) {
       SnapshotDescriptor told = part.state().snapshot();
       Base base =
@@ -63,6 +72,14 @@ final class JoinedLog {
         snapshots.put(base.snapshot().chainHash(), base);
       }
     }
+  }
+
+  private long lastKnownIndex(Part other) {
+    return other.entries().stream()
+        .filter(entry -> entries.containsKey(entry.hash()))
+        .mapToLong(LogEntry::index)
+        .max()
+        .orElse(0);
   }
 
   private static Stream<LogEntry> commands(List<Part> parts) {
@@ -104,11 +121,12 @@ final class JoinedLog {
    */
   private @Nullable Base base(
       LogPosition position, long chainHash, Configuration members, String contentHash) {
-    for (Part part : parts) {
+    for (Holder holder : holders) {
+      Part part = holder.part();
+      boolean isProven =
+          position.index() <= holder.provenTo() && !doubtful.contains(part.snapshots());
       LeftSnapshots.Intact found = part.snapshots().at(position.index());
-      if (found != null
-          && (!doubtful.contains(part.snapshots())
-              || found.file().contentHash().equals(contentHash))) {
+      if (found != null && (isProven || found.file().contentHash().equals(contentHash))) {
         return new Base(part, found.describedAs(position, chainHash, members));
       }
     }
@@ -172,7 +190,7 @@ final class JoinedLog {
     }
     return new Part(
         holder.owner(),
-        holder.group(),
+        parts.get(0).group(),
         holder.incarnation(),
         holder.founded(),
         state,

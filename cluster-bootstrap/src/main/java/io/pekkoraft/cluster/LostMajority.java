@@ -49,14 +49,15 @@ public final class LostMajority implements AutoCloseable {
       for (Path directory : directories) {
         survivors.add(Survivor.open(directory, err));
       }
-      return new LostMajority(survivors, groups(survivors), err);
+      return new LostMajority(survivors, groups(survivors, err), err);
     } catch (IOException | RuntimeException refused) {
       closeAll(survivors);
       throw refused;
     }
   }
 
-  private static List<LostGroup> groups(List<Survivor> survivors) {
+  private static List<LostGroup> groups(List<Survivor> survivors, PrintStream err)
+      throws IOException {
     LocalNode first = survivors.get(0).owner();
     if (first.witness()) {
       throw OperatorException.refused(
@@ -72,6 +73,14 @@ public final class LostMajority implements AutoCloseable {
       }
       for (Part part : survivor.parts()) {
         parts.computeIfAbsent(part.group().group(), name -> new ArrayList<>()).add(part);
+      }
+    }
+    for (List<Part> ofGroup : parts.values()) {
+      for (Survivor survivor : survivors) {
+        Part files = survivor.filesAlone(ofGroup, err);
+        if (files != null) {
+          ofGroup.add(files);
+        }
       }
     }
     List<LostGroup> groups = parts.values().stream().map(LostGroup::of).toList();

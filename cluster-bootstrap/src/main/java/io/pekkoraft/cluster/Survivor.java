@@ -274,6 +274,34 @@ final class Survivor implements AutoCloseable {
         : "its snapshot " + snapshot.file() + " is damaged or lost";
   }
 
+  /**
+   * What it has of a group of which it has no log at all: snapshot files, perhaps.
+   *
+   * @param ofAll what all survivors have of that group
+   * @return null if it has a log, or none of theirs names this directory as a member's
+   */
+  @Nullable Part filesAlone(List<Part> ofAll, PrintStream err) throws IOException {
+    for (Part other : ofAll) {
+      String name = other.group().group();
+      Configuration members = other.state().configuration();
+      if (members.has(owner.id(), owner.incarnation())
+          && parts.stream().noneMatch(own -> own.group().group().equals(name))) {
+        return new Part(
+            owner,
+            other.group(),
+            owner.incarnation(),
+            other.founded(),
+            new NodeState(members),
+            List.of(),
+            new LeftSnapshots(path, name, err),
+            false,
+            false,
+            "its log is lost");
+      }
+    }
+    return null;
+  }
+
   Path path() {
     return path;
   }

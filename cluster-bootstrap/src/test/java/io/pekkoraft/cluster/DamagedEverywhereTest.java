@@ -192,6 +192,7 @@ class DamagedEverywhereTest {
         "snapshot of kv: a; descriptor of kv: b; kv, entry 104: c; kv, formation 1: b; kv,"
             + " formation 2: b",
         "snapshot of kv: a c; descriptor of kv: b",
+        "snapshot of kv: a c; descriptor of kv: b; kv, formation 1: b; kv, formation 2: b",
         "descriptor of kv: a b c"
       })
   void a_lost_descriptor_takes_neither_the_log_nor_the_snapshot_with_it(String damage)
@@ -202,11 +203,12 @@ class DamagedEverywhereTest {
     goesOnWith(sound);
   }
 
-  @Test
-  void the_last_snapshot_counts_although_its_log_is_gone() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"identity: a", "descriptor of kv: a"})
+  void the_last_snapshot_counts_although_its_log_is_gone(String more) throws IOException {
     StoredDataTest.unpack(directory);
     Map<String, String> sound = ends(directory.resolve("a"), 0);
-    damage("snapshot of kv: b c");
+    damage("snapshot of kv: b c; " + more);
     try (Stream<Path> files = Files.list(directory.resolve("a/journal"))) {
       files.filter(file -> file.toString().endsWith(".wal")).toList().forEach(Damage.EMPTIED::to);
     }
