@@ -224,7 +224,7 @@ final class LeadershipChecks {
       }
       invariants.check(
           published.quorumSentNanos() >= of(node).electedNanos
-              || published.isOver()
+              || !published.holds(node.localNanos()) // a voter may have promised nothing yet
               || simulation.membersDiffer(), // who promises less counts as sent earlier
           "I23 a leadership does not count its election",
           node,
