@@ -72,6 +72,9 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
 
   private Set<Long> needed = Set.of();
 
+  /** Of this one a warning was logged: its parts are asked for until it is replaced. */
+  private @Nullable SnapshotDescriptor unreadable;
+
   private @Nullable SnapshotWriter writer;
   private @Nullable SnapshotDescriptor receiving;
 
@@ -123,7 +126,10 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
           readers.computeIfAbsent(read.follower(), follower -> files.partReader());
       bytes = reader.read(read.snapshot().file(), read.offset(), read.maxBytes());
     } catch (IOException e) {
-      LOG.warn("cannot read {} to send it to {}", read.snapshot(), read.follower(), e);
+      if (!read.snapshot().equals(unreadable)) {
+        unreadable = read.snapshot();
+        LOG.warn("cannot read {} to send it to {}", read.snapshot(), read.follower(), e);
+      }
       bytes = new byte[0];
     }
     if (bytes.length == 0 || read.offset() + bytes.length >= read.snapshot().length()) {
