@@ -1,109 +1,132 @@
 package io.pekkoraft.largestate;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.failover.Report;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Random;
-import java.util.zip.CRC32C;
+import java.util.SplittableRandom;
 
 /**
- * A state machine whose state is a file that only grows: each command adds a block, which is made
- * from the command's number. So a captured state is the length that the file had.
+ * A state machine whose state is a file that only grows, so that a captured state is the length
+ * that the file had. A command of four bytes adds the block of that number; any other adds itself.
+ *
+ * <p>Reports {@code paused AT NANOS}: the time between the commands before and after a capture.
  */
-final class Blocks implements StateMachine {
+class Blocks implements StateMachine {
   static final int BLOCK = 1 << 20;
+  private static final int BUFFER = 64 * 1024;
 
-  private final Path file;
+  private final Path path;
+  private FileChannel file;
+  private long unflushed;
+  private long appliedNanos = System.nanoTime();
+  private boolean captured;
 
-  /**
-   * @param file is emptied: the group has its content
-   */
-  Blocks(Path file) throws IOException {
-    this.file = file;
-    Files.write(file, new byte[0]);
+  Blocks(Path path) throws IOException {
+    this.path = path;
+    this.file = FileChannel.open(path, CREATE, WRITE);
   }
 
   static byte[] block(int number) {
     byte[] bytes = new byte[BLOCK];
-    new Random(number).nextBytes(bytes);
+    new SplittableRandom(number).nextBytes(bytes);
     return bytes;
   }
 
-  /**
-   * @return how many blocks there are
-   */
+  static byte[] add(int block) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(block).array();
+  }
+
+  /** The state ends at its position. */
+  final FileChannel file() {
+    return file;
+  }
+
   @Override
   public byte[] apply(long index, byte[] command) {
+    if (captured) {
+      captured = false;
+      Report.say("paused", appliedNanos, System.nanoTime() - appliedNanos);
+    }
+    boolean isBlock = command.length == Integer.BYTES;
     try {
-      Files.write(file, block(ByteBuffer.wrap(command).getInt()), StandardOpenOption.APPEND);
-      return ByteBuffer.allocate(Integer.BYTES).putInt(count()).array();
+      append(ByteBuffer.wrap(isBlock ? block(ByteBuffer.wrap(command).getInt()) : command));
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
+    appliedNanos = System.nanoTime();
+    return new byte[0];
   }
 
-  private int count() throws IOException {
-    return (int) (Files.size(file) / BLOCK);
-  }
-
-  /**
-   * @return how many blocks there are, and a checksum of all
-   */
-  @Override
-  public byte[] query(byte[] query) {
-    try (InputStream in = Files.newInputStream(file)) {
-      CRC32C sum = new CRC32C();
-      byte[] block = new byte[BLOCK];
-      for (int read = in.read(block); read > 0; read = in.read(block)) {
-        sum.update(block, 0, read);
-      }
-      return ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
-          .putInt(count())
-          .putLong(sum.getValue())
-          .array();
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
+  /** Flushes as it goes, as databases do: a burst would hold up all others on the disk. */
+  private void append(ByteBuffer bytes) throws IOException {
+    while (bytes.hasRemaining()) {
+      unflushed += file.write(bytes);
+    }
+    if (unflushed >= BLOCK) {
+      file.force(false);
+      unflushed = 0;
     }
   }
 
   @Override
   public CapturedState capture() {
+    captured = true;
     try {
-      long length = Files.size(file);
-      return out -> write(length, out);
+      long length = file.position();
+      InputStream in = Files.newInputStream(path); // a restored state is another file
+      return new CapturedState() {
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+          copy(in, length, out);
+        }
+
+        @Override
+        public void close() {
+          try {
+            in.close();
+          } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+          }
+        }
+      };
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
   }
 
-  private void write(long length, OutputStream out) throws IOException {
-    try (FileChannel from = FileChannel.open(file)) {
-      InputStream in = Channels.newInputStream(from);
-      byte[] block = new byte[BLOCK];
-      for (long left = length; left > 0; left -= BLOCK) {
-        out.write(block, 0, in.readNBytes(block, 0, BLOCK));
-      }
+  private static void copy(InputStream in, long length, OutputStream out) throws IOException {
+    byte[] bytes = new byte[BUFFER];
+    for (long left = length; left > 0; left -= BUFFER) {
+      out.write(bytes, 0, in.readNBytes(bytes, 0, (int) Math.min(left, BUFFER)));
     }
   }
 
   @Override
   public void writeSnapshot(OutputStream out) throws IOException {
-    write(Files.size(file), out);
+    try (InputStream in = Files.newInputStream(path)) {
+      copy(in, file.position(), out);
+    }
   }
 
   @Override
   public void restore(InputStream in) throws IOException {
-    try (OutputStream out = Files.newOutputStream(file)) {
-      in.transferTo(out);
+    file.close();
+    Files.delete(path);
+    file = FileChannel.open(path, CREATE, WRITE);
+    byte[] bytes = new byte[BUFFER];
+    for (int read = in.read(bytes); read >= 0; read = in.read(bytes)) {
+      append(ByteBuffer.wrap(bytes, 0, read));
     }
   }
 }

@@ -2,17 +2,14 @@ package io.pekkoraft.largestate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.failover.Board;
-import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Report;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.pekkoraft.largestate.LargeGroup.Content;
+import io.pekkoraft.largestate.LargeGroup.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
@@ -22,88 +19,132 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A member with 256 MiB of heap whose state is larger, and on disk: it applies, writes snapshots of
- * captured states meanwhile, is killed and starts again. With {@code -Draft.state.mib=1024} the
- * state has a gibibyte, and the disk needs three.
+ * Members with 256 MiB of heap have a larger state on disk, and take 5 MB of writes in a second. A
+ * new one catches up, and the leader is killed meanwhile. Prints how long writes took.
+ *
+ * <p>With {@code -Draft.state.mib=1024} the state begins with a gibibyte, and the disk needs 25.
  */
 @Tag("sweep")
 @Tag("processes")
+@Timeout(value = 1, unit = TimeUnit.HOURS) // as large as one asks for
 class LargeStateIT {
-  private static final int MIB = Integer.getInteger("raft.state.mib", 320);
-  private static final int SNAPSHOTS = 4;
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
-  private static final List<String> HEAP = List.of("-Xmx256m");
+  private static final int MIB = Integer.getInteger("raft.state.mib", 256);
+  private static final Duration QUIET = Duration.ofMillis(30L * MIB);
+
+  /** A member that lacks only the writes of half a second has caught up. */
+  private static final int UNDER_WAY = 250;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
-  private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
-  private final int port = FreePorts.take();
-
-  private ChildProcess start() throws IOException {
-    return ChildProcess.start(
-        List.of(),
-        HEAP,
-        LargeStateMember.class,
-        List.of(directory.toString(), Integer.toString(port), Integer.toString(MIB / SNAPSHOTS)),
-        directory.resolve("log"),
-        reports::add);
-  }
-
-  private Report ask(ChildProcess member, String question) throws Exception {
-    member.tell(question);
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (member.isAlive() && System.nanoTime() < end) {
-      Report answer = reports.poll(1, TimeUnit.SECONDS);
-      if (answer != null) {
-        return answer;
-      }
-    }
-    throw new AssertionError(
-        question
-            + " was not answered; the member said: "
-            + Files.readString(directory.resolve("log")));
-  }
-
-  private int add(ChildProcess member, int from, int to) throws Exception {
-    assertThat(ask(member, "add " + from + " " + to).number(0)).isEqualTo(to);
-    return to;
-  }
-
-  private static long checksum(int blocks) {
-    CRC32C sum = new CRC32C();
-    for (int block = 0; block < blocks; block++) {
-      sum.update(Blocks.block(block));
-    }
-    return sum.getValue();
-  }
-
-  private static void requireBlocks(Report state, int blocks) {
-    assertThat(state.number(0)).isEqualTo(blocks);
-    assertThat(state.number(1)).isEqualTo(checksum(blocks));
+  @Test
+  void a_newcomer_catches_up_with_a_state_of_which_all_write_snapshots() throws Exception {
+    run(StateKind.CAPTURED);
   }
 
   @Test
-  @Timeout(value = 1, unit = TimeUnit.HOURS) // as large as one asks for
-  void a_state_that_is_larger_than_the_heap_is_written_while_commands_go_on_and_read_again()
-      throws Exception {
-    ChildProcess member = start();
-    try {
-      int blocks = add(member, 0, MIB);
-      Report state = ask(member, "look");
-      while (state.number(2) < MIB) { // commands go on while the last snapshot is written
-        Board.elapse(Duration.ofMillis(200));
-        blocks = add(member, blocks, blocks + 1);
-        state = ask(member, "look");
+  void a_newcomer_catches_up_with_a_state_in_a_store_of_its_own() throws Exception {
+    run(StateKind.DURABLE);
+  }
+
+  private void run(StateKind kind) throws Exception {
+    try (LargeGroup group = new LargeGroup(directory, kind, "256m")) {
+      group.found(MIB);
+      for (Member founder : group.founders) {
+        founder.snapshot(); // the state has grown from next to no log
       }
-      requireBlocks(state, blocks);
-      member.end();
-      member = start();
-      requireBlocks(ask(member, "look"), blocks);
-      blocks = add(member, blocks, blocks + 1);
-      requireBlocks(ask(member, "look"), blocks);
-    } finally {
-      member.end();
+      group.write(true);
+      Board.elapse(QUIET); // for the compilers
+      long quiet = System.nanoTime();
+      Board.elapse(QUIET);
+      assertThat(print(group, kind + ", quiet", quiet))
+          .as("the links are slow")
+          .isGreaterThan((double) LargeGroup.ROUND_TRIP.toMillis());
+
+      group.newcomer.start();
+      group.write(true); // answered when its JVM has started
+      long joined = System.nanoTime();
+      catchUp(group);
+      print(group, kind + ", catching up", joined);
+      long caughtUp = System.nanoTime();
+      if (kind == StateKind.CAPTURED) {
+        group.leader().snapshot();
+        print(group, kind + ", a snapshot of the leader", caughtUp);
+      }
+
+      group.write(false);
+      group.newcomer.kill();
+      group.newcomer.start();
+      group.awaitAllApplied();
+      requireAllWrites(group);
+      assertThat(group.newcomer.fetches()).as("snapshots that were begun").isEqualTo(1);
     }
+  }
+
+  private static void catchUp(LargeGroup group) throws Exception {
+    Member newcomer = group.newcomer;
+    group.await(
+        "a third of the snapshot", () -> newcomer.receivedBytes() > (long) MIB * Blocks.BLOCK / 3);
+    group.leader().kill();
+    assertThat(newcomer.status().applied()).as("when the leader was killed").isZero();
+    group.await(
+        "the newcomer has caught up, and votes",
+        () -> {
+          long last = group.leader().status().last();
+          LargeGroup.Status status = newcomer.status();
+          return status.votes() && status.applied() >= last - UNDER_WAY;
+        });
+  }
+
+  private static void requireAllWrites(LargeGroup group) throws InterruptedException {
+    long length = group.newcomer.content().length();
+    long writes = (length - (long) MIB * Blocks.BLOCK) / SteadyWrites.BYTES;
+    assertThat(writes).isGreaterThanOrEqualTo(group.reports("written").size());
+    CRC32C sum = new CRC32C();
+    for (int block = 0; block < MIB; block++) {
+      sum.update(Blocks.block(block));
+    }
+    byte[] command = SteadyWrites.command();
+    for (long write = 0; write < writes; write++) {
+      sum.update(command);
+    }
+    for (Member member : group.running()) {
+      assertThat(member.content()).isEqualTo(new Content(length, sum.getValue()));
+    }
+  }
+
+  /**
+   * @return the median of the writes since then
+   */
+  private static double print(LargeGroup group, String phase, long sinceNanos) throws Exception {
+    double[] written = millis(group.reports("written"), sinceNanos);
+    double[] paused = millis(group.reports("paused"), sinceNanos);
+    System.out.printf(
+        Locale.ROOT,
+        "%s: %.0f s, term %d, %d writes, %d failed; p50 %.1f ms, p99 %.1f, longest %.0f;"
+            + " %d captures, longest pause %.1f ms%n",
+        phase,
+        (System.nanoTime() - sinceNanos) / 1e9,
+        group.leader().status().term(),
+        written.length,
+        millis(group.reports("failed"), sinceNanos).length,
+        quantile(written, 0.5),
+        quantile(written, 0.99),
+        quantile(written, 1),
+        paused.length,
+        quantile(paused, 1));
+    return quantile(written, 0.5);
+  }
+
+  private static double[] millis(List<Report> reports, long sinceNanos) {
+    return reports.stream()
+        .filter(report -> report.number(0) - sinceNanos >= 0)
+        .mapToDouble(report -> report.number(1) / 1e6)
+        .sorted()
+        .toArray();
+  }
+
+  private static double quantile(double[] sorted, double share) {
+    return sorted.length == 0 ? 0 : sorted[(int) Math.ceil(share * sorted.length) - 1];
   }
 }

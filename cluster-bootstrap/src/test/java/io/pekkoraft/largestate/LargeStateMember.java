@@ -6,113 +6,130 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.failover.Report;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/**
- * The only member of a group, as a process. Told {@code add FROM TO}, it adds these blocks one
- * after the other and says {@code added COUNT}; told {@code look}, it says {@code state COUNT
- * CHECKSUM SNAPSHOT-INDEX APPLIED-INDEX}. Ends with its input.
- */
+/** A member as a process, which answers the lines of {@link LargeGroup}. Ends with its input. */
 final class LargeStateMember {
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final int AT_ONCE = 2048;
 
+  private final StateKind kind;
+  private final StateMachine state;
   private final RaftGroup group;
+  private final SteadyWrites writes;
 
-  private LargeStateMember(RaftGroup group) {
-    this.group = group;
+  private LargeStateMember(ActorSystem<?> system, StateKind kind, Path file) throws IOException {
+    this.kind = kind;
+    this.state = kind.open(file);
+    this.group = PekkoRaft.get(system).start("large", state);
+    this.writes = new SteadyWrites(group);
   }
 
   /**
-   * @param arguments its directory, its port, and after how many entries a snapshot is due
+   * @param arguments its {@link StateKind}, a file for the state, and its settings
    */
   public static void main(String[] arguments) throws IOException {
-    Path directory = Path.of(arguments[0]);
+    Thread.currentThread()
+        .setUncaughtExceptionHandler(
+            (thread, failure) -> {
+              System.out.println(failure);
+              Runtime.getRuntime().halt(1);
+            });
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
             "large",
-            ConfigFactory.parseString(
-                    """
-                    include classpath("pekko-raft-application.conf")
-                    pekko.actor.provider = remote
-                    pekko.logger-startup-timeout = 60 s  # a busy machine is slow, not wrong
-                    pekko.remote.artery.canonical { hostname = 127.0.0.1, port = %s }
-                    pekko-raft.snapshots.every-entries = %s
-                    pekko-raft.node {
-                      id = a
-                      data-dir = "%s"
-                      members = [{ id = a, host = 127.0.0.1, port = %s }]
-                    }
-                    """
-                        .formatted(
-                            arguments[1], arguments[2], directory.resolve("data"), arguments[1]))
-                .withFallback(ConfigFactory.load()));
+            ConfigFactory.load(ConfigFactory.parseString(arguments[2])));
     LargeStateMember member =
-        new LargeStateMember(
-            PekkoRaft.get(system).start("blocks", new Blocks(directory.resolve("blocks"))));
+        new LargeStateMember(system, StateKind.valueOf(arguments[0]), Path.of(arguments[1]));
     try (BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        member.told(line.split(" ", -1));
+        Report.say("answer", member.answer(line.split(" ", -1)).toArray());
       }
     }
-    system.terminate();
+    Runtime.getRuntime().halt(0);
   }
 
-  private void told(String[] words) {
-    if (words[0].equals("look")) {
-      look();
-      return;
-    }
-    int count = 0;
-    for (int block = Integer.parseInt(words[1]); block < Integer.parseInt(words[2]); block++) {
-      count = add(block);
-    }
-    Report.say("added", count);
+  private List<?> answer(String[] words) throws IOException {
+    return switch (words[0]) {
+      case "status" -> status();
+      case "add" -> add(Integer.parseInt(words[1]));
+      case "snapshot" -> List.of(group.snapshot(LargeGroup.PATIENCE).toCompletableFuture().join());
+      case "content" -> content();
+      case "heap" -> heap();
+      case "write" -> write(Boolean.parseBoolean(words[1]));
+      default -> throw new IllegalArgumentException(words[0]);
+    };
   }
 
-  /** Asks again as long as it is certain that nothing was done. */
-  private int add(int block) {
-    byte[] command = ByteBuffer.allocate(Integer.BYTES).putInt(block).array();
-    while (true) {
-      Outcome outcome = group.propose(command, PATIENCE).toCompletableFuture().join();
-      if (outcome instanceof Outcome.Committed committed) {
-        return ByteBuffer.wrap(committed.result()).getInt();
-      }
-      if (!(outcome instanceof Outcome.NoLeader)) {
-        throw new IllegalStateException("block " + block + ": " + outcome);
-      }
-    }
+  private List<?> status() {
+    RaftStatus status = group.status().toCompletableFuture().join();
+    return List.of(
+        group.leadership() != null,
+        status.configuration().isVoter(status.node()),
+        status.term(),
+        status.firstIndex(),
+        status.lastIndex(),
+        status.appliedIndex());
   }
 
-  private void look() {
-    while (true) {
-      ReadOutcome outcome =
-          group
-              .read(new byte[0], ReadConsistency.linearizable(), PATIENCE)
-              .toCompletableFuture()
-              .join();
-      if (outcome instanceof ReadOutcome.Answered answered) {
-        ByteBuffer state = ByteBuffer.wrap(answered.answer());
-        RaftStatus status = group.status().toCompletableFuture().join();
-        Report.say(
-            "state",
-            state.getInt(),
-            state.getLong(),
-            status.snapshotIndex(),
-            status.appliedIndex());
-        return;
+  private List<?> add(int count) {
+    int step = kind == StateKind.KEYS ? AT_ONCE : 1;
+    for (int from = 0; from < count; from += step) {
+      List<CompletionStage<Outcome>> asked =
+          IntStream.range(from, Math.min(count, from + step))
+              .mapToObj(number -> group.propose(kind.add(number), LargeGroup.PATIENCE))
+              .toList();
+      for (CompletionStage<Outcome> one : asked) {
+        Outcome outcome = one.toCompletableFuture().join();
+        if (!(outcome instanceof Outcome.Committed)) {
+          throw new IllegalStateException("from " + from + " on: " + outcome);
+        }
       }
     }
+    return List.of();
+  }
+
+  /** Only while nothing is applied. */
+  private List<?> content() throws IOException {
+    CRC32C sum = new CRC32C();
+    long[] length = {0};
+    state.writeSnapshot(
+        new OutputStream() {
+          @Override
+          public void write(int one) {
+            write(new byte[] {(byte) one}, 0, 1);
+          }
+
+          @Override
+          public void write(byte[] bytes, int offset, int count) {
+            sum.update(bytes, offset, count);
+            length[0] += count;
+          }
+        });
+    return List.of(length[0], sum.getValue());
+  }
+
+  private static List<?> heap() {
+    ManagementFactory.getMemoryMXBean().gc();
+    return List.of(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+  }
+
+  private List<?> write(boolean on) {
+    writes.turn(on);
+    return List.of();
   }
 }

@@ -1,6 +1,5 @@
 /**
- * A member whose state is on disk, and larger than its heap. Start with {@link
- * io.pekkoraft.largestate.LargeStateIT}.
+ * Groups of processes with large states. Start with {@link io.pekkoraft.largestate.LargeStateIT}.
  */
 @NullMarked
 package io.pekkoraft.largestate;

@@ -1,0 +1,106 @@
+package io.pekkoraft.largestate;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
+
+/** A port on loopback that leads to another one, and delays all bytes in both directions. */
+final class DelayedPort implements AutoCloseable {
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+  /** Without bytes at the end of a connection. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Packet(byte[] bytes, long dueNanos) {}
+
+  private interface Task {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private final ServerSocket server = new ServerSocket(0, 50, LOOPBACK);
+  private final int target;
+  private final long delayNanos;
+
+  DelayedPort(int target, Duration roundTrip) throws IOException {
+    this.target = target;
+    this.delayNanos = roundTrip.toNanos() / 2;
+    beside(this::accept);
+  }
+
+  int port() {
+    return server.getLocalPort();
+  }
+
+  private void accept() throws IOException {
+    while (true) {
+      Socket caller = server.accept();
+      try {
+        Socket called = new Socket(LOOPBACK, target);
+        carry(caller, called);
+        carry(called, caller);
+      } catch (IOException nobodyThere) {
+        caller.close();
+      }
+    }
+  }
+
+  private void carry(Socket from, Socket to) throws IOException {
+    to.setTcpNoDelay(true);
+    BlockingQueue<Packet> underWay = new LinkedBlockingQueue<>();
+    beside(() -> read(from, underWay));
+    beside(
+        () -> {
+          try (from;
+              to) {
+            write(underWay, to);
+          }
+        });
+  }
+
+  private void read(Socket from, BlockingQueue<Packet> underWay) throws IOException {
+    byte[] bytes = new byte[128 * 1024];
+    try {
+      for (int count; (count = from.getInputStream().read(bytes)) > 0; ) {
+        underWay.add(new Packet(Arrays.copyOf(bytes, count), System.nanoTime() + delayNanos));
+      }
+    } finally {
+      underWay.add(new Packet(new byte[0], 0));
+    }
+  }
+
+  private static void write(BlockingQueue<Packet> underWay, Socket to)
+      throws IOException, InterruptedException {
+    for (Packet next = underWay.take(); next.bytes().length > 0; next = underWay.take()) {
+      while (next.dueNanos() - System.nanoTime() > 0) {
+        LockSupport.parkNanos(next.dueNanos() - System.nanoTime());
+      }
+      to.getOutputStream().write(next.bytes());
+    }
+  }
+
+  private static void beside(Task task) {
+    Thread thread =
+        new Thread(
+            () -> {
+              try {
+                task.run();
+              } catch (IOException | InterruptedException closed) {
+                // The members notice that a connection has ended.
+              }
+            },
+            "delayed port");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  /** Connections end with their processes. */
+  @Override
+  public void close() throws IOException {
+    server.close();
+  }
+}

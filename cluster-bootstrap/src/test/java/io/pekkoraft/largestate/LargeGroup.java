@@ -1,0 +1,239 @@
+package io.pekkoraft.largestate;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.failover.Board;
+import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.Report;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Three founders and a newcomer, as processes that are 10 ms of round trip apart. */
+final class LargeGroup implements AutoCloseable {
+  static final Duration PATIENCE = Duration.ofMinutes(5);
+  static final Duration ROUND_TRIP = Duration.ofMillis(10);
+  private static final Duration AGAIN = Duration.ofMillis(50);
+
+  record Status(boolean leads, boolean votes, long term, long first, long last, long applied) {}
+
+  /** Of the state as a snapshot has it. */
+  record Content(long length, long checksum) {}
+
+  private final Path directory;
+  private final StateKind kind;
+  private final List<String> options;
+  private final Queue<Report> reports = new ConcurrentLinkedQueue<>();
+  final List<Member> founders = List.of(new Member("a"), new Member("b"), new Member("c"));
+  final Member newcomer = new Member("d");
+
+  /**
+   * @param heap of each member; properties {@code pekko-raft.*} of this process are passed on too
+   */
+  LargeGroup(Path directory, StateKind kind, String heap) throws IOException {
+    this.directory = Files.createDirectories(directory);
+    this.kind = kind;
+    this.options = new ArrayList<>(List.of("-Xmx" + heap));
+    for (String name : System.getProperties().stringPropertyNames()) {
+      if (name.startsWith("pekko-raft.")) {
+        options.add("-D" + name + "=" + System.getProperty(name));
+      }
+    }
+  }
+
+  /** Starts the founders, and gives them so many blocks or keys. */
+  void found(int size) throws Exception {
+    for (Member founder : founders) {
+      founder.start();
+    }
+    leader().ask("add " + size);
+    awaitAllApplied();
+  }
+
+  List<Member> running() {
+    return all().filter(member -> member.process != null).toList();
+  }
+
+  private Stream<Member> all() {
+    return Stream.concat(founders.stream(), Stream.of(newcomer));
+  }
+
+  Member leader() throws Exception {
+    List<Member> leaders = new ArrayList<>();
+    await(
+        "a leader",
+        () -> {
+          for (Member member : running()) {
+            if (member.status().leads()) {
+              leaders.add(member);
+            }
+          }
+          return !leaders.isEmpty();
+        });
+    return leaders.get(0);
+  }
+
+  /** Turns the {@link SteadyWrites} of all members on or off. */
+  void write(boolean on) throws InterruptedException {
+    for (Member member : running()) {
+      member.ask("write " + on);
+    }
+  }
+
+  /** Only while nothing is written. */
+  void awaitAllApplied() throws Exception {
+    for (Member member : running()) {
+      await(
+          member.id + " has applied all",
+          () -> member.status().applied() >= leader().status().last());
+    }
+  }
+
+  /** The reports of this kind, by all members so far. */
+  List<Report> reports(String name) {
+    return reports.stream().filter(report -> report.kind().equals(name)).toList();
+  }
+
+  void await(String wanted, Callable<Boolean> condition) throws Exception {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (!condition.call()) {
+      if (System.nanoTime() - end > 0) {
+        throw new AssertionError("never: " + wanted + "; the logs are in " + directory);
+      }
+      Board.elapse(AGAIN);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    running().forEach(Member::kill);
+    for (Member member : all().toList()) {
+      member.delayed.close();
+    }
+  }
+
+  /** A {@link LargeStateMember}, as the test sees it. */
+  final class Member {
+    private final String id;
+    private final int port = FreePorts.take();
+    private final int lanePort = FreePorts.take();
+    private final DelayedPort delayed = new DelayedPort(lanePort, ROUND_TRIP);
+    private final BlockingQueue<Report> answers = new LinkedBlockingQueue<>();
+    private @Nullable ChildProcess process;
+
+    private Member(String id) throws IOException {
+      this.id = id;
+    }
+
+    void start() throws IOException {
+      process =
+          ChildProcess.start(
+              List.of(),
+              options,
+              LargeStateMember.class,
+              List.of(kind.name(), directory.resolve(id + ".state").toString(), settings()),
+              log(),
+              report -> (report.kind().equals("answer") ? answers : reports).add(report));
+    }
+
+    private String settings() {
+      boolean joins = !founders.contains(this);
+      String members =
+          (joins ? all() : founders.stream())
+              .map(one -> "{ id = %s, host = 127.0.0.1, port = %d }".formatted(one.id, one.port))
+              .collect(joining(", "));
+      return """
+      include classpath("pekko-raft-application.conf")
+      pekko.actor.provider = remote
+      pekko.logger-startup-timeout = 60 s  # a busy machine is slow, not wrong
+      pekko.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
+      pekko-raft.lane { port = %d, bind-port = %d }
+      pekko-raft.node { id = %s, data-dir = "%s", join = %b, members = [ %s ] }
+      """
+          .formatted(port, delayed.port(), lanePort, id, directory.resolve(id), joins, members);
+    }
+
+    /** As {@code kill -9}. */
+    void kill() {
+      requireNonNull(process).end();
+      process = null;
+    }
+
+    Status status() throws InterruptedException {
+      Report answer = ask("status");
+      return new Status(
+          Boolean.parseBoolean(answer.text(0)),
+          Boolean.parseBoolean(answer.text(1)),
+          answer.number(2),
+          answer.number(3),
+          answer.number(4),
+          answer.number(5));
+    }
+
+    Content content() throws InterruptedException {
+      Report answer = ask("content");
+      return new Content(answer.number(0), answer.number(1));
+    }
+
+    void snapshot() throws InterruptedException {
+      ask("snapshot");
+    }
+
+    /** In use after a collection. */
+    long heapBytes() throws InterruptedException {
+      return ask("heap").number(0);
+    }
+
+    /** How much it has stored of a snapshot that is not whole yet. */
+    long receivedBytes() throws IOException {
+      try (Stream<Path> files = Files.walk(directory.resolve(id))) {
+        return files
+            .filter(file -> file.getFileName().toString().startsWith("temporary-received-"))
+            .mapToLong(file -> file.toFile().length())
+            .sum();
+      } catch (NoSuchFileException | UncheckedIOException notNow) {
+        return 0;
+      }
+    }
+
+    /** How often it has begun to fetch a snapshot from the members that still run. */
+    long fetches() throws IOException {
+      return Files.readAllLines(log()).stream()
+          .filter(line -> line.contains("fetches the snapshot up to "))
+          .filter(line -> running().stream().anyMatch(one -> line.endsWith(" from " + one.id)))
+          .count();
+    }
+
+    private Path log() {
+      return directory.resolve(id + ".log");
+    }
+
+    private Report ask(String question) throws InterruptedException {
+      ChildProcess asked = requireNonNull(process);
+      asked.tell(question);
+      long end = System.nanoTime() + PATIENCE.toNanos();
+      while (asked.isAlive() && System.nanoTime() - end < 0) {
+        Report answer = answers.poll(1, TimeUnit.SECONDS);
+        if (answer != null) {
+          return answer;
+        }
+      }
+      throw new AssertionError("'" + question + "' was not answered: see " + log());
+    }
+  }
+}

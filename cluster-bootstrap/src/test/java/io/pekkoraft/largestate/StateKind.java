@@ -1,0 +1,34 @@
+package io.pekkoraft.largestate;
+
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.bootstrap.kv.KeyValueCommand;
+import io.pekkoraft.bootstrap.kv.KeyValueStore;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The state machines that are made large. */
+enum StateKind {
+  /** A file, of which members write snapshots. */
+  CAPTURED,
+
+  /** A file that is durable by itself: snapshots are written for other members alone. */
+  DURABLE,
+
+  /** The runnable node's keys, in the heap, with values of 100 bytes. */
+  KEYS;
+
+  StateMachine open(Path file) throws IOException {
+    return switch (this) {
+      case CAPTURED -> new Blocks(file);
+      case DURABLE -> new DurableBlocks(file);
+      case KEYS -> new KeyValueStore();
+    };
+  }
+
+  /** The command that adds a block, or a key. */
+  byte[] add(int number) {
+    return this == KEYS
+        ? new KeyValueCommand.Put("key-" + number, new byte[100]).toBytes()
+        : Blocks.add(number);
+  }
+}
