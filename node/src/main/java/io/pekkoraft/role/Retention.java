@@ -96,7 +96,9 @@ final class Retention {
       needs.clear(); // they begin with the newest snapshot
       bytes = 0;
     }
-    long first = newest.index() + 1;
+    // A store commits often: another member may just have begun a file that nobody has named yet.
+    boolean isCommit = !newest.hasState() && !node.isWitness();
+    long first = isCommit ? node.state().log().firstIndex() : newest.index() + 1;
     Set<Long> snapshots = new TreeSet<>();
     for (Need need : needs.values()) {
       first = Math.min(first, need.snapshot().index() + 1);

@@ -97,4 +97,14 @@ class StateExportTest {
     ask();
     assertThat(announced()).isEqualTo(1);
   }
+
+  @Test
+  void a_commit_leaves_the_newest_entries_in_the_journal_for_a_file_that_another_has_just_begun() {
+    RoleUnderTest roomy = RoleUnderTest.follower(1);
+    roomy.from(C, new AppendEntries(1, RoleUnderTest.slice(LOG, 0, 4), 4, 0, 0));
+    roomy.persistAll().deliver(new NodeCommand.Applied(4));
+    roomy.deliver(new SnapshotTaken(4, "", 0, ""));
+
+    assertThat(roomy.ports.kept).isEqualTo(new NodePorts.Kept(1, Set.of()));
+  }
 }
