@@ -156,6 +156,7 @@ class ManualIT {
       assertThat(manual.type("Writes are refused, or nobody leads", "bin/raft why"))
           .contains("a knows no leader in term ", "no answer from [b, c]");
       manual.begin("bin/run-node b");
+      manual.write("back"); // a leader hands over only to a member that has answered it
       assertThat(manual.type("bin/raft transfer")).endsWith(" leads");
       assertThat(manual.type("One member is behind, or odd", "bin/raft why b"))
           .containsPattern("b (leads|follows a in) term ")
