@@ -15,6 +15,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,13 +23,15 @@ import org.junit.jupiter.api.io.TempDir;
  * Members with 256 MiB of heap have a larger state on disk, and take 5 MB of writes in a second. A
  * new one catches up, and the leader is killed meanwhile. Prints how long writes took.
  *
- * <p>With {@code -Draft.state.mib=1024} the state begins with a gibibyte, and the disk needs 25.
+ * <p>It needs the machine for itself, and runs only with {@code -Draft.state.mib=N}, 256 or more.
+ * The disk needs 25 times that.
  */
 @Tag("sweep")
 @Tag("processes")
 @Timeout(value = 1, unit = TimeUnit.HOURS) // as large as one asks for
+@EnabledIfSystemProperty(named = "raft.state.mib", matches = "\\d+")
 class LargeStateIT {
-  private static final int MIB = Integer.getInteger("raft.state.mib", 256);
+  private static final int MIB = Integer.getInteger("raft.state.mib", 0);
   private static final Duration QUIET = Duration.ofMillis(30L * MIB);
 
   /** A member that lacks only the writes of half a second has caught up. */

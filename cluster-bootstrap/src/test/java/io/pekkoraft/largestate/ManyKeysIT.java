@@ -8,23 +8,28 @@ import java.nio.file.Path;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Prints what a snapshot, a restart and a new member cost with 100,000 keys and with a million. The
- * times leave out the start of the JVM and of Pekko.
+ * Prints what a snapshot, a restart and a new member cost with {@code -Draft.state.keys=1000000},
+ * and with a tenth of them. It needs the machine for itself. The times leave out the start of the
+ * JVM and of Pekko.
  */
 @Tag("sweep")
 @Tag("processes")
+@EnabledIfSystemProperty(named = "raft.state.keys", matches = "\\d+")
 class ManyKeysIT {
+  private static final int KEYS = Integer.getInteger("raft.state.keys", 0);
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
   @Test
   void ten_times_the_keys_take_at_most_ten_times_the_heap() throws Exception {
-    long usual = heapWith(100_000);
-    assertThat(heapWith(1_000_000)).isLessThan(10 * usual);
+    long usual = heapWith(KEYS / 10);
+    assertThat(heapWith(KEYS)).isLessThan(10 * usual);
   }
 
   private long heapWith(int keys) throws Exception {
