@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client of a group in a process without a member, on virtual time. */
 class DistantGroupTest {
@@ -174,31 +176,44 @@ class DistantGroupTest {
     }
   }
 
-  @Test
-  void it_follows_the_group_to_other_processes() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void it_follows_the_group_to_other_processes(boolean missesTheMove) {
     String joining = listed("a", "d", "e", "f") + "pekko-raft.node.join = true\n";
+    List<String> newcomers = List.of("d", "e", "f");
     try (ApplicationCluster cluster =
         kit(7).config("d", joining).config("e", joining).config("f", joining).seed(3).start()) {
+      newcomers.forEach(cluster::crash);
       DistantGroup client = client(cluster, "g", "a");
       assertAllDone(cluster, proposeAll(cluster, "g", client, "first ", 1));
-      Configuration all = members(cluster);
-      while (all.isJoint() || !Stream.of("d", "e", "f").map(NodeId::of).allMatch(all::isVoter)) {
-        cluster.elapse(Duration.ofMillis(100));
-        all = members(cluster);
+      if (missesTheMove) {
+        cluster.pause("g"); // so that only removed members can say where the group is
       }
-      Configuration present = all;
-      Configuration later =
-          all.without(NodeId.of("a")).without(NodeId.of("b")).without(NodeId.of("c"));
-      String leader = leader(cluster);
-      RaftMember by = member(cluster, leader);
-      MembershipOutcome changed =
-          await(cluster, cluster.on(leader, system -> by.changeMembers(present, later, SOON)));
-      assertThat(changed).isInstanceOf(MembershipOutcome.Changed.class);
+      newcomers.forEach(cluster::start);
+      replaceFoundersBy(cluster, newcomers);
+      cluster.elapse(Duration.ofSeconds(1));
+      cluster.resume("g");
       cluster.elapse(Duration.ofSeconds(5));
       Stream.of(MEMBERS).forEach(cluster::crash);
       assertAllDone(cluster, proposeAll(cluster, "g", client, "second ", 1));
       assertThat(commands(cluster, "g", client)).containsExactly("first 0", "second 0");
     }
+  }
+
+  private static void replaceFoundersBy(ApplicationCluster cluster, List<String> newcomers) {
+    Configuration all = members(cluster);
+    while (all.isJoint() || !newcomers.stream().map(NodeId::of).allMatch(all::isVoter)) {
+      cluster.elapse(Duration.ofMillis(100));
+      all = members(cluster);
+    }
+    Configuration present = all;
+    Configuration later =
+        all.without(NodeId.of("a")).without(NodeId.of("b")).without(NodeId.of("c"));
+    String leader = leader(cluster);
+    RaftMember by = member(cluster, leader);
+    MembershipOutcome changed =
+        await(cluster, cluster.on(leader, system -> by.changeMembers(present, later, SOON)));
+    assertThat(changed).isInstanceOf(MembershipOutcome.Changed.class);
   }
 
   private static Configuration members(ApplicationCluster cluster) {

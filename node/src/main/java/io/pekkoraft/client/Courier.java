@@ -148,9 +148,9 @@ final class Courier {
   private final Map<String, Contact> contacts = new TreeMap<>();
   private final Deque<ClientRequest> forLeader = new ArrayDeque<>();
   private final Deque<ClientRequest> forAny = new ArrayDeque<>();
-  private volatile Set<String> inUse = Set.of();
+  private volatile List<String> inUse = List.of();
   private Set<String> found = Set.of();
-  private Set<String> members = Set.of();
+  private List<String> members = List.of();
   private long membersTerm;
   private long membersIndex;
   private long term;
@@ -327,11 +327,13 @@ final class Courier {
     boolean isNewer =
         view.term() > membersTerm
             || (view.term() == membersTerm && view.commitIndex() >= membersIndex);
-    if (isNewer && !view.members().isEmpty()) {
+    if (view.term() == 0) { // a removed member knows where to ask, not who is a member today
+      view.members().forEach(process -> contact(process, false));
+    } else if (isNewer && !view.members().isEmpty()) {
       membersTerm = view.term();
       membersIndex = view.commitIndex();
-      if (!members.equals(Set.copyOf(view.members()))) {
-        members = Set.copyOf(view.members());
+      if (!members.equals(view.members())) {
+        members = view.members();
         view.members().forEach(process -> contact(process, false));
         forgetOthers();
       }
@@ -401,7 +403,7 @@ final class Courier {
         contacts.values().stream()
             .filter(contact -> !contact.sent.isEmpty() || contact.process.equals(leader))
             .map(contact -> contact.process)
-            .collect(Collectors.toUnmodifiableSet());
+            .toList();
     idleLooks = isIdle && gate.isEmpty() ? idleLooks + 1 : 0;
     if (closing && idleLooks > IDLE) {
       return Behaviors.stopped();

@@ -102,11 +102,11 @@ public sealed interface ClientMessage extends Carried {
   /**
    * What a member sees.
    *
-   * @param term its term; 0 if there is no member of the group
+   * @param term its term; 0 if there is no member of the group, or one that takes no part
    * @param commitIndex what it knows to be committed
    * @param leader Artery address of the leader's process; empty if it knows none
    * @param reason why there is none, or why this member takes no part; empty if all is well
-   * @param members Artery addresses of all that have a state
+   * @param members Artery addresses of all that have a state; in term 0 they may be long gone
    * @param unknown those of the requests named in {@link Look} that are not being worked at
    */
   record View(

@@ -27,22 +27,21 @@ record MemberForClients(Gate gate, ActorRef<NodeCommand> node, AddressBook book)
     node.tell(new NodeCommand.GetStatus(status -> replyTo.accept(view(status))));
   }
 
+  /** A member that takes no part still names the others: a client may know nobody else. */
   private ClientMessage.View view(RaftStatus status) {
     NodeId leader = status.leader();
     Configuration members = status.configuration();
     boolean isPart = !status.removed() && status.role() != RaftStatus.Role.FAILED;
     return new ClientMessage.View(
-        status.term(),
+        isPart ? status.term() : 0,
         status.commitIndex(),
         isPart && leader != null ? address(members, leader) : "",
         status.reason(),
-        isPart
-            ? members.members().stream()
-                .filter(member -> !member.witness())
-                .map(member -> address(members, member.id()))
-                .filter(address -> !address.isEmpty())
-                .toList()
-            : List.of(),
+        members.members().stream()
+            .filter(member -> !member.witness())
+            .map(member -> address(members, member.id()))
+            .filter(address -> !address.isEmpty())
+            .toList(),
         List.of());
   }
 
