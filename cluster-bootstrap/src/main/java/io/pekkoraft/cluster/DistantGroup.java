@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
@@ -58,7 +59,7 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
    */
   public static DistantGroup at(ActorSystem<?> system, String group, String... processes) {
     RemotingCheck.check(system);
-    Set<String> addresses = Set.copyOf(List.of(processes));
+    Set<String> addresses = new TreeSet<>(List.of(processes));
     if (addresses.isEmpty()) {
       throw new IllegalArgumentException("one address is needed at least");
     }

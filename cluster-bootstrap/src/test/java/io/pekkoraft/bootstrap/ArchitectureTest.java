@@ -46,6 +46,13 @@ final class ArchitectureTest {
           entry("java.util.concurrent.locks.LockSupport", Set.of("park", "parkNanos")),
           entry("java.util.concurrent.ForkJoinPool", Set.of("commonPool")));
 
+  private static final Set<String> SHUFFLING =
+      Set.of(
+          "Set.copyOf",
+          "Map.copyOf",
+          "Collectors.toUnmodifiableSet",
+          "Collectors.toUnmodifiableMap");
+
   @ArchTest
   static final ArchRule nothing_below_knows_the_bootstrap =
       noClasses()
@@ -113,6 +120,23 @@ final class ArchitectureTest {
   private static boolean isWorld(JavaAccess<?> access) {
     AccessTarget target = access.getTarget();
     return WORLD.getOrDefault(target.getOwner().getName(), Set.of()).contains(target.getName());
+  }
+
+  /** Each JVM iterates over these in an order of its own: a seed would not repeat its run. */
+  @ArchTest
+  static final ArchRule simulated_code_has_no_collections_in_random_order =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(
+              "io.pekkoraft.bootstrap..", "io.pekkoraft.tracing..", "io.pekkoraft.testkit..")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "makes an immutable set or map of a collection", ArchitectureTest::isShuffle));
+
+  private static boolean isShuffle(JavaAccess<?> access) {
+    AccessTarget target = access.getTarget();
+    return SHUFFLING.contains(target.getOwner().getSimpleName() + "." + target.getName());
   }
 
   /** A configuration on its way to another one takes two majorities to decide anything. */

@@ -144,7 +144,7 @@ public final class Holding {
       needs.notActing(name);
       Map<String, Lease> rest = new HashMap<>(held);
       rest.remove(name);
-      held = Map.copyOf(rest);
+      held = rest;
     }
   }
 
@@ -213,7 +213,7 @@ public final class Holding {
         next.put(one.name(), lease);
       }
     }
-    held = Map.copyOf(next);
+    held = next;
     listed.values().forEach(one -> handOver(one, events));
     refusals(pong, events);
     locate(pong, events);
@@ -378,7 +378,7 @@ public final class Holding {
       }
     }
     if (next != null) {
-      held = Map.copyOf(next);
+      held = next;
     }
     return events;
   }

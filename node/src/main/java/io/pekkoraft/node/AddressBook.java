@@ -3,9 +3,10 @@ package io.pekkoraft.node;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ public final class AddressBook {
    * @param known what is known now; members that are not in it cannot be reached until they are put
    */
   public AddressBook(Map<NodeId, String> known) {
-    addresses = Map.copyOf(known);
+    addresses = Collections.unmodifiableMap(new TreeMap<>(known));
   }
 
   /** All that is known: never changed, but replaced by another one. A volatile read. */
@@ -64,9 +65,9 @@ public final class AddressBook {
   /** From now on the member is at this address. */
   public synchronized void put(NodeId member, String address) {
     if (!address.equals(addresses.get(member))) {
-      Map<NodeId, String> changed = new HashMap<>(addresses);
+      Map<NodeId, String> changed = new TreeMap<>(addresses);
       changed.put(member, address);
-      addresses = Map.copyOf(changed);
+      addresses = Collections.unmodifiableMap(changed);
     }
   }
 }

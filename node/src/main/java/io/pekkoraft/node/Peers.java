@@ -48,6 +48,6 @@ final class Peers {
     Map<NodeId, Recipient> references = new HashMap<>();
     addresses.forEach(
         (member, address) -> references.put(member, transport.recipient(address, actorName)));
-    return new Resolved(addresses, Map.copyOf(references));
+    return new Resolved(addresses, references);
   }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -120,7 +121,7 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
 
   /** A group has these members, each with the data directory of this incarnation. */
   public static void admit(ActorRef<Command> addresses, Map<NodeId, Long> incarnations) {
-    addresses.tell(new Admitted(Map.copyOf(incarnations)));
+    addresses.tell(new Admitted(new TreeMap<>(incarnations)));
   }
 
   @Override

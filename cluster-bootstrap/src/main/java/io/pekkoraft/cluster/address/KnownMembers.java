@@ -4,6 +4,7 @@ import io.pekkoraft.log.NodeId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ public final class KnownMembers {
    */
   public KnownMembers(Introduction self, Set<NodeId> listed, boolean joins) {
     this.self = self;
-    this.listed = Set.copyOf(listed);
+    this.listed = new TreeSet<>(listed);
     this.joins = joins;
   }
 

@@ -3,7 +3,7 @@ package io.pekkoraft.cluster.formation;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.cluster.formation.MemberList.Entry;
 import io.pekkoraft.transport.Transport;
-import java.util.Set;
+import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ final class Voice {
             state.step() == FormationState.Step.LEARNS,
             state.step() == FormationState.Step.RETURNS,
             self != null && self.witness());
-    for (String address : Set.copyOf(settings.book().addresses().values())) {
+    for (String address : new TreeSet<>(settings.book().addresses().values())) {
       if (!address.equals(settings.address())) {
         tell(address, request);
       }
