@@ -191,8 +191,15 @@ final class Survivor implements AutoCloseable {
 
   private static boolean isOfWitness(RecoveredLog log) {
     SnapshotDescriptor snapshot = log.newestSnapshot();
-    return (snapshot != null && !snapshot.hasState())
-        || entries(log).stream().anyMatch(LogEntry::lacksPayload);
+    boolean hasNoState =
+        snapshot != null && !snapshot.hasState() && !isCommit(snapshot, log.founded().node());
+    return hasNoState || entries(log).stream().anyMatch(LogEntry::lacksPayload);
+  }
+
+  /** Whether the state is in a store of the member's own. A witness has no file either. */
+  private static boolean isCommit(SnapshotDescriptor snapshot, NodeId of) {
+    Member member = snapshot.configuration().member(of);
+    return !snapshot.hasState() && member != null && !member.witness();
   }
 
   private static List<Part> parts(

@@ -1,0 +1,128 @@
+package io.pekkoraft.cluster;
+
+import static io.pekkoraft.cluster.LostMajorityTest.look;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.persistence.StoreDirectories;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A group loses its majority whose states are in stores of their own, and in no snapshot file. */
+class LostMajorityWithStoresTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  @TempDir Path directory;
+
+  /** They outlive the processes. */
+  private final Map<String, StoredCounter> stores = new HashMap<>();
+
+  private static final class StoredCounter extends Counter implements DurableState {
+    private byte[] state = new byte[Integer.BYTES];
+    private byte @Nullable [] place;
+
+    @Override
+    public byte[] query(byte[] query) {
+      return query;
+    }
+
+    @Override
+    public synchronized void commit(byte[] place) throws IOException {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      writeSnapshot(out);
+      this.state = out.toByteArray();
+      this.place = place;
+    }
+
+    @Override
+    public synchronized byte @Nullable [] rollback() throws IOException {
+      restore(new ByteArrayInputStream(state));
+      return place;
+    }
+  }
+
+  private RaftGroup start(Systems systems, String id, String more) {
+    StoredCounter store = stores.computeIfAbsent(id, any -> new StoredCounter());
+    return PekkoRaft.get(systems.start(id, more)).start("counter", store);
+  }
+
+  /** Returns when this member has them on its disk, and in its state. */
+  private static void count(RaftGroup member, int first, int last) {
+    for (int i = first; i <= last; i++) {
+      assertThat(Systems.count(member, "order " + i)).isEqualTo(i);
+    }
+    Systems.await(
+        "all is read back",
+        () ->
+            member
+                    .read(new byte[0], ReadConsistency.linearizable(), TIMEOUT)
+                    .toCompletableFuture()
+                    .join()
+                instanceof ReadOutcome.Answered);
+    long index = status(member).commitIndex();
+    Systems.await(
+        "all is durable",
+        () -> Math.min(status(member).durableIndex(), status(member).appliedIndex()) >= index);
+  }
+
+  private static RaftStatus status(RaftGroup member) {
+    return member.status().toCompletableFuture().join();
+  }
+
+  /** The journal is cut where the store commits. */
+  private static void commit(RaftGroup member, Path data) {
+    List<String> before = descriptors(data);
+    member.snapshot(TIMEOUT).toCompletableFuture().join();
+    Systems.await("the journal has the descriptor", () -> !before.containsAll(descriptors(data)));
+  }
+
+  private static List<String> descriptors(Path data) {
+    String[] files = data.resolve(StoreDirectories.DESCRIPTORS).toFile().list();
+    return Stream.of(Objects.requireNonNullElse(files, new String[0]))
+        .filter(file -> file.endsWith(".snapshot"))
+        .toList();
+  }
+
+  @Test
+  void the_only_one_left_goes_on_with_its_store_and_is_told_from_a_witness() throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b", "c")) {
+      String members = systems.members("a", "b", "c").replace("id = c", "witness = true, id = c");
+      RaftGroup a = start(systems, "a", members);
+      start(systems, "b", members);
+      start(systems, "c", members + "pekko-raft.retained-log-bytes = 1 KiB\n");
+      count(a, 1, 40);
+      commit(a, systems.data("a"));
+      count(a, 41, 45);
+      List.of("c", "b", "a").forEach(systems::kill);
+      look(systems.data("a")).close();
+      assertThatThrownBy(() -> look(systems.data("a"), systems.data("b")))
+          .hasMessageContaining("no majority is lost");
+
+      Files.delete(systems.data("a").resolve(DataDirectory.IDENTITY));
+      Files.delete(systems.data("c").resolve(DataDirectory.IDENTITY));
+      assertThatThrownBy(() -> look(systems.data("c"))).hasMessageContaining("'c' is a witness");
+      try (LostMajority lost = look(systems.data("a"))) {
+        lost.startAnewInPlace(new Random(1)::nextLong);
+      }
+      count(start(systems, "a", members), 46, 46);
+    }
+  }
+}
