@@ -35,7 +35,7 @@ final class JoinedLog {
   private final Map<Long, LogEntry> entries = new HashMap<>();
 
   /**
-   * Snapshots with a descriptor and a file, by the chain hash of the last entry that they cover.
+   * Snapshots with a descriptor and a state, by the chain hash of the last entry that they cover.
    */
   private final Map<Long, Base> snapshots = new HashMap<>();
 
@@ -45,7 +45,7 @@ final class JoinedLog {
   /**
    * Where a log begins.
    *
-   * @param holder who has the file
+   * @param holder who has the file, or the store
    */
   private record Base(Part holder, SnapshotDescriptor snapshot) {}
 
@@ -54,7 +54,7 @@ final class JoinedLog {
    */
   private record Holder(Part part, long provenTo) {}
 
-  private JoinedLog(List<Part> parts, List<Part> others) {
+  private JoinedLog(List<Part> parts, List<Part> others, LocalNode first) {
     this.parts = parts;
     this.doubtful =
         others.stream().filter(Part::knowsGroup).map(Part::snapshots).collect(Collectors.toSet());
@@ -70,6 +70,8 @@ final class JoinedLog {
               : base(told.position(), told.chainHash(), told.configuration(), told.contentHash());
       if (base != null) {
         snapshots.put(base.snapshot().chainHash(), base);
+      } else if (told != null && part.needsStore() && part.owner().equals(first)) {
+        snapshots.put(told.chainHash(), new Base(part, told));
       }
     }
   }
@@ -93,9 +95,10 @@ final class JoinedLog {
    *
    * @param parts of one group, the newest first
    * @param others may be of another group: they only fill gaps, with what a hash proves
+   * @param first the process that goes on with the log: no other's store is at hand
    */
-  static @Nullable Part of(List<Part> parts, List<Part> others) {
-    JoinedLog log = new JoinedLog(parts, others);
+  static @Nullable Part of(List<Part> parts, List<Part> others, LocalNode first) {
+    JoinedLog log = new JoinedLog(parts, others, first);
     List<LogEntry> newestFirst =
         commands(parts).sorted(Comparator.comparing(LogEntry::position).reversed()).toList();
     Base newest =

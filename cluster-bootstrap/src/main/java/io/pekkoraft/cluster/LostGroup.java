@@ -39,19 +39,21 @@ final class LostGroup {
 
   /**
    * @param parts of the survivors, at least one
+   * @param first the process with which the group starts anew
    * @throws OperatorException if the group cannot go on from any of them
    */
-  static LostGroup of(List<Part> parts) {
+  static LostGroup of(List<Part> parts, LocalNode first) {
     GroupIdentity newest = identity(parts);
     List<Part> others = parts.stream().filter(part -> !part.group().equals(newest)).toList();
     List<Part> ranked =
         parts.stream()
             .filter(part -> part.group().equals(newest))
+            .map(part -> part.owner().equals(first) ? part : part.withoutStore())
             .sorted(Comparator.comparing(Part::last).reversed())
             .toList();
     Part best = ranked.stream().filter(part -> part.defect().isEmpty()).findFirst().orElse(null);
     boolean isDamaged = ranked.stream().anyMatch(part -> !part.defect().isEmpty());
-    Part joined = isDamaged ? JoinedLog.of(ranked, others) : null;
+    Part joined = isDamaged ? JoinedLog.of(ranked, others, first) : null;
     if (joined != null && (best == null || joined.last().compareTo(best.last()) > 0)) {
       best = joined;
     }

@@ -83,7 +83,8 @@ public final class LostMajority implements AutoCloseable {
         }
       }
     }
-    List<LostGroup> groups = parts.values().stream().map(LostGroup::of).toList();
+    List<LostGroup> groups =
+        parts.values().stream().map(ofGroup -> LostGroup.of(ofGroup, first)).toList();
     if (groups.isEmpty()) {
       throw OperatorException.refused("nothing is left of any group in " + survivors.get(0).path());
     }

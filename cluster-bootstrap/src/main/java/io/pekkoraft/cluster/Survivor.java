@@ -85,6 +85,21 @@ final class Survivor implements AutoCloseable {
               .reduce(last(), BinaryOperator.maxBy(LogPosition::compareTo));
     }
 
+    /** Whether its log begins at a state that is in the member's own store. */
+    boolean needsStore() {
+      SnapshotDescriptor snapshot = state.snapshot();
+      return snapshot != null && isCommit(snapshot, id());
+    }
+
+    /** As it is to a process that has another store. */
+    Part withoutStore() {
+      String why = "its state is in a store of its own, which counts only if it is named first";
+      return needsStore() && defect.isEmpty()
+          ? new Part(
+              owner, group, incarnation, founded, state, entries, snapshots, former, whole, why)
+          : this;
+    }
+
     NodeId id() {
       return owner.id();
     }

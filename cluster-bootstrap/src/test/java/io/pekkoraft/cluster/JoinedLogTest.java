@@ -54,7 +54,7 @@ class JoinedLogTest {
   }
 
   private static List<LogEntry> joined(Part part, Part... others) {
-    Part joined = JoinedLog.of(List.of(part), List.of(others));
+    Part joined = JoinedLog.of(List.of(part), List.of(others), part.owner());
     return joined == null ? List.of() : joined.entries();
   }
 

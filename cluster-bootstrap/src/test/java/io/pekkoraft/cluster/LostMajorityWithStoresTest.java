@@ -125,4 +125,27 @@ class LostMajorityWithStoresTest {
       count(start(systems, "a", members), 46, 46);
     }
   }
+
+  @Test
+  void a_newer_log_that_begins_at_another_store_is_joined_to_the_own() throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b", "c", "d")) {
+      RaftGroup a = start(systems, "a", "");
+      RaftGroup b = start(systems, "b", "");
+      start(systems, "c", "");
+      start(systems, "d", "");
+      count(a, 1, 10);
+      commit(a, systems.data("a"));
+      count(b, 11, 20);
+      commit(b, systems.data("b"));
+      count(a, 21, 22);
+      systems.kill("a");
+      count(b, 23, 25);
+      List.of("d", "c", "b").forEach(systems::kill);
+
+      try (LostMajority lost = look(systems.data("a"), systems.data("b"))) {
+        lost.startAnewInPlace(new Random(1)::nextLong);
+      }
+      count(start(systems, "a", ""), 26, 26);
+    }
+  }
 }
