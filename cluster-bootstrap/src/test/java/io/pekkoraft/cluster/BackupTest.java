@@ -103,6 +103,32 @@ class BackupTest {
     }
   }
 
+  @Test
+  void a_damaged_snapshot_is_written_anew_for_a_backup_though_nothing_was_applied_since()
+      throws Exception {
+    try (Systems systems = new Systems(directory, "a")) {
+      RaftGroup a = start(systems, "a", "");
+      Systems.count(a, "order 1");
+      long index = a.snapshot(TIMEOUT).toCompletableFuture().join();
+      Path snapshot;
+      try (Stream<Path> all = Files.walk(systems.data("a"))) {
+        snapshot =
+            all.filter(one -> one.getFileName().toString().startsWith("snapshot-"))
+                .findAny()
+                .orElseThrow();
+      }
+      byte[] bytes = Files.readAllBytes(snapshot);
+      bytes[0] ^= 1;
+      Files.write(snapshot, bytes);
+
+      Path file = directory.resolve("counter.backup");
+      assertThat(a.backup(file, TIMEOUT).toCompletableFuture().join()).isEqualTo(index);
+      assertThat(BackupFile.verify(file).last().index()).isEqualTo(index);
+      systems.kill("a");
+      assertThat(Systems.count(start(systems, "a", ""), "order 2")).isEqualTo(2);
+    }
+  }
+
   private static RaftStatus status(RaftGroup group) {
     return group.status().toCompletableFuture().join();
   }

@@ -336,11 +336,15 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * called, once, in the node's actor; neither may block.
    *
    * @param withState whether it has to be a file, also of a state that is in a store of its own
+   * @param unreadable an earlier answer whose file was damaged or gone; null if there was none
    * @param taken told when it is durable
    * @param refused told why there is none
    */
   record TakeSnapshot(
-      boolean withState, Consumer<SnapshotDescriptor> taken, Consumer<String> refused)
+      boolean withState,
+      @Nullable SnapshotDescriptor unreadable,
+      Consumer<SnapshotDescriptor> taken,
+      Consumer<String> refused)
       implements NodeCommand {
     @Override
     public <R> R accept(Visitor<R> visitor) {

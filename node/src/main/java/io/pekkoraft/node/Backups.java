@@ -10,21 +10,29 @@ import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
 
 /** Makes backups of a member's snapshots, on threads that may wait for the disk. */
 final class Backups {
   /** A newer snapshot may take the place of one before it is opened. */
   private static final int ATTEMPTS = 5;
+
+  /** The member's. */
+  interface Snapshots {
+
+    /**
+     * @param unreadable the one that was given before, if its file was damaged or gone
+     */
+    CompletionStage<SnapshotDescriptor> take(@Nullable SnapshotDescriptor unreadable);
+  }
 
   private final ActorSystem<?> system;
   private final GroupIdentity group;
@@ -40,24 +48,18 @@ final class Backups {
     return system.dispatchers().lookup(DispatcherSelector.blocking());
   }
 
-  /**
-   * @param snapshots takes one within a time
-   */
-  CompletionStage<InputStream> open(
-      Function<Duration, CompletionStage<SnapshotDescriptor>> snapshots, Duration timeout) {
-    return open(snapshots, timeout, ATTEMPTS);
+  CompletionStage<InputStream> open(Snapshots snapshots) {
+    return open(snapshots, null, ATTEMPTS);
   }
 
   private CompletionStage<InputStream> open(
-      Function<Duration, CompletionStage<SnapshotDescriptor>> snapshots,
-      Duration timeout,
-      int attempts) {
+      Snapshots snapshots, @Nullable SnapshotDescriptor unreadable, int attempts) {
     Instant now =
         Instant.EPOCH
             .plus(TimeAndChance.of(system).timeOfDayMicros(), ChronoUnit.MICROS)
             .truncatedTo(ChronoUnit.SECONDS);
     return snapshots
-        .apply(timeout)
+        .take(unreadable)
         .thenComposeAsync(
             snapshot -> {
               try {
@@ -65,7 +67,7 @@ final class Backups {
                     BackupFile.of(BackupHeader.of(group, snapshot, now), state(snapshot)));
               } catch (SnapshotDamagedException gone) {
                 return attempts > 1
-                    ? open(snapshots, timeout, attempts - 1)
+                    ? open(snapshots, snapshot, attempts - 1)
                     : CompletableFuture.failedFuture(gone);
               } catch (IOException failed) {
                 return CompletableFuture.failedFuture(failed);

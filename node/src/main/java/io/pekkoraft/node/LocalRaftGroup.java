@@ -152,12 +152,12 @@ final class LocalRaftGroup implements RaftGroup {
 
   @Override
   public CompletionStage<Long> snapshot(Duration timeout) {
-    return take(false, timeout).thenApply(SnapshotDescriptor::index);
+    return take(false, null, timeout).thenApply(SnapshotDescriptor::index);
   }
 
   @Override
   public CompletionStage<InputStream> backup(Duration timeout) {
-    return backups.open(within -> take(true, within), timeout);
+    return backups.open(unreadable -> take(true, unreadable, timeout));
   }
 
   @Override
@@ -165,11 +165,13 @@ final class LocalRaftGroup implements RaftGroup {
     return backups.save(backup(timeout), file);
   }
 
-  private CompletionStage<SnapshotDescriptor> take(boolean withState, Duration timeout) {
+  private CompletionStage<SnapshotDescriptor> take(
+      boolean withState, @Nullable SnapshotDescriptor unreadable, Duration timeout) {
     CompletableFuture<SnapshotDescriptor> answer = new CompletableFuture<>();
     node.tell(
         new NodeCommand.TakeSnapshot(
             withState,
+            unreadable,
             answer::complete,
             why -> answer.completeExceptionally(new IOException("no snapshot: " + why))));
     return Deadlines.fail(

@@ -171,6 +171,9 @@ final class SnapshotKeeper {
     } else if (stopped != null) {
       asked.refused().accept("nothing more is applied here: " + stopped);
     } else {
+      if (asked.unreadable() != null) {
+        unreadable(asked.unreadable());
+      }
       unanswered.add(new Wanted(Math.max(1, appliedIndex), asked));
       answerWanted();
     }
@@ -186,15 +189,21 @@ final class SnapshotKeeper {
   private void answerWanted() {
     unanswered.removeIf(
         one -> {
-          SnapshotDescriptor newest =
-              one.asked().withState()
-                  ? reaching(one.index())
-                  : reaching(one.index(), node.state().snapshot());
+          SnapshotDescriptor newest = answer(one);
           if (newest != null) {
             one.asked().taken().accept(newest);
           }
           return newest != null;
         });
+  }
+
+  private @Nullable SnapshotDescriptor answer(Wanted wanted) {
+    SnapshotDescriptor newest = node.state().snapshot();
+    if (!wanted.asked().withState()) {
+      return reaching(wanted.index(), newest);
+    }
+    boolean isUnreadable = newest != null && newest.equals(wanted.asked().unreadable());
+    return isUnreadable ? exported(wanted.index()) : reaching(wanted.index());
   }
 
   // --- when one is taken

@@ -257,7 +257,7 @@ class PoisonedCommandTest {
   }
 
   private void askForSnapshot(String member) {
-    cluster.node(member).deliver(new NodeCommand.TakeSnapshot(false, taken -> {}, why -> {}));
+    cluster.node(member).deliver(new NodeCommand.TakeSnapshot(false, null, taken -> {}, why -> {}));
   }
 
   /** The member hears of the exception when the state of another has replaced its own. */

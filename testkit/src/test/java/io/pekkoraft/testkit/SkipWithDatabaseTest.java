@@ -32,7 +32,7 @@ class SkipWithDatabaseTest {
   }
 
   private void askForSnapshot(String member) {
-    cluster.node(member).deliver(new NodeCommand.TakeSnapshot(false, taken -> {}, why -> {}));
+    cluster.node(member).deliver(new NodeCommand.TakeSnapshot(false, null, taken -> {}, why -> {}));
   }
 
   private void crashAfterCommit(String member) {
