@@ -58,7 +58,13 @@ final class LogReader extends AbstractActor {
     }
   }
 
+  /** Damage ends the parent's journal; a database that is away may answer the next time. */
   private void onFailure(ReplayMessagesFailure failure) {
+    if (Readmission.isNeededAfter(failure.cause())) {
+      getContext().getParent().tell(failure, getSelf());
+      getContext().stop(getSelf());
+      return;
+    }
     LOG.warn("the log cannot be read back from entry {} on", firstIndex, failure.cause());
     batches.clear();
     end();

@@ -2,9 +2,13 @@ package io.pekkoraft.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.log.ChainHash;
+import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.persistence.JournalRefusedException.Reason;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +54,31 @@ class DamagedJournalTest {
     }
   }
 
+  /** An idle leader writes nothing by which it would learn of it, and its follower would wait. */
+  @Test
+  void damage_in_the_log_that_is_read_back_ends_the_journal() throws Exception {
+    ActorSystem system = OurStores.system(directory);
+    try {
+      HearingNode node = new HearingNode();
+      PersistentJournal opened = open(system, node);
+      assertThat(node.next()).isInstanceOf(RecoveredLog.class);
+      LogEntry entry =
+          LogEntry.following(ChainHash.EMPTY, 1, 1, LogEntry.Kind.COMMAND, new byte[1]);
+      opened.write(1, new LogBatch(new HardState(1, null), null, 0, List.of(entry)));
+      assertThat(node.next()).isEqualTo(1L);
+      damageEvent(2);
+
+      opened.read(1, 1000);
+
+      assertThat(node.next())
+          .isInstanceOfSatisfying(
+              JournalRefusedException.class,
+              refusal -> assertThat(refusal.reason()).isEqualTo(Reason.NEEDS_REPAIR));
+    } finally {
+      TestKit.shutdownActorSystem(system);
+    }
+  }
+
   /** Flips a bit in the last byte of the payload of an event. */
   private void damageEvent(int number) throws IOException {
     Path segment = directory.resolve("log").resolve("0000000000000001.wal");
@@ -59,8 +88,11 @@ class DamagedJournalTest {
     for (int i = 0; i < number; i++) {
       at = text.indexOf("pekko-raft|shop|orders|a", at + 1);
     }
-    bytes[at + 24 + 4] ^= 1; // the writer's UUID, behind id and manifest
-    Files.write(segment, bytes);
+    at += 24 + 4; // the writer's UUID, behind id and manifest
+    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+      file.seek(at);
+      file.write(bytes[at] ^ 1);
+    }
   }
 
   private static PersistentJournal open(ActorSystem system, HearingNode node) {
