@@ -18,7 +18,10 @@ final class Retention {
   /** Nothing is kept for a member that has not been heard for so long. */
   private static final int PATIENCE_ELECTION_TIMEOUTS = 120;
 
-  private record Need(SnapshotDescriptor snapshot, long heardNanos) {}
+  /**
+   * @param droppedBefore the {@link #droppedBytes} when its snapshot was first needed
+   */
+  private record Need(SnapshotDescriptor snapshot, long droppedBefore, long heardNanos) {}
 
   private final NodeContext node;
   private final Map<NodeId, Need> needs = new TreeMap<>();
@@ -26,8 +29,8 @@ final class Retention {
   /** The journal has the log from here on. */
   private long firstIndex;
 
-  /** About so much of that is in the journal alone. */
-  private long bytes;
+  /** So much the log has lost by all cuts. */
+  private long droppedBytes;
 
   Retention(NodeContext node) {
     this.node = node;
@@ -40,12 +43,20 @@ final class Retention {
 
   /** A member was heard that is being sent this snapshot, or the log above it. */
   void needs(NodeId member, SnapshotDescriptor snapshot) {
-    needs.put(member, new Need(snapshot, node.monotonicNanos()));
+    long before = droppedBytes;
+    for (Need need : needs.values()) {
+      if (need.snapshot().index() == snapshot.index()) {
+        before = need.droppedBefore();
+      }
+    }
+    needs.put(member, new Need(snapshot, before, node.monotonicNanos()));
   }
 
   /** A member was heard that still catches up; does nothing for others. */
   void heard(NodeId member) {
-    needs.computeIfPresent(member, (id, need) -> new Need(need.snapshot(), node.monotonicNanos()));
+    needs.computeIfPresent(
+        member,
+        (id, need) -> new Need(need.snapshot(), need.droppedBefore(), node.monotonicNanos()));
   }
 
   void caughtUp(NodeId member) {
@@ -66,6 +77,12 @@ final class Retention {
   private boolean isOver(Need need) {
     return node.monotonicNanos() - need.heardNanos()
         >= PATIENCE_ELECTION_TIMEOUTS * node.settings().electionTimeoutNanos();
+  }
+
+  /** Its member begins with the newest snapshot then. */
+  private boolean keepsTooMuch(Need need) {
+    long bytes = droppedBytes - need.droppedBefore() - node.snapshots().room().diskBytes();
+    return bytes > node.settings().snapshots().keptLogBytes();
   }
 
   /** Whether the journal can be asked for the log from this entry on. */
@@ -90,12 +107,8 @@ final class Retention {
    * @return what stays on disk all the same
    */
   Kept cut(SnapshotDescriptor newest, long dropped) {
-    needs.values().removeIf(this::isOver);
-    bytes = needs.isEmpty() ? 0 : bytes + dropped;
-    if (bytes - node.snapshots().room().diskBytes() > node.settings().snapshots().keptLogBytes()) {
-      needs.clear(); // they begin with the newest snapshot
-      bytes = 0;
-    }
+    droppedBytes += dropped;
+    needs.values().removeIf(need -> isOver(need) || keepsTooMuch(need));
     // A store commits often: another member may just have begun a file that nobody has named yet.
     boolean isCommit = !newest.hasState() && !node.isWitness();
     long first = isCommit ? node.state().log().firstIndex() : newest.index() + 1;
