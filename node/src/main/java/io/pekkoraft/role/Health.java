@@ -97,13 +97,17 @@ final class Health {
       return "the disk has not finished a write for " + writingNanos() / NANOS_PER_MS + " ms";
     }
     if (stateMachineHangs()) {
+      long restored = node.applying().restoredIndex();
       return "the state machine has "
           + (dueIndex > appliedIndex ? "applied nothing" : "not finished a snapshot")
           + " after entry "
           + appliedIndex
           + " for "
           + (node.monotonicNanos() - appliedNanos) / NANOS_PER_MS
-          + " ms";
+          + " ms"
+          + (restored > appliedIndex
+              ? ", and has yet to restore the snapshot up to entry " + restored
+              : "");
     }
     return behind
         ? "the state machine is "

@@ -98,6 +98,20 @@ class HungMemberTest {
     assertThat(cluster.status(leader).reason()).isEmpty();
   }
 
+  /** A large state takes long, and the application's {@code apply} is not to blame. */
+  @Test
+  void a_member_that_takes_long_to_restore_a_snapshot_says_so() {
+    String follower = cluster.others(cluster.awaitLeader()).get(0);
+    cluster.isolate(follower);
+    startWriting();
+    cluster.elapse(5_000);
+    cluster.holdStateMachine(follower);
+    cluster.heal();
+    cluster.elapse(15_000);
+    assertThat(cluster.status(follower).reason())
+        .contains("has yet to restore the snapshot up to entry");
+  }
+
   /** All that is committed is applied, and no more comes until the snapshot is there. */
   @Test
   void a_leader_that_hangs_in_the_snapshot_that_commands_wait_for_hands_over() {
