@@ -179,11 +179,12 @@ final class RunningNode implements ServedNode {
       throw OperatorException.configuration("interrupted while starting");
     }
     LOG.info(
-        "node {} (pid {}) of {}/{}: HTTP at http://{}:{}, peers at {}:{}, data in {}",
+        "node {} (pid {}) of {}/{}: HTTP at {}://{}:{}, peers at {}:{}, data in {}",
         configuration.self().id(),
         ProcessHandle.current().pid(),
         configuration.node().cluster(),
         configuration.group(),
+        http.protection().scheme(),
         http.host(),
         httpPort,
         configuration.self().host(),

@@ -2,31 +2,15 @@ package io.pekkoraft.bootstrap.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.InvalidKeyException;
-import java.security.KeyFactory;
-import java.security.KeyStore;
 import java.security.MessageDigest;
-import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
-import java.security.SignatureException;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.TrustManagerFactory;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -34,8 +18,6 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
-import org.apache.pekko.pki.pem.DERPrivateKeyLoader;
-import org.apache.pekko.pki.pem.PEMDecoder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +32,6 @@ public final class HttpProtection {
 
   private static final String BEARER = "Bearer ";
   private static final char BYTE_ORDER_MARK = '\ufeff';
-  private static final char[] NO_PASSWORD = {};
 
   private final @Nullable Supplier<byte[]> token;
   private final @Nullable Supplier<SSLContext> tls;
@@ -82,25 +63,16 @@ public final class HttpProtection {
       @Nullable Path certificate,
       @Nullable Path key,
       @Nullable Path clientAuthorities) {
-    if ((certificate == null) != (key == null)) {
-      throw new IllegalArgumentException("a certificate and its key are set together, or neither");
-    }
     if (clientAuthorities != null && certificate == null) {
       throw new IllegalArgumentException("clients show certificates only where the node has one");
-    }
-    @Nullable Supplier<SSLContext> tls = null;
-    if (certificate != null && key != null) {
-      tls =
-          clientAuthorities == null
-              ? new FromFiles<>(List.of(certificate, key), HttpProtection::context)
-              : new FromFiles<>(
-                  List.of(certificate, key, clientAuthorities), HttpProtection::context);
     }
     return new HttpProtection(
         tokenFile == null
             ? null
             : new FromFiles<>(List.of(tokenFile), contents -> token(contents.get(0))),
-        tls,
+        certificate == null && key == null
+            ? null
+            : PemFiles.context(certificate, key, clientAuthorities),
         clientAuthorities != null);
   }
 
@@ -111,85 +83,6 @@ public final class HttpProtection {
       throw new IllegalArgumentException("a token is one line of ASCII without blanks");
     }
     return token.getBytes(UTF_8);
-  }
-
-  private static SSLContext context(List<byte[]> files)
-      throws IOException, GeneralSecurityException {
-    KeyStore own = KeyStore.getInstance("PKCS12");
-    own.load(null, null);
-    PrivateKey key = key(files.get(1));
-    Certificate[] chain = certificates(files.get(0));
-    if (!isPair(key, chain[0].getPublicKey())) {
-      throw new IllegalArgumentException("the key is not that of the first certificate");
-    }
-    own.setKeyEntry("node", key, NO_PASSWORD, chain);
-    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keys.init(own, NO_PASSWORD);
-    KeyStore trusted = KeyStore.getInstance("PKCS12");
-    trusted.load(null, null);
-    if (files.size() > 2) {
-      for (Certificate authority : certificates(files.get(2))) {
-        trusted.setCertificateEntry("authority-" + trusted.size(), authority);
-      }
-    }
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(trusted);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keys.getKeyManagers(), files.size() > 2 ? trust.getTrustManagers() : null, null);
-    return context;
-  }
-
-  /** A key store takes any two, and then every handshake fails. */
-  private static boolean isPair(PrivateKey key, PublicKey certified)
-      throws GeneralSecurityException {
-    Signature signature =
-        Signature.getInstance(
-            switch (key.getAlgorithm()) {
-              case "RSA" -> "SHA256withRSA";
-              case "EC" -> "SHA256withECDSA";
-              default -> key.getAlgorithm();
-            });
-    signature.initSign(key);
-    signature.update((byte) 0);
-    byte[] signed = signature.sign();
-    try {
-      signature.initVerify(certified);
-      signature.update((byte) 0);
-      return signature.verify(signed);
-    } catch (InvalidKeyException | SignatureException ofAnotherKind) {
-      return false;
-    }
-  }
-
-  private static PrivateKey key(byte[] pem) throws GeneralSecurityException {
-    PEMDecoder.DERData key = PEMDecoder.decode(new String(pem, UTF_8).strip());
-    if (key.label().equals("PRIVATE KEY")) {
-      for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
-        try {
-          return KeyFactory.getInstance(algorithm)
-              .generatePrivate(new PKCS8EncodedKeySpec(key.bytes()));
-        } catch (InvalidKeySpecException another) {
-          // its algorithm stands within
-        }
-      }
-    } else if (key.label().equals("RSA PRIVATE KEY")) {
-      return DERPrivateKeyLoader.load(key);
-    }
-    throw new IllegalArgumentException(
-        "the key is none of RSA, EC or EdDSA in PKCS #8, without a password: openssl pkcs8 -topk8"
-            + " -nodes makes one of it");
-  }
-
-  private static Certificate[] certificates(byte[] pem) throws GeneralSecurityException {
-    Certificate[] all =
-        CertificateFactory.getInstance("X.509")
-            .generateCertificates(new ByteArrayInputStream(pem))
-            .toArray(Certificate[]::new);
-    if (all.length == 0) {
-      throw new IllegalArgumentException("there is no certificate in it");
-    }
-    return all;
   }
 
   /**
@@ -207,6 +100,11 @@ public final class HttpProtection {
     return "curl -X POST "
         + credentials
         + (tls == null ? "'http://127.0.0.1:" + port : "'https://" + address);
+  }
+
+  /** What the node's addresses begin with. */
+  public String scheme() {
+    return tls == null ? "http" : "https";
   }
 
   /** Makes the node's end of each connection; null without TLS. */
