@@ -43,9 +43,16 @@ final class Environment {
           Map.entry("PEKKO_RAFT_HTTP_KEY", "http.tls.key"),
           Map.entry("PEKKO_RAFT_HTTP_CLIENT_AUTHORITIES", "http.tls.client-authorities"));
 
-  /** Read elsewhere. */
+  /** Read elsewhere, the last three by the tools, which may have the environment of a node. */
   private static final Set<String> OTHERS =
-      Set.of(FILE, MEMBERS, "PEKKO_RAFT_LOG_LEVEL", "PEKKO_RAFT_PEKKO_LOG_LEVEL");
+      Set.of(
+          FILE,
+          MEMBERS,
+          "PEKKO_RAFT_LOG_LEVEL",
+          "PEKKO_RAFT_PEKKO_LOG_LEVEL",
+          "PEKKO_RAFT_TOOL_AUTHORITIES",
+          "PEKKO_RAFT_TOOL_CERTIFICATE",
+          "PEKKO_RAFT_TOOL_KEY");
 
   /** What Kubernetes sets in each container for a service named pekko-raft, or pekko-raft-http. */
   private static final Pattern OF_KUBERNETES =

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.pekkoraft.bootstrap.members.Reply;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +17,22 @@ import java.util.Optional;
  * @param isOneNode whether a person has named the only one, by its HTTP address
  */
 record AskedGroup(Map<String, ? extends GroupNode> listed, boolean isOneNode) {
-  /** What is said then. A node that speaks HTTPS looks like one that is down. */
+  /** The group of a node that a person has named. */
+  static AskedGroup at(String node, HttpAccess access) {
+    return new AskedGroup(Map.of("", new NodeClient(node, access)), true);
+  }
+
+  /** What is said then, after they were asked. */
   String noAnswer() {
-    return isOneNode
-        ? "no node answers there over HTTP (one that speaks HTTPS is asked by --member)"
-        : "no node answers";
+    return advised(isOneNode ? "no node answers there" : "no node answers", listed.values());
+  }
+
+  /** That nodes are silent, and what to do, as far as that is known. */
+  static String advised(String silent, Collection<? extends GroupNode> nodes) {
+    return nodes.stream()
+        .map(GroupNode::advice)
+        .filter(advice -> !advice.isEmpty())
+        .reduce(silent, (said, advice) -> said + "; " + advice);
   }
 
   /** Only the leader can hand over, and it answers the rest soonest. */
@@ -44,12 +56,17 @@ record AskedGroup(Map<String, ? extends GroupNode> listed, boolean isOneNode) {
         .findFirst();
   }
 
-  /** Those of the members that can be asked, by id. */
+  /**
+   * Those of the members that can be asked, by id. A node that a person has named keeps that
+   * address: its own may be one to listen at, which no certificate has.
+   */
   Map<String, GroupNode> nodesOf(Config answer) {
     Map<String, GroupNode> nodes = new HashMap<>();
+    GroupNode first = listed.values().iterator().next();
+    String named = isOneNode ? first.status().map(NodeStatus::node).orElse("") : "";
     for (Config member : answer.getConfigList("members")) {
       String id = member.getString("id");
-      GroupNode node = listed.values().iterator().next().other(member).orElse(listed.get(id));
+      GroupNode node = id.equals(named) ? first : first.other(member).orElse(listed.get(id));
       if (node != null) {
         nodes.put(id, node);
       }

@@ -3,6 +3,7 @@ package io.pekkoraft.bootstrap.local;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.stream.IntStream;
 final class ClusterFile {
   static final String NAME = "cluster.conf";
   private static final String MEMBERS = "pekko-raft.node.members";
+  private static final String CERTIFICATE = "pekko-raft.node.http.tls.certificate";
   static final String HOST = "127.0.0.1";
   private static final Pattern LIST =
       Pattern.compile("(?m)^  members = \\[\n(?:    \\{.*\n)*  ]\n");
@@ -142,11 +144,32 @@ final class ClusterFile {
    * @throws IOException if there is no such file, or something else is in it
    */
   static Map<String, NodeClient> read(Path file) throws IOException {
+    return read(file, HttpAccess.OF_ENVIRONMENT);
+  }
+
+  /** They speak HTTPS if the file or the environment gives them a certificate. */
+  static Map<String, NodeClient> read(Path file, HttpAccess access) throws IOException {
+    List<Entry> entries = entries(file);
+    boolean secure = access.file("PEKKO_RAFT_HTTP_CERTIFICATE") != null || namesCertificate(file);
     Map<String, NodeClient> nodes = new LinkedHashMap<>();
-    for (Entry entry : entries(file)) {
-      nodes.put(entry.id(), new NodeClient(entry.host() + ":" + entry.httpPort()));
+    for (Entry entry : entries) {
+      String address = entry.host() + ":" + entry.httpPort();
+      nodes.put(entry.id(), new NodeClient((secure ? "https://" : "") + address, access));
     }
     return nodes;
+  }
+
+  private static boolean namesCertificate(Path file) throws IOException {
+    try {
+      Config config =
+          ConfigFactory.parseFile(file.toFile())
+              .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+      return config.hasPath(CERTIFICATE) && !config.getString(CERTIFICATE).isEmpty();
+    } catch (ConfigException.NotResolved ofEachNode) {
+      return true;
+    } catch (ConfigException malformed) {
+      throw new IOException(malformed.getMessage(), malformed);
+    }
   }
 
   private static List<Entry> entries(Path file) throws IOException {

@@ -15,6 +15,11 @@ interface GroupNode {
   /** Where it serves HTTP; empty if it is asked in another way. */
   String address();
 
+  /** What to do about its silence when it was asked last; empty if it answered, or is just down. */
+  default String advice() {
+    return "";
+  }
+
   Optional<NodeStatus> status();
 
   /** Why it is as it is, as {@code GET /why} has it. */

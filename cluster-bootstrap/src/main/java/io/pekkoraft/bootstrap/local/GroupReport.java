@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Shows people who the members of a group are, how they are, and why. */
@@ -30,7 +31,11 @@ final class GroupReport {
     Optional<Config> answer = group.members();
     answer.ifPresentOrElse(
         this::show,
-        () -> console.say(group.noAnswer() + ", or none that is a member: see raft status"));
+        () ->
+            console.say(
+                AskedGroup.advised(
+                    "no node answers, or none that is a member: see raft status",
+                    group.listed().values())));
     return answer.isPresent() ? 0 : RaftTool.REFUSED;
   }
 
@@ -95,7 +100,11 @@ final class GroupReport {
                                     s.term(),
                                     s.leader().isEmpty() ? "none" : s.leader(),
                                     s.reason().isEmpty() ? "" : "  (" + s.reason() + ")"))
-                    .orElse((id.isEmpty() ? "it" : id) + "  does not answer")));
+                    .orElseGet(
+                        () ->
+                            AskedGroup.advised(
+                                (id.isEmpty() ? "it" : id) + "  does not answer",
+                                List.of(Objects.requireNonNull(group.listed().get(id)))))));
     return statuses.values().stream().anyMatch(Optional::isPresent) ? 0 : RaftTool.REFUSED;
   }
 

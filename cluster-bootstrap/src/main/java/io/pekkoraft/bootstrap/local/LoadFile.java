@@ -1,5 +1,6 @@
 package io.pekkoraft.bootstrap.local;
 
+import io.pekkoraft.cluster.OperatorException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoadFile {
   private static final String USAGE =
-      "usage: load [--data DIR] [--file FILE] [--in-flight 4096]\n"
+      "usage: load [--data DIR | --node [https://]HOST:PORT] [--file FILE] [--in-flight 4096]\n"
           + "  Without --file it loads the names of all classes of the running JDK.";
   private static final int MAX_KEY_BYTES = 512;
   private static final int BAR = 30;
@@ -50,9 +52,9 @@ public final class LoadFile {
   private final Map<String, NodeClient> nodes;
   private final int inFlight;
 
-  private LoadFile(Path data, int inFlight) throws IOException {
+  private LoadFile(Path data, Map<String, NodeClient> nodes, int inFlight) {
     this.commands = new Commands(data);
-    this.nodes = ClusterFile.read(data.resolve(ClusterFile.NAME));
+    this.nodes = nodes;
     this.inFlight = inFlight;
   }
 
@@ -60,7 +62,7 @@ public final class LoadFile {
     int code;
     try {
       code = run(arguments);
-    } catch (IOException | IllegalArgumentException wrong) {
+    } catch (IOException | IllegalArgumentException | OperatorException wrong) {
       new Console().say("load: " + wrong.getMessage());
       code = 2;
     } catch (InterruptedException interrupted) {
@@ -72,6 +74,7 @@ public final class LoadFile {
   private static int run(String[] arguments) throws IOException, InterruptedException {
     Path data = Commands.DEFAULT_DATA;
     @Nullable Path file = null;
+    String node = "";
     int inFlight = 4096;
     for (int i = 0; i < arguments.length; i += 2) {
       if (i + 1 == arguments.length) {
@@ -80,15 +83,34 @@ public final class LoadFile {
       }
       switch (arguments[i]) {
         case "--data" -> data = Path.of(arguments[i + 1]);
+        case "--node" -> node = arguments[i + 1];
         case "--file" -> file = Path.of(arguments[i + 1]);
         case "--in-flight" -> inFlight = Math.max(1, Integer.parseInt(arguments[i + 1]));
         default ->
             throw new IllegalArgumentException("unknown argument " + arguments[i] + "\n" + USAGE);
       }
     }
-    LoadFile load = new LoadFile(data, inFlight);
+    Map<String, NodeClient> nodes =
+        node.isEmpty() ? ClusterFile.read(data.resolve(ClusterFile.NAME)) : membersAt(node);
+    LoadFile load = new LoadFile(data, nodes, inFlight);
     load.awaitAnswer();
     return load.run(file == null ? load.classNames(data) : file);
+  }
+
+  /** That node, and the other members as far as it knows where they serve HTTP. */
+  private static Map<String, NodeClient> membersAt(String node) throws IOException {
+    AskedGroup group = AskedGroup.at(node, HttpAccess.OF_ENVIRONMENT);
+    Map<String, NodeClient> nodes = new TreeMap<>();
+    group
+        .members()
+        .map(group::nodesOf)
+        .orElse(Map.of())
+        .forEach((id, member) -> nodes.put(id, (NodeClient) member));
+    if (nodes.isEmpty()) {
+      throw new IOException(
+          AskedGroup.advised("no member answers at " + node, group.listed().values()));
+    }
+    return nodes;
   }
 
   /**
@@ -103,8 +125,12 @@ public final class LoadFile {
     while (nodes.values().stream().allMatch(node -> node.status().isEmpty())) {
       long silent = System.nanoTime() - start;
       String nobody =
-          "nobody answers at "
-              + nodes.values().stream().map(NodeClient::address).collect(Collectors.joining(", "));
+          AskedGroup.advised(
+              "nobody answers at "
+                  + nodes.values().stream()
+                      .map(NodeClient::address)
+                      .collect(Collectors.joining(", ")),
+              nodes.values());
       if (silent > FIRST_ANSWER.toNanos()) {
         throw new IOException(nobody + ". Start the cluster with: " + commands.runCluster());
       }
@@ -119,7 +145,7 @@ public final class LoadFile {
   }
 
   private Path classNames(Path data) throws IOException {
-    Path file = data.resolve("class-names.txt");
+    Path file = Files.createDirectories(data).resolve("class-names.txt");
     console.say("writing the names of this JDK's classes to " + file + " ...");
     ClassNames.writeTo(file);
     return file;
@@ -297,9 +323,8 @@ public final class LoadFile {
       throws InterruptedException {
     if (client.status().isEmpty()) {
       console.say(
-          "  "
-              + id
-              + " does not answer; waiting "
+          AskedGroup.advised("  " + id + " does not answer", List.of(client))
+              + "; waiting "
               + PATIENCE.toSeconds()
               + " s for it. Start it with: "
               + commands.runNode(id));

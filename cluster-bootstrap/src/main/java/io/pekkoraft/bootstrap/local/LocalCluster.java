@@ -1,5 +1,6 @@
 package io.pekkoraft.bootstrap.local;
 
+import io.pekkoraft.cluster.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,8 @@ public final class LocalCluster {
   private static final Duration LOOK_EVERY = Duration.ofMillis(400);
 
   /** Mostly they agree on a leader sooner. */
+  private static final String SILENT = "not all nodes answer";
+
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
   private static final String MAX_HEAP = "512m";
@@ -50,7 +53,7 @@ public final class LocalCluster {
       LocalCluster cluster = new LocalCluster(LocalClusterOptions.parse(arguments));
       code = cluster.run();
       cluster.exitCode = code;
-    } catch (IOException | IllegalArgumentException wrong) {
+    } catch (IOException | IllegalArgumentException | OperatorException wrong) {
       new Console().say("run-cluster: " + wrong.getMessage());
       code = 2;
     } catch (InterruptedException interrupted) {
@@ -113,6 +116,7 @@ public final class LocalCluster {
   private boolean awaitLeader(Map<String, NodeClient> clients) throws InterruptedException {
     long start = System.nanoTime();
     long allLivedAt = start;
+    String advised = "";
     while (!pause()) {
       Statuses statuses = Statuses.ask(clients);
       long now = System.nanoTime();
@@ -147,6 +151,11 @@ public final class LocalCluster {
       boolean late = now - start > PATIENCE.toNanos();
       if (late && statuses.leader().isEmpty() && !statuses.reason().isEmpty()) {
         report(statuses);
+      }
+      String advice = AskedGroup.advised(SILENT, clients.values());
+      if (late && !advice.equals(SILENT) && !advice.equals(advised)) {
+        advised = advice;
+        console.say(advice);
       }
     }
     return false;
@@ -216,14 +225,14 @@ public final class LocalCluster {
     members.removeAll(outsiders);
     members.removeAll(ended);
     for (ChildNode child : members) {
-      String address = Objects.requireNonNull(clients.get(child.id())).address();
+      String url = Objects.requireNonNull(clients.get(child.id())).url();
       console.say(
           "  "
               + child.id()
               + "  pid "
               + child.pid()
-              + "  http://"
-              + address
+              + "  "
+              + url
               + "/status"
               + (child.id().equals(leader) ? "  leads" : ""));
     }
@@ -231,13 +240,13 @@ public final class LocalCluster {
         members.stream()
             .map(ChildNode::id)
             .filter(id -> !statuses.of(id).map(NodeStatus::witness).orElse(false))
-            .map(id -> Objects.requireNonNull(clients.get(id)).address())
+            .map(id -> Objects.requireNonNull(clients.get(id)).url())
             .findFirst()
             .orElseThrow();
     console.say("");
     console.say("Try, in another terminal:");
-    suggest("curl -X PUT --data-binary hello http://" + first + "/kv/greeting", "write");
-    suggest("curl http://" + first + "/kv/greeting", "read, linearizable");
+    suggest("curl -X PUT --data-binary hello " + first + "/kv/greeting", "write");
+    suggest("curl " + first + "/kv/greeting", "read, linearizable");
     suggest(commands.load(), "write about 30,000 keys and look for them on every node");
     suggest("kill -9 " + statuses.pid(leader), "kill the leader, while bin/load runs");
     suggest(commands.runNode(leader), "start it again");

@@ -97,7 +97,7 @@ final class MemberChanges {
       String newcomer,
       boolean removes)
       throws InterruptedException {
-    String why = group.noAnswer();
+    String why = "";
     boolean begun = false;
     boolean forbidden;
     do {
@@ -135,6 +135,7 @@ final class MemberChanges {
         console.say("not done: " + why);
         return RaftTool.REFUSED;
       }
+      why = why.isEmpty() ? group.noAnswer() : why;
       progress("waiting: " + why + progressOf(newcomer));
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     } while (System.nanoTime() - endNanos < 0);

@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigUtil;
 import io.pekkoraft.bootstrap.members.Reply;
-import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import java.io.IOException;
@@ -20,20 +19,22 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Speaks to one node over HTTP. Safe to use from any thread. */
+/** Speaks to one node over HTTP or HTTPS. Safe to use from any thread. */
 public final class NodeClient implements GroupNode {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
@@ -42,38 +43,44 @@ public final class NodeClient implements GroupNode {
 
   private static final ConfigParseOptions JSON =
       ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON);
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofSeconds(2))
-          .build();
+  private static final Pattern NAMED = Pattern.compile("(?i)(?:(https?)://)?([^/@?#\\s]+)/?");
 
-  /** As the node itself has it: with both on one machine, one variable does for both. */
-  private static final String TOKEN_FILE = "PEKKO_RAFT_HTTP_TOKEN_FILE";
-
+  private final String scheme;
   private final String address;
-  private final @Nullable Path tokenFile;
+  private final HttpAccess access;
+  private final HttpClient client;
+  private volatile String advice = "";
 
   /**
-   * Shows the token that the environment names, if it names one.
+   * Shows and trusts what the environment names.
    *
-   * @param address where the node serves HTTP, as {@code host:port}
+   * @param node where it serves, as {@code https://host:port}, {@code http://host:port} or {@code
+   *     host:port}
    */
-  public NodeClient(String address) {
-    this(address, ofEnvironment());
+  public NodeClient(String node) {
+    this(node, HttpAccess.OF_ENVIRONMENT);
   }
 
   /**
    * @param tokenFile has the token that writes need; null if they need none
    */
-  public NodeClient(String address, @Nullable Path tokenFile) {
-    this.address = address;
-    this.tokenFile = tokenFile;
+  public NodeClient(String node, @Nullable Path tokenFile) {
+    this(
+        node,
+        new HttpAccess(
+            tokenFile == null ? Map.of() : Map.of(HttpAccess.TOKEN_FILE, tokenFile.toString())));
   }
 
-  private static @Nullable Path ofEnvironment() {
-    String file = System.getenv(TOKEN_FILE);
-    return file == null || file.isBlank() ? null : Path.of(file.strip());
+  NodeClient(String node, HttpAccess access) {
+    Matcher named = NAMED.matcher(node);
+    if (!named.matches()) {
+      throw new IllegalArgumentException(
+          "a node is named as HOST:PORT or https://HOST:PORT, not as " + node);
+    }
+    this.scheme = named.group(1) == null ? "http" : named.group(1).toLowerCase(Locale.ROOT);
+    this.address = named.group(2);
+    this.access = access;
+    this.client = access.client(scheme);
   }
 
   @Override
@@ -81,12 +88,21 @@ public final class NodeClient implements GroupNode {
     return address;
   }
 
+  /** The address with its scheme. */
+  String url() {
+    return scheme + "://" + address;
+  }
+
+  @Override
+  public String advice() {
+    return advice;
+  }
+
   /** How the node is; empty if it does not answer. */
   @Override
   public Optional<NodeStatus> status() {
     try {
-      HttpResponse<String> response =
-          HTTP.send(request("/status").build(), BodyHandlers.ofString());
+      HttpResponse<String> response = send(request("/status").build(), BodyHandlers.ofString());
       return response.statusCode() == 200
           ? Optional.of(NodeStatus.parse(response.body()))
           : Optional.empty();
@@ -106,8 +122,7 @@ public final class NodeClient implements GroupNode {
   @Override
   public Optional<String> record() {
     try {
-      HttpResponse<String> response =
-          HTTP.send(request("/record").build(), BodyHandlers.ofString());
+      HttpResponse<String> response = send(request("/record").build(), BodyHandlers.ofString());
       return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
     } catch (IOException notThere) {
       return Optional.empty();
@@ -146,8 +161,7 @@ public final class NodeClient implements GroupNode {
   public Optional<Reply> backup(Path file) throws IOException {
     HttpResponse<InputStream> response;
     try {
-      response =
-          HTTP.send(request("/backup").timeout(OF_A_STATE).build(), BodyHandlers.ofInputStream());
+      response = send(request("/backup").timeout(OF_A_STATE).build(), BodyHandlers.ofInputStream());
     } catch (IOException notThere) {
       return Optional.empty();
     } catch (InterruptedException interrupted) {
@@ -175,18 +189,21 @@ public final class NodeClient implements GroupNode {
     return member.hasPath("http") ? at(member.getString("http")) : Optional.empty();
   }
 
+  /** The others are asked as this one is: never with less protection. */
   private Optional<GroupNode> at(String http) {
-    return http.isEmpty() ? Optional.empty() : Optional.of(new NodeClient(http, tokenFile));
+    return http.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new NodeClient(scheme + "://" + http, access));
   }
 
   private Optional<Reply> ask(String method, String path, String body) {
     return ask(request(path), method, body);
   }
 
-  private static Optional<Reply> ask(HttpRequest.Builder request, String method, String body) {
+  private Optional<Reply> ask(HttpRequest.Builder request, String method, String body) {
     try {
       HttpResponse<String> response =
-          HTTP.send(
+          send(
               request.method(method, HttpRequest.BodyPublishers.ofString(body)).build(),
               BodyHandlers.ofString());
       return Optional.of(reply(response.statusCode(), response.body()));
@@ -212,7 +229,7 @@ public final class NodeClient implements GroupNode {
 
   /** Writes a key; the answer comes as it is, and a failure to get one fails the future. */
   public CompletableFuture<HttpResponse<String>> put(String key, byte[] value) {
-    return HTTP.sendAsync(
+    return client.sendAsync(
         request("/kv/" + encoded(key)).PUT(HttpRequest.BodyPublishers.ofByteArray(value)).build(),
         BodyHandlers.ofString());
   }
@@ -228,7 +245,7 @@ public final class NodeClient implements GroupNode {
                 .append(",\"base64\":\"")
                 .append(Base64.getEncoder().encodeToString(value))
                 .append("\"}\n"));
-    return HTTP.sendAsync(
+    return client.sendAsync(
         request("/kv").POST(HttpRequest.BodyPublishers.ofString(lines.toString())).build(),
         BodyHandlers.ofString());
   }
@@ -255,7 +272,7 @@ public final class NodeClient implements GroupNode {
 
   /** Reads a key through the log. */
   public CompletableFuture<HttpResponse<String>> get(String key) {
-    return HTTP.sendAsync(request("/kv/" + encoded(key)).build(), BodyHandlers.ofString());
+    return client.sendAsync(request("/kv/" + encoded(key)).build(), BodyHandlers.ofString());
   }
 
   /**
@@ -266,7 +283,7 @@ public final class NodeClient implements GroupNode {
   public void readLocal(BiConsumer<String, byte[]> consumer) throws IOException {
     try {
       HttpResponse<Stream<String>> response =
-          HTTP.send(request("/kv-local").build(), BodyHandlers.ofLines());
+          send(request("/kv-local").build(), BodyHandlers.ofLines());
       if (response.statusCode() != 200) {
         throw new IOException(address + " answered " + response.statusCode());
       }
@@ -286,20 +303,20 @@ public final class NodeClient implements GroupNode {
         Base64.getDecoder().decode(line.substring(tab + 1)));
   }
 
-  private HttpRequest.Builder request(String path) {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + address + path)).timeout(TIMEOUT);
-    return tokenFile == null
-        ? request
-        : request.header("Authorization", "Bearer " + token(tokenFile));
+  private <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> body)
+      throws IOException, InterruptedException {
+    try {
+      HttpResponse<T> response = client.send(request, body);
+      advice = "";
+      return response;
+    } catch (IOException failure) {
+      advice = access.advice(request.uri(), failure);
+      throw failure;
+    }
   }
 
-  private static String token(Path file) {
-    try {
-      return Files.readString(file).replace("\ufeff", "").strip();
-    } catch (IOException e) {
-      throw OperatorException.configuration(TOKEN_FILE + " names a file that cannot be read: " + e);
-    }
+  private HttpRequest.Builder request(String path) {
+    return access.request(URI.create(url() + path)).timeout(TIMEOUT);
   }
 
   private static String encoded(String key) {

@@ -59,11 +59,13 @@ public final class RaftTool {
   private static final String LEARNER = "--learner";
 
   private final Console console;
+  private final HttpAccess access;
   private final Arguments arguments;
   private final long endNanos;
 
-  private RaftTool(Console console, String... words) {
+  private RaftTool(Console console, HttpAccess access, String... words) {
     this.console = console;
+    this.access = access;
     this.arguments = Arguments.read(VALUED, Set.of(LEARNER), words);
     check(arguments);
     int seconds = seconds(arguments.options().getOrDefault("--wait", USUAL_WAIT));
@@ -85,9 +87,14 @@ public final class RaftTool {
 
   /** Returns the exit code. */
   public static int run(OutputStream out, String... arguments) {
+    return run(System.getenv(), out, arguments);
+  }
+
+  /** The same in another environment. */
+  public static int run(Map<String, String> variables, OutputStream out, String... arguments) {
     Console console = new Console(out);
     try {
-      return new RaftTool(console, arguments).connect();
+      return new RaftTool(console, new HttpAccess(variables), arguments).connect();
     } catch (DistantNodes.NotFoundException nobody) {
       console.say("not done: " + nobody.getMessage());
       return REFUSED;
@@ -146,10 +153,11 @@ public final class RaftTool {
       }
     }
     if (!node.isEmpty()) {
-      return run(new AskedGroup(Map.of("", new NodeClient(node)), true));
+      return run(AskedGroup.at(node, access));
     }
     String data = arguments.options().getOrDefault("--data", Commands.DEFAULT_DATA.toString());
-    return run(new AskedGroup(ClusterFile.read(Path.of(data).resolve(ClusterFile.NAME)), false));
+    return run(
+        new AskedGroup(ClusterFile.read(Path.of(data).resolve(ClusterFile.NAME), access), false));
   }
 
   private int run(AskedGroup group) throws IOException, InterruptedException {
@@ -189,7 +197,7 @@ public final class RaftTool {
                               ? "has a snapshot up to entry "
                                   + AskedGroup.shown(reply).getLong("index")
                               : reply.detail())
-                  .orElse("does not answer"));
+                  .orElseGet(() -> AskedGroup.advised("does not answer", List.of(one.getValue()))));
     }
     return done ? 0 : REFUSED;
   }
@@ -199,8 +207,9 @@ public final class RaftTool {
     if (Files.exists(file)) {
       throw new IllegalArgumentException(file + " exists already");
     }
+    List<GroupNode> nodes = group.leaderFirst();
     String why = group.noAnswer();
-    for (GroupNode node : group.leaderFirst()) {
+    for (GroupNode node : nodes) {
       Optional<Reply> answer;
       try {
         answer = node.backup(file);
@@ -234,13 +243,17 @@ public final class RaftTool {
     }
     Path directory = IncidentFiles.directory();
     Map<String, Path> records = IncidentFiles.gather(nodes, directory);
-    for (String id : nodes.keySet()) {
-      if (!records.containsKey(id)) {
-        console.say(
-            (id.isEmpty() ? "it" : id)
-                + " gives no record: it is down, or this is not its machine; see raft --help");
-      }
-    }
+    nodes.forEach(
+        (id, node) -> {
+          if (!records.containsKey(id)) {
+            console.say(
+                (id.isEmpty() ? "it" : id)
+                    + " gives no record: "
+                    + (node.advice().isEmpty()
+                        ? "it is down, or wants a token or a certificate; see raft --help"
+                        : node.advice()));
+          }
+        });
     return records.isEmpty() ? REFUSED : draw(directory, List.copyOf(records.values()));
   }
 

@@ -181,11 +181,11 @@ class HttpProtectionTest {
     return certificates.keys("key");
   }
 
-  private static String certificate(KeyStore keys) throws GeneralSecurityException {
+  static String certificate(KeyStore keys) throws GeneralSecurityException {
     return pem("CERTIFICATE", keys.getCertificate("key").getEncoded());
   }
 
-  private static String key(KeyStore keys) throws GeneralSecurityException {
+  static String key(KeyStore keys) throws GeneralSecurityException {
     return pem("PRIVATE KEY", keys.getKey("key", Certificates.PASSWORD.toCharArray()).getEncoded());
   }
 

@@ -44,6 +44,7 @@ final class OneNode implements ServedNode, RaftGroup {
   volatile boolean silent;
   volatile @Nullable ReadConsistency asked;
   volatile @Nullable NodeId leader = NodeId.of("b");
+  volatile String leaderHttp = "127.0.0.1:8082";
   volatile RaftStatus.Role role = RaftStatus.Role.FOLLOWER;
   @Nullable Outcome refusal;
 
@@ -254,7 +255,7 @@ final class OneNode implements ServedNode, RaftGroup {
 
   @Override
   public @Nullable String httpAddress(NodeId member) {
-    return member.equals(NodeId.of("b")) ? "127.0.0.1:8082" : null;
+    return member.equals(NodeId.of("b")) ? leaderHttp : null;
   }
 
   @Override

@@ -120,6 +120,14 @@ class ManualIT {
               manual.type(
                   passwords + "bin/raft members --config FILE --member 127.0.0.1:" + manual.port()))
           .containsPattern("a +leads ");
+
+      assertThat(manual.type(secure.blocks("").get(1).replace(":8080", ":" + manual.httpPort())))
+          .contains("kv.backup has all up to entry");
+      assertThat(
+              manual.type(
+                  "PEKKO_RAFT_TOOL_AUTHORITIES=authority.crt bin/raft incident --node"
+                      + " https://127.0.0.1:8081"))
+          .contains("no invariant is violated");
     }
   }
 
