@@ -252,6 +252,7 @@ class LaneTest {
     }
     network.elapse(10 * PATIENCE);
     assertThat(b.heard).hasSize(6);
+    assertThat(a.dropped).hasSize(14).containsOnly(Transport.Drop.TOO_MUCH_WAITS);
     a.say("b", "goes on");
     network.elapse(ROUND_TRIP);
     assertThat(b.heard).hasSize(7);

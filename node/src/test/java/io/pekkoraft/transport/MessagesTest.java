@@ -24,7 +24,8 @@ class MessagesTest {
 
   private final ActorTestKit kit =
       ActorTestKit.create("shop", ConfigFactory.parseString("pekko.loglevel = OFF"));
-  private final Messages messages = new Messages(kit.system(), new Drops());
+  private final Drops drops = new Drops();
+  private final Messages messages = new Messages(kit.system(), drops);
   private final TestProbe<Object> member = kit.createTestProbe(Object.class);
 
   @AfterEach
@@ -63,6 +64,7 @@ class MessagesTest {
     messages.deliver(AT_B, frame(heartbeat("d", 2))); // listed nowhere
     messages.deliver(AT_B, frame(heartbeat("b", 3)));
     assertThat(member.receiveMessage()).isEqualTo(heartbeat("b", 3));
+    assertThat(drops.count(Transport.Drop.OTHER_PROCESS)).isEqualTo(2);
   }
 
   @Test

@@ -31,6 +31,9 @@ final class VirtualProcess implements Connections, Lane.Surroundings {
   /** Why others could not be reached. */
   final List<String> obstacles = new ArrayList<>();
 
+  /** Why messages were dropped here. */
+  final List<Transport.Drop> dropped = new ArrayList<>();
+
   /** Whom the lane has asked for. */
   final List<String> asked = new ArrayList<>();
 
@@ -194,6 +197,11 @@ final class VirtualProcess implements Connections, Lane.Surroundings {
   public void unreachable(String process, String reason) {
     obstacles.add(reason);
     ask(process);
+  }
+
+  @Override
+  public void dropped(Transport.Drop why) {
+    dropped.add(why);
   }
 
   @Override
