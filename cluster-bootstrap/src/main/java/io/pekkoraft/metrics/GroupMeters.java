@@ -40,25 +40,46 @@ final class GroupMeters implements NodeObserver {
           .map(Duration::ofMillis)
           .toArray(Duration[]::new);
 
+  /** Why a member stands for election. */
+  private enum Election {
+    /** It has known no leader since it started. */
+    START,
+    /** Its leader is not heard any more. */
+    LEADER_SILENT,
+    /** It has led, and stepped down. */
+    STEPPED_DOWN,
+    /** Its last election has brought no leader. */
+    UNDECIDED,
+    /** The leader hands over to it. */
+    TRANSFER
+  }
+
   private final MeterRegistry registry;
   private final Tags tags;
   private final Timer waited;
   private final Timer durable;
+  private final Timer replicated;
   private final Timer committed;
   private final Timer applied;
+  private final Timer answered;
   private final MultiGauge lacks;
   private final MultiGauge answers;
   private final MultiGauge queues;
   private final MultiGauge limits;
   private volatile @Nullable RaftStatus status;
 
+  /** Why it would stand, unless it is asked to. */
+  private volatile Election next = Election.START;
+
   GroupMeters(MeterRegistry registry, String group, String node) {
     this.registry = registry;
     this.tags = Tags.of("group", group, "node", node);
     this.waited = timer("waited");
     this.durable = timer("durable");
+    this.replicated = timer("replicated");
     this.committed = timer("committed");
     this.applied = timer("applied");
+    this.answered = timer("answered");
     this.lacks =
         MultiGauge.builder(PREFIX + "member.lacks")
             .description("Entries that a member may not have on disk yet, as its leader knows")
@@ -94,6 +115,9 @@ final class GroupMeters implements NodeObserver {
         failures(outcome);
       }
     }
+    for (Election reason : Election.values()) {
+      elections(reason);
+    }
     roleChanges(RaftStatus.Role.CANDIDATE, RaftStatus.Role.LEADER);
     alarms();
   }
@@ -113,7 +137,9 @@ final class GroupMeters implements NodeObserver {
 
   private Timer timer(String stage) {
     return Timer.builder(PREFIX + "command")
-        .description("Time from when a command was appended, on the leader; waited: before that")
+        .description(
+            "Time from when a command was appended, on the leader; waited: before that;"
+                + " answered: from the call, where it was proposed")
         .tags(tags.and("stage", stage))
         .serviceLevelObjectives(BUCKETS)
         .register(registry);
@@ -173,8 +199,14 @@ final class GroupMeters implements NodeObserver {
   public void commandTimed(CommandTimes times) {
     waited.record(times.waitedNanos(), TimeUnit.NANOSECONDS);
     durable.record(times.durableNanos(), TimeUnit.NANOSECONDS);
+    replicated.record(times.replicatedNanos(), TimeUnit.NANOSECONDS);
     committed.record(times.committedNanos(), TimeUnit.NANOSECONDS);
     applied.record(times.appliedNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public void commandAnswered(long nanos) {
+    answered.record(nanos, TimeUnit.NANOSECONDS);
   }
 
   private Timer snapshots(SnapshotWay way) {
@@ -200,6 +232,10 @@ final class GroupMeters implements NodeObserver {
     return counter("role.changes", "Changes of its role", "from", lower(from), "to", lower(to));
   }
 
+  private Counter elections(Election reason) {
+    return counter("elections", "Elections that it has stood for", "reason", lower(reason));
+  }
+
   private Counter failures(Class<?> outcome) {
     return counter(
         "requests.failed",
@@ -221,6 +257,20 @@ final class GroupMeters implements NodeObserver {
   @Override
   public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
     roleChanges(from, to).increment();
+    if (to == RaftStatus.Role.CANDIDATE) {
+      // Only a transfer spares the pre-vote.
+      elections(from == RaftStatus.Role.FOLLOWER ? Election.TRANSFER : next).increment();
+      next = Election.UNDECIDED;
+    } else if (from == RaftStatus.Role.LEADER) {
+      next = Election.STEPPED_DOWN;
+    } else if (from == RaftStatus.Role.RECOVERING) {
+      next = Election.START;
+    }
+  }
+
+  @Override
+  public void leaderKnown(NodeId leader, long term) {
+    next = Election.LEADER_SILENT;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Gauge;
@@ -32,6 +33,11 @@ class RaftMetricsTest {
     return registry.find("pekko.raft." + name).gauges().stream().mapToDouble(Gauge::value).sum();
   }
 
+  private static boolean isTimed(MeterRegistry registry, String stage) {
+    return registry.find("pekko.raft.command").tag("stage", stage).timers().stream()
+        .anyMatch(timer -> timer.count() > 0);
+  }
+
   /** As Prometheus has them. */
   private static List<String> namesIn(String file) throws IOException {
     return Pattern.compile("pekko_raft_\\w+")
@@ -58,13 +64,15 @@ class RaftMetricsTest {
       Systems.count(counter, "two");
       Systems.await(
           "a command is timed",
-          () ->
-              registry.find("pekko.raft.command").tag("stage", "applied").timers().stream()
-                  .anyMatch(timer -> timer.count() > 0));
+          () -> isTimed(registry, "applied") && isTimed(registry, "answered"));
+      assertThat(registry.find("pekko.raft.elections").tag("reason", "start").counters())
+          .anyMatch(elections -> elections.count() > 0);
       assertThat(sum(registry, "index.applied")).isGreaterThan(1);
       assertThat(registry.find("pekko.raft.role.changes").tag("to", "leader").counters())
           .isNotEmpty();
       assertThat(registry.get("pekko.raft.log.flushes").functionTimer().count()).isGreaterThan(1);
+      assertThat(registry.get("pekko.raft.log.flushes").functionTimer().totalTime(NANOSECONDS))
+          .isPositive();
       assertThat(registry.scrape())
           .contains(namesIn("../docs/operations/grafana.json"))
           .contains(namesIn("../docs/operations/alerts.yaml"));

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,11 @@ public final class Gate {
   private final long madeNanos;
   private volatile Runnable signal = () -> {};
   private volatile Consumer<Outcome> failures = failure -> {};
+  private volatile LongConsumer times = nanos -> {};
+
+  /** The command that is timed; one at a time costs the same however many there are. */
+  private volatile @Nullable Request followed;
+
   private final Duration retryAfter;
   private volatile boolean saysTime;
   private volatile RequestTracer tracer = RequestTracer.NONE;
@@ -98,6 +104,11 @@ public final class Gate {
   /** Has somebody told, by any thread, of each request that is not done, or may not be. */
   void tellFailures(Consumer<Outcome> listener) {
     failures = listener;
+  }
+
+  /** Has somebody told, by any thread, how many nanoseconds some committed commands have taken. */
+  void tellTimes(LongConsumer listener) {
+    times = listener;
   }
 
   /** To be called before it is opened. */
@@ -229,6 +240,9 @@ public final class Gate {
             timed ? LogEntry.Kind.SESSION : kind,
             consistency,
             trace);
+    if (followed == null && consistency == null && kind != LogEntry.Kind.CONFIGURATION) {
+      followed = request;
+    }
     slots.set(slot, request);
     noteDeadline(request.deadline);
     waiting.add(request);
@@ -501,6 +515,12 @@ public final class Gate {
       credits.add(slot);
       if (!(outcome instanceof Outcome.Committed)) {
         failures.accept(outcome);
+      }
+      if (followed == this) {
+        followed = null;
+        if (outcome instanceof Outcome.Committed) {
+          times.accept(waitedNanos());
+        }
       }
       trace.ended(outcome);
       answer.complete(outcome);

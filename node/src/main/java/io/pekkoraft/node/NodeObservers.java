@@ -171,6 +171,12 @@ public final class NodeObservers extends Setup {
     }
 
     @Override
+    public void commandAnswered(long nanos) {
+      one.commandAnswered(nanos);
+      other.commandAnswered(nanos);
+    }
+
+    @Override
     public void requestFailed(Outcome outcome) {
       one.requestFailed(outcome);
       other.requestFailed(outcome);

@@ -319,6 +319,7 @@ public final class RaftNode {
     NodeObserver all =
         NodeObservers.of(context.getSystem(), settings.group(), settings.self(), observer);
     gate.tellFailures(all::requestFailed);
+    gate.tellTimes(all::commandAnswered);
     ActorPorts ports =
         new ActorPorts(
             timers,

@@ -76,7 +76,7 @@ public final class Leader extends Role {
     this.admission = new Admission(node, replication);
     this.reads = new LeaderReads(node, replication, leadership);
     this.fromLearners = new StateFromLearners(node, replication, leadership);
-    this.timed = new TimedCommand(node);
+    this.timed = new TimedCommand(node, replication);
     this.logTime = new LogClock(node::monotonicNanos, state().log().lastIndex() + 1);
   }
 

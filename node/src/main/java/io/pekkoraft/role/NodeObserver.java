@@ -54,6 +54,12 @@ public interface NodeObserver {
   default void commandTimed(CommandTimes times) {}
 
   /**
+   * How long a client of this process has waited for a command that was committed, whoever leads:
+   * one at a time. Called by any thread.
+   */
+  default void commandAnswered(long nanos) {}
+
+  /**
    * What a client of this process asked for was not done, or may not have been: each time that it
    * asked. Called by any thread.
    */

@@ -8,6 +8,7 @@ import io.pekkoraft.message.ClientRequest;
  */
 final class TimedCommand {
   private final NodeContext node;
+  private final Replication replication;
 
   /** Of the command's entry; 0 if none is followed. */
   private long index;
@@ -15,11 +16,13 @@ final class TimedCommand {
   private long appendedNanos;
   private long waitedNanos;
   private long durableNanos;
+  private long replicatedNanos;
   private long committedNanos;
   private long appliedNanos;
 
-  TimedCommand(NodeContext node) {
+  TimedCommand(NodeContext node, Replication replication) {
     this.node = node;
+    this.replication = replication;
   }
 
   void appended(long entry, ClientRequest request) {
@@ -28,6 +31,7 @@ final class TimedCommand {
       appendedNanos = node.monotonicNanos();
       waitedNanos = request.waitedNanos();
       durableNanos = 0;
+      replicatedNanos = 0;
       committedNanos = 0;
       appliedNanos = 0;
     }
@@ -45,13 +49,25 @@ final class TimedCommand {
     if (committedNanos == 0 && node.state().commitIndex() >= index) {
       committedNanos = tookNanos;
     }
+    if (replicatedNanos == 0 && (committedNanos > 0 || isReplicated())) {
+      replicatedNanos = tookNanos;
+    }
     if (appliedNanos == 0 && node.snapshots().appliedIndex() >= index) {
       appliedNanos = tookNanos;
     }
     if (durableNanos > 0 && appliedNanos > 0) {
       index = 0;
       node.observer()
-          .commandTimed(new CommandTimes(waitedNanos, durableNanos, committedNanos, appliedNanos));
+          .commandTimed(
+              new CommandTimes(
+                  waitedNanos, durableNanos, replicatedNanos, committedNanos, appliedNanos));
     }
+  }
+
+  /** Whether at most the own disk is missing for a majority. */
+  private boolean isReplicated() {
+    return node.state()
+        .configuration()
+        .isMajority(voter -> voter.equals(node.self()) || replication.durableMatch(voter) >= index);
   }
 }

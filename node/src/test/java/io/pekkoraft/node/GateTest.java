@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.message.ClientRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,6 +62,26 @@ class GateTest {
     assertThat(failures)
         .containsExactly(
             new Outcome.Overloaded(Duration.ofMillis(50)), new Outcome.NoLeader("test"));
+  }
+
+  @Test
+  void whoever_measures_is_told_how_long_one_committed_command_at_a_time_took() {
+    List<Long> times = new ArrayList<>();
+    gate.tellTimes(times::add);
+    Outcome committed = new Outcome.Committed(1, COMMAND);
+    gate.submit(COMMAND, SECOND);
+    gate.draw().get(0).complete(new Outcome.NoLeader("test"));
+    gate.submitRead(COMMAND, ReadConsistency.linearizable(), SECOND);
+    gate.draw().get(0).complete(committed);
+    assertThat(times).isEmpty();
+
+    now.set(10);
+    gate.submit(COMMAND, SECOND);
+    now.set(12);
+    gate.submit(COMMAND, SECOND);
+    now.set(17);
+    gate.draw().forEach(request -> request.complete(committed));
+    assertThat(times).containsExactly(7L);
   }
 
   /** Its deadline comes, on the scheduler's thread, while the node is about to append it. */

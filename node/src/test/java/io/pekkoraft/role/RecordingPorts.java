@@ -51,6 +51,7 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   final List<IdentityRule.Verdict> dropped = new ArrayList<>();
   final List<String> alarms = new ArrayList<>();
   final List<RaftStatus.Role> roles = new ArrayList<>();
+  final List<CommandTimes> timed = new ArrayList<>();
   private final Random random = new Random(7);
   @Nullable Kept kept;
   int snapshotsAskedFor;
@@ -155,6 +156,11 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {
     dropped.add(verdict);
+  }
+
+  @Override
+  public void commandTimed(CommandTimes times) {
+    timed.add(times);
   }
 
   @Override
