@@ -1,0 +1,59 @@
+package io.pekkoraft.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A rolling restart goes on when a member is ready: that has to mean that it is back in full. */
+class ReadinessTest {
+  private final Cluster cluster = Cluster.of(3);
+  private final String leader = cluster.awaitLeader();
+  private final String follower = cluster.others(leader).get(0);
+
+  private RaftHealth health() {
+    return RaftHealth.of(cluster.status(follower));
+  }
+
+  private void awaitReady() {
+    cluster.await("it is ready", Duration.ofSeconds(5), () -> health().ready());
+  }
+
+  @Test
+  void a_restarted_member_that_has_a_leader_is_not_ready_before_it_has_applied_what_it_missed() {
+    awaitReady();
+    cluster.crash(follower);
+    cluster.commit(leader);
+    Hold<AppendEntries> entries = cluster.holdTo(AppendEntries.class, follower);
+    cluster.start(follower);
+    cluster.elapse(3_000);
+    assertThat(cluster.status(follower).leader()).isNotNull();
+    assertThat(health().reason()).contains("has not caught up");
+
+    cluster.holdStateMachine(follower);
+    entries.end();
+    entries.releaseAll();
+    cluster.elapse(1_000);
+    assertThat(cluster.status(follower).durableIndex()).isEqualTo(cluster.appliedIndex(leader));
+    assertThat(health().ready()).isFalse();
+
+    cluster.releaseStateMachine(follower);
+    awaitReady();
+    assertThat(cluster.appliedIndex(follower)).isEqualTo(cluster.appliedIndex(leader));
+  }
+
+  @Test
+  void a_member_that_falls_behind_is_alive_and_not_ready() {
+    awaitReady();
+    cluster.holdStateMachine(follower);
+    cluster.commit(leader);
+    cluster.elapse(3_000);
+    assertThat(health().alive()).isTrue();
+    assertThat(health().reason()).contains(" ms old");
+
+    cluster.releaseStateMachine(follower);
+    awaitReady();
+  }
+}
