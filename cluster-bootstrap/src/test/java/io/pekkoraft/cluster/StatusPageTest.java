@@ -7,6 +7,8 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.bootstrap.page.StatusPage;
 import java.io.File;
 import java.io.IOException;
@@ -73,6 +75,12 @@ class StatusPageTest {
         "both are seen", () -> read(address + "?groups").contains("\"role\":\"FOLLOWER\""));
     assertThat(read(address + "?groups"))
         .contains("\"id\":\"a\"", "\"id\":\"b\"", "\"role\":\"LEADER\"", "\"lacks\":0");
+    Config group =
+        ConfigFactory.parseString(read(address + "?groups")).getConfigList("groups").get(0);
+    assertThat(group.getConfigList("members")).allMatch(one -> one.getDouble("answerMillis") > 0);
+    assertThat(group.getConfigList("events"))
+        .as("from before the page was opened")
+        .anyMatch(event -> event.getString("what").contains("term"));
     systems.kill("b");
     assertThat(read(address + "?groups")).doesNotContain("FOLLOWER\",\"term").contains("\"b\"");
   }
@@ -108,6 +116,8 @@ class StatusPageTest {
     String shown = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).isZero();
     assertThat(shown)
-        .contains("live, as seen from a", "<h2>counter</h2>", ">leader</td>", ">follower</td>");
+        .contains("live, as seen from a", "<h2>counter</h2>", ">leader</td>", ">follower</td>")
+        .contains("What a has seen lately", " ago</time>")
+        .containsPattern("Answers in\">[\\d.]+ ms<");
   }
 }

@@ -1,5 +1,6 @@
 package io.pekkoraft.bootstrap.page;
 
+import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.MemberProgress;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.DistantMember;
@@ -7,6 +8,7 @@ import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
+import io.pekkoraft.node.InWords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Asks all members of some groups how they are. */
 final class GroupsView {
   private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final int MOST_EVENTS = 10;
 
   private final ActorSystem<?> system;
   private final List<String> groups;
@@ -31,7 +34,10 @@ final class GroupsView {
     this.groups = List.copyOf(groups);
   }
 
-  private record Seen(Member member, @Nullable RaftStatus status) {}
+  /**
+   * @param nanos how long its answer took
+   */
+  private record Seen(Member member, @Nullable RaftStatus status, long nanos) {}
 
   CompletionStage<List<Map<String, Object>>> look() {
     return inOrder(groups.stream().map(this::look).toList());
@@ -39,27 +45,36 @@ final class GroupsView {
 
   private CompletionStage<Map<String, Object>> look(String group) {
     Optional<RaftMember> here = PekkoRaft.get(system).group(group);
+    long since = System.nanoTime();
     return here.isEmpty()
         ? CompletableFuture.completedFuture(
             Map.of("name", group, "reason", "it is not started in this process"))
         : here.get()
-            .status()
+            .why()
             .thenCompose(
-                own -> {
+                why -> {
+                  RaftStatus own = why.status();
+                  long nanos = System.nanoTime() - since;
                   List<Member> members = new ArrayList<>(own.configuration().members());
                   members.sort(Comparator.comparing(member -> member.id().value()));
-                  return inOrder(members.stream().map(member -> ask(group, own, member)).toList())
-                      .thenApply(seen -> describe(group, own, seen));
+                  return inOrder(
+                          members.stream()
+                              .map(
+                                  member ->
+                                      member.id().equals(own.node())
+                                          ? CompletableFuture.completedFuture(
+                                              new Seen(member, own, nanos))
+                                          : ask(group, member))
+                              .toList())
+                      .thenApply(seen -> describe(group, why, seen));
                 });
   }
 
-  private CompletionStage<Seen> ask(String group, RaftStatus own, Member member) {
-    if (member.id().equals(own.node())) {
-      return CompletableFuture.completedFuture(new Seen(member, own));
-    }
+  private CompletionStage<Seen> ask(String group, Member member) {
+    long since = System.nanoTime();
     return DistantMember.at(system, member.address())
         .status(group, PATIENCE)
-        .handle((status, failure) -> new Seen(member, status));
+        .handle((status, failure) -> new Seen(member, status, System.nanoTime() - since));
   }
 
   private static <T> CompletionStage<List<T>> inOrder(List<? extends CompletionStage<T>> all) {
@@ -76,7 +91,8 @@ final class GroupsView {
     return done;
   }
 
-  private static Map<String, Object> describe(String group, RaftStatus own, List<Seen> seen) {
+  private static Map<String, Object> describe(String group, Explanation why, List<Seen> seen) {
+    RaftStatus own = why.status();
     RaftStatus leader =
         seen.stream()
             .map(Seen::status)
@@ -89,7 +105,19 @@ final class GroupsView {
     body.put("seenFrom", own.node().value());
     body.put(
         "members", seen.stream().map(one -> member(own.configuration(), one, leader)).toList());
+    List<Explanation.Change> changes = why.changes();
+    body.put(
+        "events",
+        changes.stream()
+            .skip(Math.max(0, changes.size() - MOST_EVENTS))
+            .map(GroupsView::event)
+            .toList());
     return body;
+  }
+
+  private static Map<String, Object> event(Explanation.Change change) {
+    return Map.of(
+        "ago", InWords.duration(change.ago()), "times", change.times(), "what", change.what());
   }
 
   private static Map<String, @Nullable Object> member(
@@ -117,6 +145,7 @@ final class GroupsView {
       body.put("committed", status.commitIndex());
       body.put("applied", status.appliedIndex());
       body.put("reason", status.reason());
+      body.put("answerMillis", seen.nanos() / 1e6);
       Duration age = status.age();
       body.put("ageMillis", age == null ? null : age.toMillis());
     }
