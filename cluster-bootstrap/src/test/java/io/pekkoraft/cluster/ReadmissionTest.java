@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
@@ -144,6 +146,25 @@ class ReadmissionTest {
       cluster.start("c");
       awaitWhole(cluster, "c", before);
       countsWithout(cluster, "a", "c");
+    }
+  }
+
+  /** A rolling restart would stop the next member, and leave one voter. */
+  @Test
+  void a_member_that_comes_back_is_not_ready_before_it_votes() {
+    try (ApplicationCluster cluster = cluster(1)) {
+      assertThat(count(cluster, "c", "counter", "one")).isEqualTo(1);
+      cluster.crash("c");
+      cluster.machine("c").disk().wipe();
+      cluster.start("c");
+      cluster.delay(AppendReply.class, Duration.ofMillis(200)); // it has all long before it votes
+      RaftStatus status = status(cluster, "c", "counter");
+      for (int i = 0; i < 2_000 && !RaftHealth.of(status).ready(); i++) {
+        cluster.elapse(Duration.ofMillis(10));
+        status = status(cluster, "c", "counter");
+      }
+      assertThat(RaftHealth.of(status).reason()).isEmpty();
+      assertThat(status.configuration().isVoter(status.node())).as("%s", status).isTrue();
     }
   }
 

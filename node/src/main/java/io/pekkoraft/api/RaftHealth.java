@@ -8,7 +8,8 @@ import org.apache.pekko.annotation.ApiMayChange;
  *
  * @param alive false if nothing but a new start of its process can help
  * @param ready true if it has a leader, and has applied all that was answered up to a moment ago: a
- *     majority is there, and after a restart it has caught up, so that the next one may be stopped
+ *     majority is there, and after a restart it has caught up and votes again, so that the next one
+ *     may be stopped
  * @param reason why it is not ready; empty if it is
  */
 @ApiMayChange
@@ -31,6 +32,9 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
             || (status.role() == RaftStatus.Role.FOLLOWER && status.leader() != null);
     if (!serves || status.removed() || status.stopped() != null) {
       return status.role() + (status.reason().isEmpty() ? "" : ": " + status.reason());
+    }
+    if (!status.configuration().isVoter(status.node()) && !status.reason().isEmpty()) {
+      return status.reason(); // such as that of a member which has lost its disk, and is to vote
     }
     Duration age = status.age();
     if (age == null) {
