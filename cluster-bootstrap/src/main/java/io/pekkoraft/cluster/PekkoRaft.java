@@ -98,6 +98,9 @@ public abstract class PekkoRaft implements Extension {
    * first; so it is to be called on every member, or {@code pekko-raft.coordination.start} to be
    * {@code at-once}. A client has a session too.
    *
+   * <p>It stays for programs that call it. New ones use {@code RaftSingleton}, {@code RaftLease} or
+   * the locks of {@code RaftStructures}, and that setting.
+   *
    * @throws OperatorException if the group cannot be started here; the message names the key
    * @throws IllegalStateException if the actor system is ending
    */

@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 @DoNotInherit
 public sealed interface TransferOutcome {
 
+  /** Whether another member leads now. The answer does not depend on the kinds of outcomes. */
+  default boolean isDone() {
+    return this instanceof Transferred;
+  }
+
   /** This member led, and has heard the next leader: mostly the one that was asked for. */
   record Transferred(NodeId leader, long term) implements TransferOutcome {}
 

@@ -708,7 +708,8 @@ class RaftNodeTest {
     assertThat(leadership.isOver()).isTrue();
     assertThat(propose(group, new byte[1])).isInstanceOf(Outcome.NoLeader.class);
     assertThat(group.transferLeadership(null, Duration.ofMillis(50)).toCompletableFuture().join())
-        .isInstanceOf(TransferOutcome.Aborted.class);
+        .isInstanceOfSatisfying(
+            TransferOutcome.Aborted.class, aborted -> assertThat(aborted.isDone()).isFalse());
   }
 
   @Test

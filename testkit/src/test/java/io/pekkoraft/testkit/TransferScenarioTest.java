@@ -33,7 +33,9 @@ class TransferScenarioTest {
   }
 
   private static TransferOutcome.Transferred transferred(TransferOperation operation) {
-    assertThat(operation.outcome()).isInstanceOf(TransferOutcome.Transferred.class);
+    assertThat(operation.outcome())
+        .isInstanceOfSatisfying(
+            TransferOutcome.Transferred.class, done -> assertThat(done.isDone()).isTrue());
     return (TransferOutcome.Transferred) Objects.requireNonNull(operation.outcome());
   }
 
