@@ -47,8 +47,18 @@ final class BackupSchedule {
 
   private final Settings settings;
   private final Supplier<? extends Map<String, ? extends RaftGroup>> groups;
+  private final Listener listener;
   private final LongSupplier timeOfDayMicros;
   private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+
+  /** Called by any thread, after each look at a group. */
+  interface Listener {
+
+    /**
+     * @param reason why the backup that is due here was not written; empty if none has failed
+     */
+    void troubled(String group, String reason);
+  }
 
   /**
    * What is configured.
@@ -89,9 +99,11 @@ final class BackupSchedule {
   BackupSchedule(
       Settings settings,
       Supplier<? extends Map<String, ? extends RaftGroup>> groups,
+      Listener listener,
       LongSupplier timeOfDayMicros) {
     this.settings = settings;
     this.groups = groups;
+    this.listener = listener;
     this.timeOfDayMicros = timeOfDayMicros;
   }
 
@@ -99,12 +111,13 @@ final class BackupSchedule {
   static void start(
       ActorSystem<?> system,
       Settings settings,
-      Supplier<? extends Map<String, ? extends RaftGroup>> groups) {
+      Supplier<? extends Map<String, ? extends RaftGroup>> groups,
+      Listener listener) {
     if (settings.every().isZero()) {
       return;
     }
     BackupSchedule schedule =
-        new BackupSchedule(settings, groups, TimeAndChance.of(system)::timeOfDayMicros);
+        new BackupSchedule(settings, groups, listener, TimeAndChance.of(system)::timeOfDayMicros);
     Duration tenth = settings.every().dividedBy(10);
     Duration between = tenth.compareTo(MOST_BETWEEN_LOOKS) < 0 ? tenth : MOST_BETWEEN_LOOKS;
     system
@@ -127,7 +140,9 @@ final class BackupSchedule {
         .get()
         .forEach(
             (name, group) -> {
-              if (group.leadership() != null && underWay.add(name)) {
+              if (group.leadership() == null) {
+                listener.troubled(name, "");
+              } else if (underWay.add(name)) {
                 begun.add(
                     backUp(name, group)
                         .handle((done, failure) -> ended(name, failure))
@@ -138,9 +153,12 @@ final class BackupSchedule {
   }
 
   private boolean ended(String group, @Nullable Throwable failure) {
+    String reason = "";
     if (failure != null) {
-      LOG.warn("{}: no backup was written to {}: {}", group, settings.directory(), text(failure));
+      reason = "no backup was written to " + settings.directory() + ": " + text(failure);
+      LOG.warn("{}: {}", group, reason);
     }
+    listener.troubled(group, reason);
     return underWay.remove(group);
   }
 

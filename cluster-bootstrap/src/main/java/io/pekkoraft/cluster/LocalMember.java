@@ -36,6 +36,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +98,8 @@ final class LocalMember extends MemberRequests {
 
   /** Why this member does not vote yet; empty if it does, or never did. */
   private volatile String whyNotVoting = "";
+
+  private volatile String whyNoBackup = "";
 
   private LocalMember(
       Surroundings here,
@@ -207,12 +211,17 @@ final class LocalMember extends MemberRequests {
                         why.changes()));
   }
 
-  /** With the reason why a member that comes back, or joins, does not vote yet. */
+  /** {@link BackupSchedule.Listener#troubled}. */
+  void backupTroubled(String reason) {
+    whyNoBackup = reason;
+  }
+
+  /** With the reasons that the protocol does not know. */
   private RaftStatus explained(RaftStatus status) {
-    String why = whyNotVoting;
-    return why.isEmpty()
-        ? status
-        : status.withReason(status.reason().isEmpty() ? why : why + "; " + status.reason());
+    return status.withReason(
+        Stream.of(whyNotVoting, status.reason(), whyNoBackup)
+            .filter(reason -> !reason.isEmpty())
+            .collect(Collectors.joining("; ")));
   }
 
   private RaftStatus notStarted() {

@@ -107,7 +107,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     Clients.of(system).withhold(configuration.coordinationGroup());
     Questions.of(system).answerFor(() -> raft.groups, configuration.coordinationGroup());
     ShutdownOrder.register(system, raft);
-    BackupSchedule.start(system, backups, () -> raft.groups);
+    BackupSchedule.start(system, backups, () -> raft.groups, raft::backupTroubled);
     if (configuration.coordinationAtOnce()) {
       raft.session();
     }
@@ -338,6 +338,13 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   @Override
   public Optional<RaftMember> group(String name) {
     return Optional.ofNullable(groups.get(name));
+  }
+
+  private void backupTroubled(String group, String reason) {
+    LocalMember member = groups.get(group);
+    if (member != null) {
+      member.backupTroubled(reason);
+    }
   }
 
   @Override

@@ -129,6 +129,21 @@ class BackupTest {
     }
   }
 
+  @Test
+  void a_leader_whose_scheduled_backups_fail_is_not_well_until_one_is_written() throws Exception {
+    Path backups = directory.resolve("backups");
+    try (Systems systems = new Systems(directory, "a")) {
+      String schedule = "pekko-raft.backup { every = 1 s, directory = \"%s\" }".formatted(backups);
+      RaftGroup a = start(systems, "a", schedule);
+      Systems.await("it says so", () -> status(a).reason().contains("no backup was written"));
+      assertThat(status(a).reason()).contains("there is no such directory");
+
+      Files.createDirectory(backups);
+      Systems.await("it is well", () -> status(a).reason().isEmpty());
+      assertThat(files(backups)).isNotEmpty();
+    }
+  }
+
   private static RaftStatus status(RaftGroup group) {
     return group.status().toCompletableFuture().join();
   }
@@ -153,6 +168,7 @@ class BackupTest {
               new BackupSchedule.Settings(
                   status(a).group().cluster(), Duration.ofHours(1), backups, 2),
               () -> Map.of("counter", a),
+              (group, reason) -> {},
               micros::get);
       Files.createFile(backups.resolve("counter-20241003T000000Z.backup.part"));
       List<Path> written = new ArrayList<>();
@@ -181,7 +197,7 @@ class BackupTest {
       List<Path> own = files(backups);
       Systems.await("it leads", () -> trial.leadership() != null);
       var same = new BackupSchedule.Settings("trial", Duration.ofHours(1), backups, 2);
-      new BackupSchedule(same, () -> Map.of("counter", trial), micros::get)
+      new BackupSchedule(same, () -> Map.of("counter", trial), (group, reason) -> {}, micros::get)
           .look()
           .toCompletableFuture()
           .join();
