@@ -9,6 +9,7 @@ import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -90,6 +91,34 @@ class DistantToolTest {
       assertDone(" leads term ", why);
       assertThat(why.text()).contains("has all of the log", "what has changed:", " s ago: ");
       assertDone("c ", raft(systems, "c", "why", "c"));
+    }
+  }
+
+  @Test
+  void why_names_a_follower_that_applies_nothing_and_one_that_is_down() {
+    try (Systems systems = new Systems(temp, "a", "b", "c")) {
+      RaftMember a = start(systems, "a", USUAL);
+      start(systems, "b", USUAL);
+      Counter broken =
+          new Counter() {
+            @Override
+            public byte[] apply(long index, byte[] command) {
+              throw new IllegalStateException("broken");
+            }
+
+            @Override
+            public void restore(InputStream in) {
+              throw new IllegalStateException("broken");
+            }
+          };
+      RaftMember c = PekkoRaft.get(systems.start("c", USUAL)).start("counter", broken);
+      Systems.count(a, "first");
+      Systems.await(
+          "c has stopped", () -> c.status().toCompletableFuture().join().stopped() != null);
+      assertDone("c says: applying has stopped", raft(systems, "a", "why"));
+
+      systems.kill("c");
+      assertThat(raft(systems, "a", "why", "c").text()).contains("c does not answer");
     }
   }
 

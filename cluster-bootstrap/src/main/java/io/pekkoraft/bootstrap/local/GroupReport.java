@@ -114,6 +114,7 @@ final class GroupReport {
    */
   int why(String id) {
     List<GroupNode> asked = group.leaderFirst();
+    boolean asksLeader = false;
     if (!id.isEmpty()) {
       GroupNode named = group.listed().get(id);
       if (named == null) {
@@ -125,6 +126,7 @@ final class GroupReport {
       asked = List.copyOf(group.listed().values());
     } else if (asked.size() > group.listed().size()) {
       asked = asked.subList(0, 1);
+      asksLeader = true;
     } else {
       sayWhoIsSilent();
     }
@@ -136,11 +138,23 @@ final class GroupReport {
             .map(AskedGroup::shown)
             .toList();
     if (answers.isEmpty()) {
-      console.say(group.noAnswer());
+      console.say(
+          id.isEmpty() ? group.noAnswer() : AskedGroup.advised(id + " does not answer", asked));
       return RaftTool.REFUSED;
     }
     answers.forEach(this::explain);
+    if (asksLeader) {
+      sayComplaintsOfOthers();
+    }
     return 0;
+  }
+
+  /** The leader sees only their logs: not a state machine that has stopped, for one. */
+  private void sayComplaintsOfOthers() {
+    Statuses.ask(group.listed()).byId().values().stream()
+        .flatMap(Optional::stream)
+        .filter(status -> !status.leads() && !status.removed() && !status.reason().isEmpty())
+        .forEach(status -> console.say(status.node() + " says: " + status.reason()));
   }
 
   /** Without a leader they are the first to look at. */

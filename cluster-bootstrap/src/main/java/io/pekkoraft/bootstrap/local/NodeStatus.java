@@ -78,6 +78,10 @@ public record NodeStatus(
         status.configuration().members().stream().map(member -> member.id().value()).toList());
   }
 
+  boolean leads() {
+    return role.equals("leader");
+  }
+
   private static String role(String name) {
     return name.toLowerCase(Locale.ROOT).replace('_', '-');
   }

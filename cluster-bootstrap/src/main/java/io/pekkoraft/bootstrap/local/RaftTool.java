@@ -222,6 +222,9 @@ public final class RaftTool {
         console.say(
             "%s has all up to entry %d, %d bytes"
                 .formatted(file, done.getLong("index"), done.getLong("bytes")));
+        if (node.status().filter(NodeStatus::leads).isEmpty()) {
+          console.say("It is of a member that does not lead: later writes may be missing.");
+        }
         return 0;
       }
       why = answer.map(Reply::detail).orElse(why);
