@@ -34,7 +34,10 @@ public final class Main {
       PEKKO_RAFT_LEARNER=true: as one that does not vote;
       PEKKO_RAFT_WITNESS=true: as one that votes, and keeps no data;
       PEKKO_RAFT_READMISSION=by-operator: a member that lost its disk does not come back by itself;
-      PEKKO_RAFT_HTTP_CHANGE_MEMBERS=true: let this machine change the members. PEKKO_RAFT_LOG_LEVEL: INFO, or DEBUG for single messages.
+      PEKKO_RAFT_HTTP_CHANGE_MEMBERS=true: let this machine change the members;
+      PEKKO_RAFT_HTTP_TOKEN_FILE, PEKKO_RAFT_HTTP_CERTIFICATE, PEKKO_RAFT_HTTP_KEY and
+      PEKKO_RAFT_HTTP_CLIENT_AUTHORITIES: the files that protect HTTP.
+      PEKKO_RAFT_LOG_LEVEL: INFO, or DEBUG for single messages.
 
       Exit codes: 0 stopped when told to, 2 configuration, 3 this node must not take part as it is,
       4 its storage failed while it ran.

@@ -143,7 +143,9 @@ final class LostGroup {
             .formatted(
                 source(),
                 best.last().index(),
-                committed == 0 ? "" : "; those to %d were confirmed".formatted(committed)));
+                committed == 0
+                    ? ""
+                    : "; at least those to %d were confirmed".formatted(committed)));
     Part newest = Collections.max(ranked, Comparator.comparing(Part::newest));
     if (newest.newest().compareTo(best.last()) > 0) {
       lines.add(

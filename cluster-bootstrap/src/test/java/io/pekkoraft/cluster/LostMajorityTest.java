@@ -119,7 +119,7 @@ class LostMajorityTest {
       Shop old = Shop.start(systems, "c", more);
       Systems.await("c takes no part", () -> old.status().role() == RaftStatus.Role.FAILED);
       assertThat(old.status().reason())
-          .contains("'counter' has lost its majority and was started anew without this member")
+          .contains("'counter' was started anew without this member")
           .contains("says 'a'", "rename its data directory", "PEKKO_RAFT_JOIN");
 
       Shop b = Shop.start(systems, "b", more + "pekko-raft.node.join = true\n");

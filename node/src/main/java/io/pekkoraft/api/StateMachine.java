@@ -124,7 +124,8 @@ public interface StateMachine {
 
   /**
    * Writes the whole state, so that {@link #restore} makes it again. Called between two commands;
-   * nothing is applied meanwhile.
+   * nothing is applied meanwhile. Also called at a start, for the empty state: the member may have
+   * to go back to it.
    *
    * @throws IOException passed through from {@code out}
    */

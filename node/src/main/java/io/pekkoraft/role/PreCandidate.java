@@ -2,6 +2,8 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
@@ -9,6 +11,7 @@ import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.rules.VoteRule;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -111,10 +114,17 @@ public final class PreCandidate extends Role {
       return "nobody was heard leading, and this node cannot vote for itself: its disk does not"
           + " answer";
     }
+    Configuration members = state().configuration();
+    List<NodeId> silent =
+        members.members().stream()
+            .map(Member::id)
+            .filter(id -> members.isVoter(id) && !granted.contains(id) && !refused.containsKey(id))
+            .toList();
     return "asking for an election in term "
         + (state().term() + 1)
         + ": would vote for this node "
         + granted
-        + (refused.isEmpty() ? "" : ", would not " + refused);
+        + (refused.isEmpty() ? "" : ", would not " + refused)
+        + (silent.isEmpty() ? "" : ", no answer yet from " + silent);
   }
 }

@@ -132,7 +132,8 @@ public final class HttpProtection {
             "who changes anything here shows "
                 + (token == null
                     ? "a certificate of an authority that this node knows"
-                    : "its token: curl -H 'Authorization: Bearer TOKEN'"
+                    : "its token: curl -H 'Authorization: Bearer TOKEN', PEKKO_RAFT_HTTP_TOKEN_FILE"
+                          + " for bin/raft"
                         + (asksClients ? ", or a certificate" : ""))));
   }
 

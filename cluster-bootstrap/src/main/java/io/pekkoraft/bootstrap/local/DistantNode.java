@@ -33,7 +33,7 @@ final class DistantNode implements GroupNode {
               "Impossible",
               Reply.NOT_DONE,
               "an application does that itself: RaftGroup.snapshot and backup, or"
-                  + " pekko-raft.backup in its configuration"));
+                  + " pekko-raft.backup in its configuration; a runnable node is asked by --node"));
 
   private final ActorSystem<?> system;
   private final String group;

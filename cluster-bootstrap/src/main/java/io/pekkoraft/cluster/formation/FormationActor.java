@@ -221,7 +221,7 @@ public final class FormationActor
       isLeftBehind = true;
       end();
       listener.replaced(
-          "the group '%s' has lost its majority and was started anew without this member, says"
+          "the group '%s' was started anew without this member, from survivors or a backup, says"
                   .formatted(own.group().group())
               + " '%s': it is %s, and this member is of %s, which is no more. Stop this process,"
                   .formatted(teller.node(), told.group(), own.group())
