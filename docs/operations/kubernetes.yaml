@@ -39,10 +39,10 @@ spec:
             - |
               # These three form the group once. A pod beyond them joins it.
               export PEKKO_RAFT_NODE_ID=$HOSTNAME
-              export PEKKO_RAFT_MEMBERS=raft-0@raft-0.raft:2551,raft-1@raft-1.raft:2551,raft-2@raft-2.raft:2551
+              export PEKKO_RAFT_MEMBERS=raft-0@raft-0.raft:2551/8080,raft-1@raft-1.raft:2551/8080,raft-2@raft-2.raft:2551/8080
               case $HOSTNAME in
                 raft-[012]) ;;
-                *) export PEKKO_RAFT_JOIN=true PEKKO_RAFT_MEMBERS=$PEKKO_RAFT_MEMBERS,$HOSTNAME@$HOSTNAME.raft:2551 ;;
+                *) export PEKKO_RAFT_JOIN=true PEKKO_RAFT_MEMBERS=$PEKKO_RAFT_MEMBERS,$HOSTNAME@$HOSTNAME.raft:2551/8080 ;;
               esac
               exec java-node -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError io.pekkoraft.bootstrap.Main
           env:
