@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.cluster.address.Incarnation;
 import io.pekkoraft.cluster.formation.FormationActor;
 import io.pekkoraft.cluster.formation.FormationEvent;
 import io.pekkoraft.cluster.formation.FormationSerializer;
@@ -306,12 +307,14 @@ final class Survivor implements AutoCloseable {
     for (Part other : ofAll) {
       String name = other.group().group();
       Configuration members = other.state().configuration();
-      if (members.has(owner.id(), owner.incarnation())
+      Member member = members.member(owner.id());
+      if (member != null
+          && Incarnation.isSameDirectory(member.incarnation(), owner.incarnation())
           && parts.stream().noneMatch(own -> own.group().group().equals(name))) {
         return new Part(
             owner,
             other.group(),
-            owner.incarnation(),
+            member.incarnation(),
             other.founded(),
             new NodeState(members),
             List.of(),

@@ -3,10 +3,12 @@ package io.pekkoraft.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cluster.address.Incarnation;
 import io.pekkoraft.log.JournalEvent;
 import io.pekkoraft.persistence.JournalSerializer;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.DurableText;
 import io.pekkoraft.persistence.snapshot.SnapshotInspection;
 import io.pekkoraft.persistence.wal.LogInspection;
 import io.pekkoraft.persistence.wal.WalException;
@@ -212,6 +214,24 @@ class DamagedEverywhereTest {
     try (Stream<Path> files = Files.list(directory.resolve("a/journal"))) {
       files.filter(file -> file.toString().endsWith(".wal")).toList().forEach(Damage.EMPTIED::to);
     }
+    goesOnWith(sound);
+  }
+
+  @Test
+  void the_last_snapshot_counts_also_of_a_member_that_once_came_back() throws IOException {
+    StoredDataTest.unpack(directory);
+    Path a = directory.resolve("a");
+    Map<String, String> sound = ends(a, 0);
+    damage("snapshot of kv: b c");
+    try (DirectoryStorage files = DirectoryStorage.open(a)) {
+      LocalNode member = IdentityFile.read(DurableText.read(files, DataDirectory.IDENTITY));
+      long first = Incarnation.another(member.incarnation(), ~member.incarnation());
+      LocalNode owner = new LocalNode(member.cluster(), member.id(), first, false);
+      DurableText.replace(files, DataDirectory.IDENTITY, IdentityFile.write(owner));
+      IncarnationsFile.write(files, Map.of("kv", member.incarnation()));
+    }
+    Files.move(a.resolve("journal"), directory.resolve("lost journal"));
+    Files.move(a.resolve("snapshot-descriptors"), directory.resolve("lost descriptors"));
     goesOnWith(sound);
   }
 
