@@ -154,9 +154,15 @@ final class LostGroup {
     }
     lines.add(
         members.isMajority(isLeft.negate())
-            ? "  may be lost: what the others have confirmed after that, without " + source()
+            ? "  may be lost: " + doubtful()
             : "  nothing else that was confirmed is lost: the others are no majority either");
     return lines;
+  }
+
+  private String doubtful() {
+    return ranked.contains(best)
+        ? "what the others have confirmed after that, without " + best.id()
+        : "later entries, if they are intact in none of these directories";
   }
 
   /** Whose log it is, or of whose intact parts. */

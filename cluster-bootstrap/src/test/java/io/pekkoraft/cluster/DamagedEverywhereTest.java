@@ -240,7 +240,10 @@ class DamagedEverywhereTest {
     StoredDataTest.unpack(directory);
     damage("kv, entry 107: a b c");
     try (LostMajority lost = look()) {
-      assertThat(lost.describe()).anyMatch(line -> line.startsWith("  lost: entries after 106,"));
+      assertThat(lost.describe())
+          .anyMatch(line -> line.startsWith("  lost: entries after 106,"))
+          .contains(
+              "  may be lost: later entries, if they are intact in none of these directories");
     }
   }
 
