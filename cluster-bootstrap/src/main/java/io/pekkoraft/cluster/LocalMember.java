@@ -295,7 +295,8 @@ final class LocalMember extends MemberRequests {
                       + (here.joins() ? "' (pekko-raft.node.join)" : "'"))
               + ", and has not found it: "
               + String.join("; ", obstacles)
-              + here.unknownAddresses();
+              + here.unknownAddresses()
+              + (directory.isLater() ? "; if all members go on saying so: bin/raft recover" : "");
       LOG.atLevel(late ? Level.WARN : Level.INFO).log("{}", whyNotStarted);
     }
 
