@@ -117,7 +117,7 @@ final class DirectoryAnew {
       return true;
     }
     try (Stream<Path> files = Files.list(directory)) {
-      return files.findAny().isEmpty();
+      return files.allMatch(file -> file.endsWith(LocalDirectory.OF_VOLUME));
     }
   }
 

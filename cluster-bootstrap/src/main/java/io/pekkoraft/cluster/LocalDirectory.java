@@ -36,9 +36,12 @@ final class LocalDirectory {
           StoreDirectories.JOURNAL,
           StoreDirectories.DESCRIPTORS);
 
+  /** What a new file system has in it. */
+  static final String OF_VOLUME = "lost+found";
+
   /** What may stand in a directory whose IDENTITY was not finished, or that is a mount point. */
   private static final Set<String> MAY_PRECEDE_IDENTITY =
-      Set.of(IDENTITY_NEW, LOCK, OLD_LOCK, "lost+found");
+      Set.of(IDENTITY_NEW, LOCK, OLD_LOCK, OF_VOLUME);
 
   private static final Set<PosixFilePermission> OWNER_DIRECTORY =
       PosixFilePermissions.fromString("rwx------");

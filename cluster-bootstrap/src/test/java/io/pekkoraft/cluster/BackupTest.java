@@ -220,6 +220,26 @@ class BackupTest {
     assertThat(directory.resolve("c")).doesNotExist();
   }
 
+  private Path backup() throws IOException {
+    Path file = directory.resolve("counter.backup");
+    try (Systems systems = new Systems(directory, "a")) {
+      RaftGroup a = start(systems, "a", "");
+      Systems.count(a, "order 1");
+      a.backup(file, TIMEOUT).toCompletableFuture().join();
+    }
+    return file;
+  }
+
+  @Test
+  void a_new_volume_is_empty_though_it_has_lost_and_found() throws Exception {
+    Path file = backup();
+    try (Systems others = new Systems(directory.resolve("others"), "a")) {
+      Files.createDirectories(others.data("a").resolve("lost+found"));
+      restore(0, file, "--into", others.data("a"), "--id", "a");
+      assertThat(Systems.count(start(others, "a", ""), "order 2")).isEqualTo(2);
+    }
+  }
+
   @Test
   void a_schedule_that_cannot_be_kept_is_refused_at_the_start() throws IOException {
     String wanted = Page.of("docs/operations/backup.md").blocks("hocon").get(0);
