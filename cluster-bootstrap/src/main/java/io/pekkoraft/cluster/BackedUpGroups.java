@@ -3,6 +3,7 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
+import io.pekkoraft.log.Names;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
@@ -190,7 +191,7 @@ public final class BackedUpGroups {
   private void write(NodeId node, String cluster, Path into, LongSupplier random)
       throws IOException {
     String ofBackups = groups.values().iterator().next().header().group().cluster();
-    String name = cluster.isEmpty() ? ofBackups : cluster;
+    String name = cluster.isEmpty() ? ofBackups : Names.check("cluster name", cluster);
     DirectoryAnew.write(into, name, node, random, (data, log) -> writeGroups(data, log, random));
   }
 

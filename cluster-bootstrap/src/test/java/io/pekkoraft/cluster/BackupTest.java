@@ -241,6 +241,15 @@ class BackupTest {
   }
 
   @Test
+  void a_wrong_name_of_a_cluster_leaves_nothing_in_the_way() throws Exception {
+    Path file = backup();
+    Path into = directory.resolve("b");
+    assertThat(restore(2, file, "--into", into, "--id", "b", "--cluster", "my trial"))
+        .contains("cluster name may use only");
+    restore(0, file, "--into", into, "--id", "b", "--cluster", "my-trial");
+  }
+
+  @Test
   void a_schedule_that_cannot_be_kept_is_refused_at_the_start() throws IOException {
     String wanted = Page.of("docs/operations/backup.md").blocks("hocon").get(0);
     assertThat(BackupSchedule.Settings.of("shop", ConfigFactory.parseString(wanted)).every())
