@@ -50,6 +50,9 @@ final class SnapshotFetch {
   /** Others keep the log above it until this member has caught up. */
   private @Nullable SnapshotDescriptor kept;
 
+  /** All of it is stored. Until a leader lets it be installed, it is found again and again. */
+  private @Nullable SnapshotDescriptor whole;
+
   private boolean sourceWrites;
   private long writingTimeouts = WRITING_ELECTION_TIMEOUTS;
   private long sinceNanos;
@@ -127,7 +130,9 @@ final class SnapshotFetch {
       parts = present;
       sourceWrites = false;
       keep(given);
-      node.observer().fetches(given, from.member());
+      if (!given.equals(whole)) {
+        node.observer().fetches(given, from.member());
+      }
     }
     if (present != null && present.snapshot().equals(given)) {
       present.on(part);
@@ -150,9 +155,12 @@ final class SnapshotFetch {
     }
     if (part.complete()) {
       parts = null; // if it cannot be installed now, it is found again
-      node.observer()
-          .snapshotMoved(
-              SnapshotWay.RECEIVED, part.nextOffset(), node.monotonicNanos() - sinceNanos);
+      if (!present.snapshot().equals(whole)) {
+        whole = present.snapshot();
+        node.observer()
+            .snapshotMoved(
+                SnapshotWay.RECEIVED, part.nextOffset(), node.monotonicNanos() - sinceNanos);
+      }
     } else if (!present.stored(part)) {
       turnToNext(from);
     }
@@ -196,6 +204,7 @@ final class SnapshotFetch {
   void end() {
     source = null;
     parts = null;
+    whole = null;
   }
 
   private boolean hasWaited(long electionTimeouts) {

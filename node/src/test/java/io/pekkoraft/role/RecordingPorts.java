@@ -49,6 +49,8 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   final List<Part> partsRead = new ArrayList<>();
   final List<Part> partsStored = new ArrayList<>();
   final List<IdentityRule.Verdict> dropped = new ArrayList<>();
+  final List<NodeId> fetchedFrom = new ArrayList<>();
+  final List<SnapshotWay> moved = new ArrayList<>();
   final List<String> alarms = new ArrayList<>();
   final List<RaftStatus.Role> roles = new ArrayList<>();
   final List<CommandTimes> timed = new ArrayList<>();
@@ -146,6 +148,16 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public void leading(@Nullable Leadership now) {
     leadership = now;
+  }
+
+  @Override
+  public void fetches(SnapshotDescriptor snapshot, NodeId from) {
+    fetchedFrom.add(from);
+  }
+
+  @Override
+  public void snapshotMoved(SnapshotWay way, long bytes, long nanos) {
+    moved.add(way);
   }
 
   @Override

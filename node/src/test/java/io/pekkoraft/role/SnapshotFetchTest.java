@@ -138,6 +138,22 @@ class SnapshotFetchTest {
   }
 
   @Test
+  void one_that_is_whole_and_waits_for_a_leader_is_reported_once() {
+    order(C, 2);
+    node.elapse(1800);
+    node.fire(Timeout.ELECTION);
+    fetch(2, LENGTH);
+    assertThat(node.ports.restored).isEmpty();
+
+    for (int i = 0; i < 3; i++) {
+      node.from(B, part(2, 0));
+      node.deliver(new SnapshotPartStored(SNAPSHOT, LENGTH, true));
+    }
+    assertThat(node.ports.fetchedFrom).containsExactly(B);
+    assertThat(node.ports.moved).containsExactly(SnapshotWay.RECEIVED);
+  }
+
+  @Test
   void a_part_that_is_not_as_it_was_read_is_not_stored_and_asked_for_again() {
     order(C, 2);
     askedOf(B);
