@@ -99,7 +99,10 @@ public final class BackedUpGroups {
         try {
           all.add(new Backup(file, BackupFile.header(file)));
         } catch (IOException damaged) {
-          unusable.accept(String.valueOf(damaged.getMessage()));
+          unusable.accept(
+              Files.isDirectory(file)
+                  ? file + " is a directory"
+                  : String.valueOf(damaged.getMessage()));
         }
       }
     }

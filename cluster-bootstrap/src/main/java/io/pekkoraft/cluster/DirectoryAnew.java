@@ -116,6 +116,9 @@ final class DirectoryAnew {
     if (!Files.exists(directory)) {
       return true;
     }
+    if (!Files.isDirectory(directory)) {
+      throw OperatorException.refused(directory + " is a file: name a directory");
+    }
     try (Stream<Path> files = Files.list(directory)) {
       return files.allMatch(file -> file.endsWith(LocalDirectory.OF_VOLUME));
     }

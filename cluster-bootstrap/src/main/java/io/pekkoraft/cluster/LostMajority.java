@@ -47,12 +47,22 @@ public final class LostMajority implements AutoCloseable {
     List<Survivor> survivors = new ArrayList<>();
     try {
       for (Path directory : directories) {
+        requireAnother(directory, survivors);
         survivors.add(Survivor.open(directory, err));
       }
       return new LostMajority(survivors, groups(survivors, err), err);
     } catch (IOException | RuntimeException refused) {
       closeAll(survivors);
       throw refused;
+    }
+  }
+
+  /** Its lock would blame a process. */
+  private static void requireAnother(Path directory, List<Survivor> survivors) throws IOException {
+    for (Survivor survivor : survivors) {
+      if (Files.exists(directory) && Files.isSameFile(directory, survivor.path())) {
+        throw OperatorException.refused(directory + " is named twice");
+      }
     }
   }
 
@@ -91,7 +101,8 @@ public final class LostMajority implements AutoCloseable {
     if (groups.stream().allMatch(LostGroup::hasMajority)) {
       throw OperatorException.refused(
           "no majority is lost: start the processes of these directories, and they go on by"
-              + " themselves");
+              + " themselves. But never start an older copy of a directory: leave that one out"
+              + " here");
     }
     return groups;
   }

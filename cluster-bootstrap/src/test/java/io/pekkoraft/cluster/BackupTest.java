@@ -241,6 +241,16 @@ class BackupTest {
   }
 
   @Test
+  void a_file_in_place_of_a_directory_is_named_and_the_other_way_round() throws Exception {
+    Path file = backup();
+    assertThat(restore(1, file, "--into", file, "--id", "b", "--replace"))
+        .contains(file + " is a file: name a directory");
+    Path odd = Files.createDirectory(directory.resolve("odd.backup"));
+    assertThat(restore(0, directory, "--into", directory.resolve("b"), "--id", "b"))
+        .contains("passed over: " + odd + " is a directory");
+  }
+
+  @Test
   void a_wrong_name_of_a_cluster_leaves_nothing_in_the_way() throws Exception {
     Path file = backup();
     Path into = directory.resolve("b");

@@ -159,7 +159,9 @@ class LostMajorityTest {
           .anyMatch(line -> line.startsWith("  goes on from b, with all "))
           .anyMatch(line -> line.startsWith("  may be lost: what the others have confirmed"));
     }
-    assertThatThrownBy(() -> look(a, b)).hasMessageContaining("no majority is lost");
+    assertThatThrownBy(() -> look(a, b))
+        .hasMessageContainingAll("no majority is lost", "older copy");
+    assertThatThrownBy(() -> look(a, a.resolve("."))).hasMessageContaining("is named twice");
     assertThatThrownBy(() -> look(directory)).hasMessageContaining("no data directory");
 
     // Who is damaged would have to come back as a new member, and so is no part of a majority.

@@ -214,7 +214,7 @@ public final class RaftTool {
       try {
         answer = node.backup(file);
       } catch (IOException failed) {
-        why = String.valueOf(failed.getMessage());
+        why = "the backup broke off, and " + file + " was not written: " + failed.getMessage();
         continue;
       }
       if (answer.isPresent() && answer.get().isDone()) {
