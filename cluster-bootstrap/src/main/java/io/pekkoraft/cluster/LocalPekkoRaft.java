@@ -20,6 +20,7 @@ import io.pekkoraft.node.AddressBook;
 import io.pekkoraft.node.RemotingCheck;
 import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.session.Coordination;
 import io.pekkoraft.session.CoordinationSettings;
 import io.pekkoraft.session.Session;
@@ -33,12 +34,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.dispatch.ExecutionContexts;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -169,16 +170,21 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     }
   }
 
+  /** After the log in it, and before anybody hears that the system has terminated. */
   private static void releaseAtTheEnd(ActorSystem<?> system, DataDirectory data) {
-    // Not by its CompletionStage, whose callbacks run on threads of their own.
-    system
-        .whenTerminated()
-        .onComplete(
-            done -> {
-              release(data);
-              return null;
-            },
-            ExecutionContexts.fromExecutor(Runnable::run));
+    try {
+      WalStores logs = WalStores.get(system.classicSystem());
+      system
+          .classicSystem()
+          .registerOnTermination(
+              () -> {
+                logs.closeAll();
+                release(data);
+              });
+    } catch (RejectedExecutionException terminated) {
+      release(data);
+      throw terminated;
+    }
   }
 
   private static void release(DataDirectory data) {

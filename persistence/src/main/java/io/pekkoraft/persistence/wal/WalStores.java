@@ -231,7 +231,8 @@ public final class WalStores implements Extension {
     }
   }
 
-  private void closeAll() {
+  /** Only for a system that terminates; does nothing the second time. Blocks. */
+  public void closeAll() {
     for (WalHandle handle : opened.values()) {
       WalStore store = handle.storeOrNull();
       if (store != null) {

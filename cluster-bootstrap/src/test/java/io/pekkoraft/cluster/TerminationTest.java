@@ -1,0 +1,44 @@
+package io.pekkoraft.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.persistence.StoreDirectories;
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.dispatch.ExecutionContexts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An application may start its next actor system as soon as the last one has terminated. */
+class TerminationTest {
+  @TempDir Path temp;
+
+  private static String whyNotFree(Path data) {
+    try {
+      DirectoryStorage.open(data).close();
+      DirectoryStorage.open(data.resolve(StoreDirectories.JOURNAL)).close();
+      return "";
+    } catch (IOException inUse) {
+      return inUse.toString();
+    }
+  }
+
+  @Test
+  void the_data_directory_is_free_when_the_system_is_said_to_have_terminated() {
+    try (Systems systems = new Systems(temp, "a")) {
+      ActorSystem<Void> system = systems.start("a", "");
+      Systems.count(PekkoRaft.get(system).start("counter", new Counter()), "first");
+      CompletableFuture<String> seen = new CompletableFuture<>();
+      system
+          .whenTerminated()
+          .onComplete(
+              done -> seen.complete(whyNotFree(systems.data("a"))),
+              ExecutionContexts.fromExecutor(Runnable::run)); // before any other thread
+      systems.kill("a");
+      assertThat(seen.join()).isEmpty();
+    }
+  }
+}
