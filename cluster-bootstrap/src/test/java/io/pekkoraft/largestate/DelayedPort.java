@@ -5,8 +5,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.Deque;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 
@@ -14,15 +15,21 @@ import java.util.concurrent.locks.LockSupport;
 final class DelayedPort implements AutoCloseable {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
-  /** Without bytes at the end of a connection. */
+  private static final int BUFFER = 128 * 1024;
+
+  /** Without a length at the end of a connection. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Packet(byte[] bytes, long dueNanos) {}
+  private record Packet(byte[] bytes, int length, long dueNanos) {}
 
   private interface Task {
     void run() throws IOException, InterruptedException;
   }
 
   private final ServerSocket server = new ServerSocket(0, 50, LOOPBACK);
+
+  /** Used again: a garbage collection in this process would stop all links. */
+  private final Deque<byte[]> spare = new ConcurrentLinkedDeque<>();
+
   private final int target;
   private final long delayNanos;
 
@@ -63,23 +70,29 @@ final class DelayedPort implements AutoCloseable {
   }
 
   private void read(Socket from, BlockingQueue<Packet> underWay) throws IOException {
-    byte[] bytes = new byte[128 * 1024];
     try {
-      for (int count; (count = from.getInputStream().read(bytes)) > 0; ) {
-        underWay.add(new Packet(Arrays.copyOf(bytes, count), System.nanoTime() + delayNanos));
+      byte[] bytes = buffer();
+      for (int count; (count = from.getInputStream().read(bytes)) > 0; bytes = buffer()) {
+        underWay.add(new Packet(bytes, count, System.nanoTime() + delayNanos));
       }
     } finally {
-      underWay.add(new Packet(new byte[0], 0));
+      underWay.add(new Packet(new byte[0], 0, 0));
     }
   }
 
-  private static void write(BlockingQueue<Packet> underWay, Socket to)
+  private byte[] buffer() {
+    byte[] used = spare.pollFirst();
+    return used == null ? new byte[BUFFER] : used;
+  }
+
+  private void write(BlockingQueue<Packet> underWay, Socket to)
       throws IOException, InterruptedException {
-    for (Packet next = underWay.take(); next.bytes().length > 0; next = underWay.take()) {
+    for (Packet next = underWay.take(); next.length() > 0; next = underWay.take()) {
       while (next.dueNanos() - System.nanoTime() > 0) {
         LockSupport.parkNanos(next.dueNanos() - System.nanoTime());
       }
-      to.getOutputStream().write(next.bytes());
+      to.getOutputStream().write(next.bytes(), 0, next.length());
+      spare.addFirst(next.bytes());
     }
   }
 

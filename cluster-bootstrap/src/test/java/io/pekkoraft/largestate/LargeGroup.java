@@ -30,6 +30,9 @@ final class LargeGroup implements AutoCloseable {
   static final Duration ROUND_TRIP = Duration.ofMillis(10);
   private static final Duration AGAIN = Duration.ofMillis(50);
 
+  /** The newcomer would have cores of its own: here it gets what the founders leave. */
+  private static final List<String> YIELDING = List.of("nice", "-n", "19");
+
   record Status(boolean leads, boolean votes, long term, long first, long last, long applied) {}
 
   /** Of the state as a snapshot has it. */
@@ -143,7 +146,7 @@ final class LargeGroup implements AutoCloseable {
     void start() throws IOException {
       process =
           ChildProcess.start(
-              List.of(),
+              founders.contains(this) ? List.of() : YIELDING,
               options,
               LargeStateMember.class,
               List.of(kind.name(), directory.resolve(id + ".state").toString(), settings()),
