@@ -148,4 +148,29 @@ class LostMajorityWithStoresTest {
       count(start(systems, "a", ""), 26, 26);
     }
   }
+
+  @Test
+  void the_plan_says_what_is_lost_unless_the_other_store_is_named_first() throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b", "c", "d")) {
+      RaftGroup a = start(systems, "a", "");
+      RaftGroup b = start(systems, "b", "");
+      start(systems, "c", "");
+      start(systems, "d", "");
+      count(a, 1, 10);
+      systems.kill("a");
+      count(b, 11, 20);
+      commit(b, systems.data("b"));
+      count(b, 21, 22);
+      List.of("d", "c", "b").forEach(systems::kill);
+
+      try (LostMajority lost = look(systems.data("a"), systems.data("b"))) {
+        assertThat(String.join("\n", lost.describe()))
+            .contains("counts only if it is named first", "lost: entries after", "b knows");
+      }
+      try (LostMajority lost = look(systems.data("b"), systems.data("a"))) {
+        lost.startAnewInPlace(new Random(1)::nextLong);
+      }
+      count(start(systems, "b", ""), 23, 23);
+    }
+  }
 }
