@@ -117,6 +117,7 @@
       -Dpekko.actor.testkit.typed.filter-leeway=30s
       -Dpekko.actor.testkit.typed.system-shutdown-default=60s
       -Dpekko.test.single-expect-default=30s
+      -Dpekko.logger-startup-timeout=60s
     </test.patience>
     <!-- How long an actor system that ends waits for others that may be gone. -->
     <test.farewell>-Dpekko.remote.artery.advanced.shutdown-flush-timeout=100ms</test.farewell>
