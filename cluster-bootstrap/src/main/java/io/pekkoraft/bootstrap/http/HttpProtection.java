@@ -133,7 +133,7 @@ public final class HttpProtection {
                 + (token == null
                     ? "a certificate of an authority that this node knows"
                     : "its token: curl -H 'Authorization: Bearer TOKEN', PEKKO_RAFT_HTTP_TOKEN_FILE"
-                          + " for bin/raft"
+                        + " for bin/raft"
                         + (asksClients ? ", or a certificate" : ""))));
   }
 
