@@ -98,7 +98,7 @@ class DistantToolTest {
   void why_names_a_follower_that_applies_nothing_and_one_that_is_down() {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = start(systems, "a", USUAL);
-      start(systems, "b", USUAL);
+      RaftMember b = start(systems, "b", USUAL);
       Counter broken =
           new Counter() {
             @Override
@@ -115,6 +115,7 @@ class DistantToolTest {
       Systems.count(a, "first");
       Systems.await(
           "c has stopped", () -> c.status().toCompletableFuture().join().stopped() != null);
+      Systems.await("c follows", () -> a.leadership() != null || b.leadership() != null);
       assertDone("c says: applying has stopped", raft(systems, "a", "why"));
 
       systems.kill("c");

@@ -14,6 +14,8 @@ class LeaseMajorityIT {
         active-strategy = lease-majority
         lease-majority { lease-implementation = "pekko-raft.lease", acquire-lease-delay-for-minority = 1s }
       }
+      # Long enough for an election on a busy machine: without an answer this side ends too.
+      pekko-raft.lease.lease-operation-timeout = 10s
       """;
 
   @TempDir Path temp;
