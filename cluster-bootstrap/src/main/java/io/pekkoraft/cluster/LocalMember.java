@@ -163,7 +163,7 @@ final class LocalMember extends MemberRequests {
     stopping = true;
   }
 
-  /** This process must not be this node; what is formed already goes on. */
+  /** This process must not be this node; a member that its group has admitted goes on. */
   void takeNoPart(String reason) {
     formation.takeNoPart(reason);
   }
@@ -176,12 +176,13 @@ final class LocalMember extends MemberRequests {
   @Override
   public CompletionStage<Done> stop(Duration timeout) {
     stopping = true;
-    takeNoPart("this member was stopped before its group was formed");
     synchronized (starting) {
       RaftGroup running = group;
-      return running == null
-          ? CompletableFuture.completedFuture(Done.done())
-          : running.stop(timeout);
+      if (running != null) {
+        return running.stop(timeout);
+      }
+      takeNoPart("this member was stopped before its group was formed");
+      return CompletableFuture.completedFuture(Done.done());
     }
   }
 

@@ -245,7 +245,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     }
 
     @Override
-    public void secondSelf(Introduction other) {
+    public void secondSelf(Introduction other, boolean isNews) {
       String reason =
           "pekko-raft.node.id is '"
               + other.node()
@@ -253,7 +253,9 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
               + other.address()
               + (sameDirectory(other) ? ", which has a copy of this data directory" : "")
               + ". Give each process its own id";
-      LOG.error("{}", reason);
+      if (isNews) {
+        LOG.error("{}", reason);
+      }
       refuse(reason);
     }
   }
@@ -263,8 +265,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   }
 
   /**
-   * No group is formed, or started, with two processes of one id. Members that run find out by
-   * themselves which of their peers are two, and count neither.
+   * No group is formed, joined or started with two processes of one id. Members that run find out
+   * by themselves which of their peers are two, and count neither.
    */
   private synchronized void refuse(String reason) {
     secondSelf = reason;

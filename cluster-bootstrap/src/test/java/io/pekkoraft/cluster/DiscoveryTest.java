@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.log.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +71,41 @@ class DiscoveryTest {
       RaftGroup onD = counter(systems.start("d", discovering(systems, "a", "b", "c") + joining));
       Systems.awaitVoter(onA, "d");
       assertThat(Systems.count(onD, "two")).isEqualTo(2);
+    }
+  }
+
+  /** It does not ask the leader, whose name is its own, and no other member decides on it. */
+  @Test
+  void a_second_process_of_the_leaders_id_is_refused_also_when_it_has_begun_to_come_back() {
+    try (Systems systems = new Systems(temp, "a", "b", "twin")) {
+      String founders = Systems.named("a", "b");
+      RaftGroup onA = counter(systems.start("a", discovering(systems, "b") + founders));
+      String seldom = "pekko-raft.addresses.ask-interval = 500 ms\n";
+      RaftGroup onB =
+          counter(systems.start("b", discovering(systems, "a", "twin") + founders + seldom));
+      Systems.await(
+          "b leads",
+          () -> {
+            onA.transferLeadership(NodeId.of("b"), Duration.ofSeconds(1))
+                .toCompletableFuture()
+                .join();
+            return onB.leadership() != null;
+          });
+
+      ActorSystem<Void> twin =
+          systems.start("twin", discovering(systems, "a") + founders + "pekko-raft.node.id = b");
+      CompletableFuture<OperatorException> refused = new CompletableFuture<>();
+      try {
+        PekkoRaft.get(twin)
+            .start(RaftGroupSetup.of("counter", new Counter()).onFailure(refused::complete));
+      } catch (OperatorException askedAtOnce) {
+        refused.complete(askedAtOnce);
+      }
+      assertThat(refused)
+          .succeedsWithin(Duration.ofMinutes(1))
+          .asString()
+          .containsPattern("\\bb\\b");
+      assertThat(Systems.count(onB, "one")).isEqualTo(1);
     }
   }
 

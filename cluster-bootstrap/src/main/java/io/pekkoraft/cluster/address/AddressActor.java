@@ -72,8 +72,13 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
     /** The book has changed. */
     void learnt(Map<NodeId, String> addresses);
 
-    /** Another process is this node too; called for each start of such a process once. */
-    void secondSelf(Introduction other);
+    /**
+     * Another process is this node too. Called whenever it is heard: a member may be beginning anew
+     * at any time.
+     *
+     * @param isNews true once for each start of that process
+     */
+    void secondSelf(Introduction other, boolean isNews);
   }
 
   private final Settings settings;
@@ -220,9 +225,7 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
         timers.startSingleTimer(node, new DisputeOver(node), settings.askInterval());
       }
     } else if (result instanceof Found.SecondSelf second) {
-      if (complainedOf.add(second.other().life())) {
-        listener.secondSelf(second.other());
-      }
+      listener.secondSelf(second.other(), complainedOf.add(second.other().life()));
     } else if (result instanceof Found.Stranger stranger
         && complainedOf.add(stranger.who().life())) {
       LOG.warn("the process at {} {}", stranger.who().address(), stranger.why());

@@ -120,7 +120,7 @@ public final class Formation {
     tell(Internal.RECORD_STARTED);
   }
 
-  /** This node must not take part; the listener is told so unless the group is formed. */
+  /** This node must not take part; the listener is told so unless it is a member already. */
   public void takeNoPart(String reason) {
     tell(new TakeNoPart(reason));
   }

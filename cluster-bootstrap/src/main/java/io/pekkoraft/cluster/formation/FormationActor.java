@@ -326,8 +326,16 @@ public final class FormationActor
     if (!done) {
       end();
       listener.refused(command.reason());
+    } else if (state.step().isJoining() && !isAdmitted() && !isRefusedForGood) {
+      isRefusedForGood = true;
+      listener.joinAnswered(command.reason(), true);
     }
     return Effect().none();
+  }
+
+  private boolean isAdmitted() {
+    Identity self = settings.identity();
+    return members != null && members.has(self.node(), self.incarnation());
   }
 
   private void end() {
