@@ -119,7 +119,12 @@ class PrometheusIT {
         scrape_configs: [ { job_name: raft, static_configs: [ { targets: [ "%s" ] } ] } ]
         """
             .formatted(ALERTS, String.join("\", \"", nodes)));
-    return program("prometheus", "--web.listen-address=127.0.0.1:" + port).start();
+    return program(
+            "prometheus",
+            "--config.file=prometheus.yml", // Debian's build has other defaults
+            "--storage.tsdb.path=series",
+            "--web.listen-address=127.0.0.1:" + port)
+        .start();
   }
 
   /** The same keys again and again: the log grows, and the state does not. */
