@@ -140,7 +140,7 @@ class ManualIT {
       Tool itself = others.begin(AUTOPILOT, "bin/run-cluster");
       itself.awaitSaid("==> leader: ");
       others.begin(AUTOPILOT, "bin/run-node d --join");
-      itself.awaitSaid("has joined, and does not vote");
+      itself.awaitSaid("the members are a, b, c, d (learns)");
       kill(itself, "b");
 
       Tool cluster = manual.begin("bin/run-cluster");
