@@ -1,6 +1,7 @@
 package io.pekkoraft.persistence.file;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -15,6 +16,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +31,14 @@ public final class DirectoryStorage implements Storage {
   private static final FileAttribute<?> OWNER_ONLY_FILE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
+  /** A file system frees, and may discard, a gibibyte in one go, and flushes wait meanwhile. */
+  static final long FREED_AT_ONCE = 8 << 20;
+
   private final Path directory;
   private final @Nullable DirectoryLock lock;
+
+  /** How often each file is open for reading. */
+  private final Map<String, Integer> readers = new ConcurrentHashMap<>();
 
   private DirectoryStorage(Path directory, @Nullable DirectoryLock lock) {
     this.directory = directory;
@@ -179,17 +188,24 @@ public final class DirectoryStorage implements Storage {
   public StorageFile create(String name) throws IOException {
     Path file = resolve(name);
     createOwnerOnly(file);
-    return new LocalFile(file, true);
+    return new LocalFile(file, true, () -> {});
   }
 
   @Override
   public StorageFile open(String name) throws IOException {
-    return new LocalFile(existing(name), true);
+    return new LocalFile(existing(name), true, () -> {});
   }
 
   @Override
   public StorageFile openForReading(String name) throws IOException {
-    return new LocalFile(existing(name), false);
+    readers.merge(name, 1, Integer::sum); // first: the file may be deleted at any moment
+    Runnable closed = () -> readers.computeIfPresent(name, (any, n) -> n == 1 ? null : n - 1);
+    try {
+      return new LocalFile(existing(name), false, closed);
+    } catch (IOException | RuntimeException notOpened) {
+      closed.run();
+      throw notOpened;
+    }
   }
 
   @Override
@@ -200,6 +216,29 @@ public final class DirectoryStorage implements Storage {
   @Override
   public void delete(String name) throws IOException {
     Files.deleteIfExists(resolve(name));
+  }
+
+  /** A file stays whole for its readers, and under its other names. */
+  @Override
+  public void deleteGradually(String name) throws IOException {
+    Path file = resolve(name);
+    if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+        || Files.size(file) <= FREED_AT_ONCE
+        || !Files.isWritable(file)
+        || !Files.getAttribute(file, "unix:nlink").equals(1)) {
+      delete(name);
+      return;
+    }
+    try (RandomAccessFile nameless = new RandomAccessFile(file.toFile(), "rw")) {
+      delete(name);
+      if (!readers.containsKey(name)) {
+        syncDirectory(); // or a crash could leave a part of it under its name
+        for (long left = nameless.length() - FREED_AT_ONCE; left > 0; left -= FREED_AT_ONCE) {
+          nameless.setLength(left);
+          nameless.getFD().sync();
+        }
+      }
+    }
   }
 
   @Override

@@ -23,8 +23,15 @@ final class LocalFile implements StorageFile {
   private final RandomAccessFile data;
   private @Nullable FileChannel flushing;
 
-  LocalFile(Path path, boolean writable) throws IOException {
+  /** Null once it has run. */
+  private @Nullable Runnable closed;
+
+  /**
+   * @param closed run when it is closed for the first time
+   */
+  LocalFile(Path path, boolean writable, Runnable closed) throws IOException {
     this.path = path;
+    this.closed = closed;
     this.data = new RandomAccessFile(path.toFile(), writable ? "rw" : "r");
     this.flushing = writable ? openForFlush(path) : null;
   }
@@ -82,6 +89,10 @@ final class LocalFile implements StorageFile {
   @Override
   public void close() throws IOException {
     FileChannel channel = flushing;
+    if (closed != null) {
+      closed.run();
+      closed = null;
+    }
     try {
       data.close();
     } finally {

@@ -31,6 +31,14 @@ public interface Storage extends AutoCloseable {
   /** Deletes a file; no error if there is none. */
   void delete(String name) throws IOException;
 
+  /**
+   * As {@link #delete}, for a file that may be large: may take longer, so that flushes of other
+   * files do not wait for it.
+   */
+  default void deleteGradually(String name) throws IOException {
+    delete(name);
+  }
+
   /** When this returns, all creations, renames and deletions before it are durable. */
   void syncDirectory() throws IOException;
 

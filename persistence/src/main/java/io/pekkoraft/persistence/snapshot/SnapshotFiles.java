@@ -238,7 +238,7 @@ public final class SnapshotFiles implements AutoCloseable {
         if (left > 0 && !name.endsWith(DAMAGED)) {
           left--;
         } else if (others.stream().noneMatch(name::startsWith)) {
-          storage.delete(name);
+          storage.deleteGradually(name);
         }
       }
     }
