@@ -7,6 +7,7 @@ import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FetchSnapshot.Source;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.state.RaftLog;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,13 +75,13 @@ final class FetchOrder implements Delivery {
         || now - begunNanos >= 2 * node.settings().heartbeatInterval().toNanos()) {
       said = true;
       saidNanos = now;
-      keepWhatFollows();
+      keepWhatFollows(others);
       node.send(follower, new FetchSnapshot(node.state().term(), last, sources(others)));
     }
   }
 
   /** What it has begun to fetch does, as long as the log above it is there. */
-  private void keepWhatFollows() {
+  private void keepWhatFollows(List<Progress> others) {
     Retention retention = node.snapshots().retention();
     SnapshotDescriptor own = node.state().snapshot();
     SnapshotDescriptor begun = retention.of(follower);
@@ -91,6 +92,19 @@ final class FetchOrder implements Delivery {
     if (own != null && !isFollowed) {
       last = position(node, newest());
       retention.needs(follower, own);
+      askToKeep(own, others);
+    }
+  }
+
+  /**
+   * One of them may lead next. The follower asks them too, once it knows its snapshot: a process
+   * that has just started may take longer for that than their logs reach back.
+   */
+  private void askToKeep(SnapshotDescriptor snapshot, List<Progress> others) {
+    for (Progress other : others) {
+      node.send(
+          other.follower,
+          new SnapshotWanted(node.state().term(), snapshot.index(), snapshot, 0, 0));
     }
   }
 

@@ -65,10 +65,15 @@ final class PartsAsked {
     return snapshot;
   }
 
-  /** For how long nothing has come, or less: then to begin anew takes about as long as to wait. */
+  /**
+   * Whether nothing has come for so long, and for as long as parts came: then to begin anew takes
+   * about as long as to wait. Only if it was asked for again: this process may have stood still.
+   */
   boolean isSilentFor(long atLeastNanos) {
     long silentNanos = node.monotonicNanos() - movedNanos;
-    return storing == 0 && silentNanos >= Math.max(atLeastNanos, movedNanos - beganNanos);
+    return storing == 0
+        && repetitions >= MOST_DOUBLINGS
+        && silentNanos >= Math.max(atLeastNanos, movedNanos - beganNanos);
   }
 
   // --- asking

@@ -37,6 +37,9 @@ final class SnapshotFetch {
   /** It is asked so many times in an election timeout whether it has one. */
   private static final int QUESTIONS = 10;
 
+  /** And so often in vain before it is given up: it may be this process that has stood still. */
+  private static final int LEAST_IN_VAIN = 5;
+
   private final NodeContext node;
   private List<Source> sources = List.of();
   private long index;
@@ -54,6 +57,7 @@ final class SnapshotFetch {
   private @Nullable SnapshotDescriptor whole;
 
   private boolean sourceWrites;
+  private int askedInVain;
   private long writingTimeouts = WRITING_ELECTION_TIMEOUTS;
   private long sinceNanos;
   private long heardNanos;
@@ -81,6 +85,7 @@ final class SnapshotFetch {
   private void turnTo(Source other) {
     source = other;
     sourceWrites = false;
+    askedInVain = 0;
     parts = null;
     sinceNanos = node.monotonicNanos();
     heardNanos = sinceNanos;
@@ -97,6 +102,7 @@ final class SnapshotFetch {
     long now = node.monotonicNanos();
     if (now - questionNanos >= node.settings().electionTimeoutNanos() / QUESTIONS) {
       questionNanos = now;
+      askedInVain++;
       want(whom, null, node.settings().snapshotPartBytes());
     }
   }
@@ -116,6 +122,7 @@ final class SnapshotFetch {
     if (given == null || !given.hasState()) {
       sourceWrites = given != null && present == null;
       if (given != null && sourceWrites) {
+        askedInVain = 0;
         keep(given);
       }
       return;
@@ -129,6 +136,7 @@ final class SnapshotFetch {
       present = new PartsAsked(node, from.member(), given, questionNanos);
       parts = present;
       sourceWrites = false;
+      askedInVain = 0;
       keep(given);
       if (!given.equals(whole)) {
         node.observer().fetches(given, from.member());
@@ -214,11 +222,12 @@ final class SnapshotFetch {
 
   private boolean isGivenUp(@Nullable PartsAsked present) {
     long patienceNanos = node.settings().electionTimeoutNanos();
-    long now = node.monotonicNanos();
-    return present == null
-        ? now - heardNanos >= SILENT_ELECTION_TIMEOUTS * patienceNanos
-            || (!sourceWrites && hasWaited(WITHOUT_ELECTION_TIMEOUTS))
-        : present.isSilentFor(BREAK_ELECTION_TIMEOUTS * patienceNanos);
+    if (present != null) {
+      return present.isSilentFor(BREAK_ELECTION_TIMEOUTS * patienceNanos);
+    }
+    return askedInVain >= LEAST_IN_VAIN
+        && (node.monotonicNanos() - heardNanos >= SILENT_ELECTION_TIMEOUTS * patienceNanos
+            || (!sourceWrites && hasWaited(WITHOUT_ELECTION_TIMEOUTS)));
   }
 
   /** Whoever leads next has to have the log above it. */

@@ -190,6 +190,29 @@ class SnapshotFetchTest {
     assertThat(askedOf(C)).contains(0L);
   }
 
+  /** This process stands still; then it reads the leader's heartbeats before any answer. */
+  private void pause() {
+    node.elapse(10_000);
+    for (int i = 0; i < 3; i++) {
+      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+      node.elapse(100);
+    }
+  }
+
+  @Test
+  void a_pause_of_its_own_is_not_held_against_the_source() {
+    order(C, 2);
+    pause();
+    node.from(B, SnapshotPart.writing(2, SNAPSHOT));
+    pause();
+    assertThat(askedOf(C)).as("would write the state too").isEmpty();
+
+    node.from(B, part(2, 0));
+    store();
+    pause();
+    assertThat(askedOf(C)).isEmpty();
+  }
+
   /** The source says that it writes the snapshot; returns the seconds until the other is asked. */
   private int secondsOfWriting(NodeId source, NodeId other) {
     int seconds = 0;
@@ -305,13 +328,23 @@ class SnapshotFetchTest {
 
   /** What B is told, when the newest snapshot of C goes up to there. */
   private static FetchSnapshot orderWhenCHas(long snapshotIndex) {
+    return leaderWhenCHas(snapshotIndex).lastTo(B, FetchSnapshot.class);
+  }
+
+  private static RoleUnderTest leaderWhenCHas(long snapshotIndex) {
     RoleUnderTest leader = withSnapshot();
     leader.win().persistAll();
     long now = leader.ports.now;
     leader.from(C, new HeartbeatReply(3, now, 0, 0, 0, 5, 0, snapshotIndex, 0, 1, 0, 0));
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
     leader.from(B, new AppendReply(3, probe.sentNanos(), false, 4, 1, 1));
-    return leader.lastTo(B, FetchSnapshot.class);
+    return leader;
+  }
+
+  @Test
+  void a_leader_has_the_others_keep_the_log_before_the_follower_has_said_a_word() {
+    assertThat(leaderWhenCHas(3).sentTo(C, SnapshotWanted.class))
+        .containsExactly(new SnapshotWanted(3, 4, SNAPSHOT, 0, 0));
   }
 
   @Test
