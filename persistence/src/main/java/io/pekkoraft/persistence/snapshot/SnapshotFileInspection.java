@@ -108,7 +108,7 @@ public final class SnapshotFileInspection {
     MessageDigest digest = SnapshotFiles.sha256();
     for (int i = 0; trailer != null && i < trailer.checksums().length; i++) {
       try {
-        digest.update(trailer.readChunk(data, i, file.name()));
+        digest.update(trailer.readChunk(data, i, file.name(), new byte[0]));
       } catch (SnapshotDamagedException damage) {
         long at = (long) i * trailer.chunkSize();
         long end = Math.min(at + trailer.chunkSize(), length);

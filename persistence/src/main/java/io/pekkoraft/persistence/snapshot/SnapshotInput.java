@@ -29,7 +29,8 @@ final class SnapshotInput extends InputStream {
     if (next >= trailer.checksums().length) {
       return false;
     }
-    chunk = trailer.readChunk(file, next++, name);
+    chunk = trailer.readChunk(file, next, name, chunk);
+    next++;
     at = 0;
     return true;
   }

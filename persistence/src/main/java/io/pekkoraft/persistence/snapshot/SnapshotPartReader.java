@@ -88,7 +88,8 @@ public final class SnapshotPartReader {
       long position = offset + copied;
       int number = (int) (position / known.chunkSize());
       if (number != chunkNumber && data != null) {
-        chunk = known.readChunk(data, number, name);
+        chunkNumber = -1; // a damaged one takes its place too
+        chunk = known.readChunk(data, number, name, chunk);
         chunkNumber = number;
       }
       int at = (int) (position % known.chunkSize());

@@ -92,10 +92,15 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
         "snapshot file " + name + " is damaged: its checksums are not as written");
   }
 
-  /** Reads the chunk that holds a position, and verifies it. */
-  byte[] readChunk(StorageFile file, int chunk, String name) throws IOException {
+  /**
+   * Reads a chunk, and verifies it.
+   *
+   * @param used is overwritten and returned if it has the chunk's length
+   */
+  byte[] readChunk(StorageFile file, int chunk, String name, byte[] used) throws IOException {
     long from = (long) chunk * chunkSize;
-    byte[] bytes = new byte[(int) Math.min(chunkSize, contentLength - from)];
+    int length = (int) Math.min(chunkSize, contentLength - from);
+    byte[] bytes = used.length == length ? used : new byte[length];
     readFully(file, from, bytes, bytes.length, name);
     if (crc(bytes, 0, bytes.length) != checksums[chunk]) {
       throw new SnapshotDamagedException(

@@ -1,6 +1,7 @@
 package io.pekkoraft.persistence.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.persistence.file.MemoryStorage;
 import io.pekkoraft.persistence.file.Storage;
@@ -39,15 +40,18 @@ class SnapshotPartReaderTest {
             }));
   }
 
+  private SnapshotFile write(SnapshotFiles files) throws IOException {
+    try (SnapshotWriter writer = files.create(7)) {
+      writer.stream().write(content);
+      return writer.commit();
+    }
+  }
+
   @Test
   void a_file_that_is_read_in_order_is_read_once() throws IOException {
     new Random(1).nextBytes(content);
     SnapshotFiles files = SnapshotFiles.open(counted(Storage.class, new MemoryStorage()));
-    SnapshotFile file;
-    try (SnapshotWriter writer = files.create(7)) {
-      writer.stream().write(content);
-      file = writer.commit();
-    }
+    SnapshotFile file = write(files);
     SnapshotPartReader reader = files.partReader();
     ByteArrayOutputStream sent = new ByteArrayOutputStream();
     for (byte[] part = reader.read(file.name(), 0, PART);
@@ -58,5 +62,21 @@ class SnapshotPartReaderTest {
     assertThat(sent.toByteArray()).isEqualTo(content);
     assertThat(bytesRead).isBetween((long) content.length, content.length + 1_000L);
     assertThat(reader.read(file.name(), 1, 10)).hasSize(10).startsWith(content[1], content[2]);
+  }
+
+  @Test
+  void a_damaged_chunk_is_not_taken_for_the_one_that_was_read_before() throws IOException {
+    new Random(1).nextBytes(content);
+    Storage storage = new MemoryStorage();
+    SnapshotFiles files = SnapshotFiles.open(storage);
+    String name = write(files).name();
+    try (StorageFile file = storage.open(name)) {
+      file.write(SnapshotTrailer.CHUNK, new byte[8], 0, 8);
+    }
+    SnapshotPartReader reader = files.partReader();
+    byte[] first = reader.read(name, 0, PART);
+    assertThatThrownBy(() -> reader.read(name, SnapshotTrailer.CHUNK, PART))
+        .isInstanceOf(SnapshotDamagedException.class);
+    assertThat(reader.read(name, 0, PART)).isEqualTo(first);
   }
 }
