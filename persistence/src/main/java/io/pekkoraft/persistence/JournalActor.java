@@ -35,6 +35,7 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The persistent actor behind a {@link Journal}: one {@code persist} at a time, one event a batch,
@@ -387,7 +388,10 @@ class JournalActor extends AbstractPersistentActor {
     }
     failed = true;
     Throwable told = isDamage(cause) ? refusedForRepair(cause) : cause;
-    LOG.error("{}: the journal failed", persistenceId(), told);
+    // A refusal says itself what helps, and the member tells that.
+    LOG.atLevel(told instanceof JournalRefusedException ? Level.DEBUG : Level.ERROR)
+        .setCause(told)
+        .log("{}: the journal failed", persistenceId());
     getContext().stop(getSelf());
     listener.failed(told);
   }
