@@ -150,6 +150,38 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
+  void a_store_that_has_more_than_the_log_takes_no_write_and_stays_as_it_is() throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b", "c")) {
+      RaftGroup a = start(systems, "a", "");
+      start(systems, "b", "");
+      start(systems, "c", "");
+      count(a, 1, 10);
+      systems.kill("a");
+      RestoredMemberTest.copy(systems.data("a"), directory.resolve("older"));
+      a = start(systems, "a", "");
+      count(a, 11, 30);
+      commit(a, systems.data("a"));
+      List.of("c", "b", "a").forEach(systems::kill);
+      Files.move(systems.data("a"), directory.resolve("newer"));
+
+      try (LostMajority lost = look(directory.resolve("older"))) {
+        lost.startAnew(systems.data("a"), new Random(1)::nextLong);
+      }
+      RaftGroup anew = start(systems, "a", "");
+      Systems.await("it says why it stops", () -> status(anew).stopped() != null);
+      assertThat(anew.propose(new byte[1], TIMEOUT).toCompletableFuture().join().toString())
+          .contains("MemberFailed", "the log ends at", "recover");
+      systems.kill("a");
+
+      Files.move(systems.data("a"), directory.resolve("failed"));
+      try (LostMajority lost = look(directory.resolve("newer"))) {
+        lost.startAnew(systems.data("a"), new Random(2)::nextLong);
+      }
+      count(start(systems, "a", ""), 31, 31);
+    }
+  }
+
+  @Test
   void the_plan_says_what_is_lost_unless_the_other_store_is_named_first() throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c", "d")) {
       RaftGroup a = start(systems, "a", "");

@@ -102,7 +102,7 @@ class RestoredMemberTest {
         .start(RaftGroupSetup.of("counter", new Counter()).onFailure(told::complete));
   }
 
-  private static void copy(Path from, Path to) throws IOException {
+  static void copy(Path from, Path to) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.walk(from)) {
       files = all.toList();

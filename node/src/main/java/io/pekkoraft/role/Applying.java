@@ -244,18 +244,43 @@ public final class Applying {
             index,
             node.state().log().hashAt(index),
             isTooOld ? String.valueOf(cause.getMessage()) : how + cause,
-            isTooOld
-                ? "start this member with a state machine that does; the others go on"
-                : isLost
-                    ? "it waits for the state of another member"
-                    : index == base
-                        ? "start this member with a state machine that can"
-                        : "start the members with a state machine that applies it, or have it"
-                            + " skipped on all of them by both numbers, with RaftGroup.skip or"
-                            + " POST /skip (docs/operations/poisoned-command.md)"),
+            advice(isLost, index)),
         cause);
     node.snapshots().stopped(Math.max(0, index - 1));
     advance();
+  }
+
+  private String advice(boolean isLost, long index) {
+    if (isTooOld) {
+      return "start this member with a state machine that does; the others go on";
+    }
+    if (isLost) {
+      return isAlone()
+          ? "no other member has the state: put back a store that belongs to this log, or name the"
+              + " data directory that belongs to this store to bin/raft recover"
+          : "it waits for the state of another member";
+    }
+    return index == base
+        ? "start this member with a state machine that can"
+        : "start the members with a state machine that applies it, or have it skipped on all of"
+            + " them by both numbers, with RaftGroup.skip or POST /skip"
+            + " (docs/operations/poisoned-command.md)";
+  }
+
+  private boolean isAlone() {
+    return node.state().configuration().others(node.self()).isEmpty();
+  }
+
+  /**
+   * Called by a leader. If it is alone, the rest of the log that its store has seen will never
+   * come: new commands would be taken for those that the store holds.
+   */
+  void requireLogOfStore() {
+    long last = node.state().log().lastIndex();
+    if (stopped == null && heldIndex > last && isAlone()) {
+      String why = "the state machine's store holds entries to %d, and the log ends at %d";
+      threw(handed, new StateLostException(why.formatted(heldIndex, last)));
+    }
   }
 
   private void stop(StoppedApplying why, @Nullable Throwable cause) {

@@ -142,6 +142,7 @@ public final class Leader extends Role {
   public Role onApplied(NodeCommand.Applied applied) {
     super.onApplied(applied);
     if (applied.heldIndex() > 0) {
+      node.applying().requireLogOfStore();
       commit();
     }
     timed.proceed();
