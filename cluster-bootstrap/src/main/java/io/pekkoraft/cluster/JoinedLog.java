@@ -32,6 +32,10 @@ final class JoinedLog {
   private final List<Part> parts;
   private final List<Holder> holders = new ArrayList<>();
   private final Set<LeftSnapshots> doubtful;
+
+  /** Then a file that was set aside may be of the group before, whose log is gone. */
+  private final boolean wasStartedAnew;
+
   private final Map<Long, LogEntry> entries = new HashMap<>();
 
   /**
@@ -58,6 +62,7 @@ final class JoinedLog {
     this.parts = parts;
     this.doubtful =
         others.stream().filter(Part::knowsGroup).map(Part::snapshots).collect(Collectors.toSet());
+    this.wasStartedAnew = parts.stream().anyMatch(part -> part.newest().term() >= GroupAnew.TERMS);
     commands(parts).forEach(entry -> entries.put(entry.hash(), entry));
     parts.forEach(part -> holders.add(new Holder(part, Long.MAX_VALUE)));
     others.forEach(other -> holders.add(new Holder(other, lastKnownIndex(other))));
@@ -126,10 +131,15 @@ final class JoinedLog {
       LogPosition position, long chainHash, Configuration members, String contentHash) {
     for (Holder holder : holders) {
       Part part = holder.part();
-      boolean isProven =
-          position.index() <= holder.provenTo() && !doubtful.contains(part.snapshots());
       LeftSnapshots.Intact found = part.snapshots().at(position.index());
-      if (found != null && (isProven || found.file().contentHash().equals(contentHash))) {
+      if (found == null) {
+        continue;
+      }
+      boolean isProven =
+          position.index() <= holder.provenTo()
+              && !doubtful.contains(part.snapshots())
+              && !(wasStartedAnew && found.isSetAside());
+      if (isProven || found.file().contentHash().equals(contentHash)) {
         return new Base(part, found.describedAs(position, chainHash, members));
       }
     }

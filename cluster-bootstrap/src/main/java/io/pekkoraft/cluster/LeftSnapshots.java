@@ -29,10 +29,11 @@ final class LeftSnapshots {
 
   private final Map<Long, List<Path>> unverified = new HashMap<>();
   private final Map<Long, Intact> intact = new HashMap<>();
+  private final Path present;
   private final PrintStream err;
 
   /** A file that is as it was written. */
-  record Intact(Path directory, SnapshotFileInspection.File file) {
+  record Intact(Path directory, SnapshotFileInspection.File file, boolean isSetAside) {
     SnapshotDescriptor describedAs(LogPosition position, long chainHash, Configuration members) {
       return new SnapshotDescriptor(
           position, chainHash, members, file.name(), file.length(), file.contentHash());
@@ -43,6 +44,7 @@ final class LeftSnapshots {
    * @param err is told of files that cannot be used
    */
   LeftSnapshots(Path data, String group, PrintStream err) throws IOException {
+    this.present = data.resolve(DataDirectory.GROUP + group);
     this.err = err;
     List<String> directories = new ArrayList<>(List.of(DataDirectory.GROUP + group));
     directories.addAll(DataDirectory.setAside(new DirectoryStorageProvider(), data, group));
@@ -78,7 +80,7 @@ final class LeftSnapshots {
       SnapshotFileInspection.File file =
           SnapshotFileInspection.inspect(storage, String.valueOf(path.getFileName()));
       if (file.defect().isEmpty()) {
-        intact.put(file.index(), new Intact(directory, file));
+        intact.put(file.index(), new Intact(directory, file, !directory.startsWith(present)));
       } else {
         err.println(path + " cannot be used: " + file.defect());
       }

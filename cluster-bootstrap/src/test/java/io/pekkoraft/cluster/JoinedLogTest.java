@@ -10,6 +10,7 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.state.NodeState;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,6 +75,17 @@ class JoinedLogTest {
     Part withoutFile = part("b", 1, ELECTED);
     assertThat(joined(withoutFile, sharing)).containsExactly(ELECTED);
     assertThat(joined(withoutFile, strange)).isEmpty();
+  }
+
+  @Test
+  void a_file_that_was_set_aside_may_be_of_the_group_before_a_start_anew() throws IOException {
+    LogEntry anew = entry(2, 106, GroupAnew.TERMS + 1);
+    assertThat(joined(part(1, anew))).containsExactly(anew);
+
+    Files.move(
+        directory.resolve("a/group-kv"), directory.resolve("a/set-aside-kv-0000000000000001"));
+    assertThat(joined(part(1, ELECTED))).containsExactly(ELECTED);
+    assertThat(joined(part(1, anew))).isEmpty();
   }
 
   @Test
