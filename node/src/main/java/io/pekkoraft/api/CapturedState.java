@@ -13,9 +13,10 @@ public interface CapturedState extends AutoCloseable {
 
   /**
    * Writes what {@link StateMachine#writeSnapshot} would have written when this was captured. At
-   * most once.
+   * most once. Under load {@code out} takes its time ({@code
+   * pekko-raft.snapshot-bytes-per-second-under-load}): hold no lock that {@code apply} needs.
    *
-   * @throws IOException passed through from {@code out}
+   * @throws IOException passed through from {@code out}, which also throws when the member stops
    */
   void writeTo(OutputStream out) throws IOException;
 

@@ -88,7 +88,8 @@ public interface RaftGroup extends RaftClient {
 
   /**
    * Has this member write a snapshot of its state, which cuts its log: a start has less to read
-   * then. The group goes on meanwhile.
+   * then. The group goes on meanwhile: for a quarter of {@code timeout} a captured state is written
+   * slowly if there are requests.
    *
    * @return completed with the index of the last entry that the snapshot has: all that was applied
    *     here when it was asked for; fails with an exception that says why there is none, at the

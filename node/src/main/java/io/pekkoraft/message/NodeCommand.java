@@ -337,12 +337,14 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *
    * @param withState whether it has to be a file, also of a state that is in a store of its own
    * @param unreadable an earlier answer whose file was damaged or gone; null if there was none
+   * @param patienceNanos for so long its writing may give way to requests
    * @param taken told when it is durable
    * @param refused told why there is none
    */
   record TakeSnapshot(
       boolean withState,
       @Nullable SnapshotDescriptor unreadable,
+      long patienceNanos,
       Consumer<SnapshotDescriptor> taken,
       Consumer<String> refused)
       implements NodeCommand {

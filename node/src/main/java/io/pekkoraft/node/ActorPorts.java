@@ -32,6 +32,7 @@ final class ActorPorts implements NodePorts {
   private final StateMachinePort stateMachine;
   private final ActorRef<Supplier<NodeCommand>> snapshotWriter;
   private final ActorRef<SnapshotPartsActor.Command> snapshotParts;
+  private final SnapshotBudget budget;
   private final TimeAndChance time;
   private final RandomGenerator random;
   private final long features;
@@ -48,6 +49,7 @@ final class ActorPorts implements NodePorts {
       StateMachinePort stateMachine,
       ActorRef<Supplier<NodeCommand>> snapshotWriter,
       ActorRef<SnapshotPartsActor.Command> snapshotParts,
+      SnapshotBudget budget,
       TimeAndChance time,
       RandomGenerator random,
       long features,
@@ -61,6 +63,7 @@ final class ActorPorts implements NodePorts {
     this.stateMachine = stateMachine;
     this.snapshotWriter = snapshotWriter;
     this.snapshotParts = snapshotParts;
+    this.budget = budget;
     this.time = time;
     this.random = random;
     this.features = features;
@@ -145,11 +148,13 @@ final class ActorPorts implements NodePorts {
 
   @Override
   public void apply(List<LogEntry> entries, List<@Nullable ClientRequest> requests) {
+    budget.load(time.monotonicNanos());
     stateMachine.ask(new StateMachineActor.Apply(entries, requests));
   }
 
   @Override
   public void query(List<ClientRequest> reads) {
+    budget.load(time.monotonicNanos());
     stateMachine.ask(new StateMachineActor.Query(reads));
   }
 
@@ -166,6 +171,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public void takeSnapshotToSend() {
     stateMachine.ask(new StateMachineActor.TakeSnapshot(snapshotWriter, true));
+  }
+
+  @Override
+  public void hurrySnapshots(long forNanos) {
+    budget.hurry(time.monotonicNanos() + forNanos);
   }
 
   @Override

@@ -43,8 +43,11 @@ final class LocalRaftGroup implements RaftGroup {
   /** So many requests are asked about. */
   private static final int REQUESTS_SHOWN = 5;
 
-  /** Far from overflowing; a transfer takes an election timeout at most anyway. */
+  /** Far from overflowing, and more than a transfer or the patience with a snapshot needs. */
   private static final Duration LONGEST = Duration.ofHours(1);
+
+  /** A snapshot that was asked for gives way to requests for this share of its timeout. */
+  private static final int PATIENT_SHARE = 4;
 
   private final ActorSystem<?> system;
   private final TimeAndChance time;
@@ -168,10 +171,12 @@ final class LocalRaftGroup implements RaftGroup {
   private CompletionStage<SnapshotDescriptor> take(
       boolean withState, @Nullable SnapshotDescriptor unreadable, Duration timeout) {
     CompletableFuture<SnapshotDescriptor> answer = new CompletableFuture<>();
+    Duration atMost = timeout.compareTo(LONGEST) < 0 ? timeout : LONGEST;
     node.tell(
         new NodeCommand.TakeSnapshot(
             withState,
             unreadable,
+            atMost.toNanos() / PATIENT_SHARE,
             answer::complete,
             why -> answer.completeExceptionally(new IOException("no snapshot: " + why))));
     return Deadlines.fail(

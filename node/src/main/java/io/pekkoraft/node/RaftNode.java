@@ -271,15 +271,17 @@ public final class RaftNode {
       NodeObserver observer) {
     ActorRef<NodeCommand> self = context.getSelf();
     DispatcherSelector blocking = DispatcherSelector.fromConfig(STATE_MACHINE_DISPATCHER);
+    TimeAndChance time = TimeAndChance.of(context.getSystem());
+    SnapshotBudget budget = SnapshotBudget.of(context.getSystem());
+    SnapshotPace pace = new SnapshotPace(budget, time::monotonicNanos);
     Applier applier =
         settings.witness()
             ? StateMachineActor.witness(settings.group())
-            : StateMachineActor.applier(settings.stateMachine(), files, settings.group());
+            : StateMachineActor.applier(settings.stateMachine(), files, pace, settings.group());
     AtomicInteger unfinished = new AtomicInteger();
     var stateMachine =
         context.spawn(
-            StateMachineActor.create(
-                applier, unfinished, self, TimeAndChance.of(context.getSystem())::monotonicNanos),
+            StateMachineActor.create(applier, pace, unfinished, self, time::monotonicNanos),
             "state-machine",
             blocking);
     var snapshotWriter =
@@ -289,11 +291,7 @@ public final class RaftNode {
             DispatcherSelector.fromConfig(SNAPSHOT_DISPATCHER));
     var snapshotParts =
         context.spawn(
-            SnapshotPartsActor.create(
-                files,
-                self,
-                SnapshotBudget.of(context.getSystem()),
-                TimeAndChance.of(context.getSystem())::monotonicNanos),
+            SnapshotPartsActor.create(files, self, budget, time::monotonicNanos),
             "snapshot-parts",
             blocking);
     failWith(context, stateMachine);
@@ -315,7 +313,6 @@ public final class RaftNode {
             journalSettings,
             new JournalListener(self, snapshotParts, settings.protocol().snapshots().kept()));
     failWith(context, Adapter.toTyped(journal.actor()));
-    TimeAndChance time = TimeAndChance.of(context.getSystem());
     NodeObserver all =
         NodeObservers.of(context.getSystem(), settings.group(), settings.self(), observer);
     gate.tellFailures(all::requestFailed);
@@ -335,6 +332,7 @@ public final class RaftNode {
                 settings.witness() || settings.stateMachine().appliesQuickly()),
             snapshotWriter,
             snapshotParts,
+            budget,
             time,
             new SplittableRandom(time.random().nextLong()),
             SettingsReader.features(context.getSystem().settings().config()),

@@ -140,7 +140,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
         new Waiting(
             new NodeCommand.SnapshotPartRead(
                 read.follower(), read.snapshot(), read.offset(), new Bytes(bytes)),
-            budget.takeNanos(bytes.length, now)));
+            now + budget.toSend(bytes.length, now)));
     return waiting.size() == 1 ? onGo() : this;
   }
 

@@ -29,6 +29,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -137,6 +138,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
   private final ActorContext<Command> context;
   private final Applier applier;
+  private final SnapshotPace pace;
   private final AtomicInteger unfinished;
   private final ActorRef<NodeCommand> node;
   private final LongSupplier monotonicNanos;
@@ -153,20 +155,23 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   private StateMachineActor(
       ActorContext<Command> context,
       Applier applier,
+      SnapshotPace pace,
       AtomicInteger unfinished,
       ActorRef<NodeCommand> node,
       LongSupplier monotonicNanos) {
     super(context);
     this.context = context;
     this.applier = applier;
+    this.pace = pace;
     this.unfinished = unfinished;
     this.node = node;
     this.monotonicNanos = monotonicNanos;
   }
 
-  static Applier applier(StateMachine stateMachine, SnapshotFiles files, GroupIdentity group) {
+  static Applier applier(
+      StateMachine stateMachine, SnapshotFiles files, SnapshotPace pace, GroupIdentity group) {
     return new Applier(
-        new Machine(stateMachine, stateMachine.newestVersion()), new Files(files), group);
+        new Machine(stateMachine, stateMachine.newestVersion(), pace), new Files(files), group);
   }
 
   /** On a witness. */
@@ -180,11 +185,12 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
    */
   static Behavior<Command> create(
       Applier applier,
+      SnapshotPace pace,
       AtomicInteger unfinished,
       ActorRef<NodeCommand> node,
       LongSupplier monotonicNanos) {
     return Behaviors.setup(
-        context -> new StateMachineActor(context, applier, unfinished, node, monotonicNanos));
+        context -> new StateMachineActor(context, applier, pace, unfinished, node, monotonicNanos));
   }
 
   /** Writes the states that were captured for that, while the state machine goes on. */
@@ -205,7 +211,14 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
         .onMessage(GoOn.class, goOn -> onGoOn())
         .onMessage(Restore.class, this::onRestore)
         .onMessage(Command.class, this::onOther)
+        .onSignal(PostStop.class, stop -> onStop())
         .build();
+  }
+
+  /** The member waits for its writer too, which may have minutes to go. */
+  private Behavior<Command> onStop() {
+    pace.stop();
+    return this;
   }
 
   private Behavior<Command> onQuery(Query query) {
@@ -289,7 +302,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   }
 
   /** The application's state machine, as the applier needs it. */
-  private record Machine(StateMachine stateMachine, int version) implements Applier.Machine {
+  private record Machine(StateMachine stateMachine, int version, SnapshotPace pace)
+      implements Applier.Machine {
 
     @Override
     public long stateHash() {
@@ -345,7 +359,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
     @Override
     public @Nullable CapturedState capture() {
-      return stateMachine.capture();
+      CapturedState captured = stateMachine.capture();
+      return captured == null ? null : pace.paced(captured);
     }
 
     @Override

@@ -57,6 +57,13 @@ final class LogRoom {
     return log().retainedBytes() <= mostBytes() / 2;
   }
 
+  /** Whether it takes half of one of its rooms: in the heap, on disk, or for another member. */
+  boolean isHalfUsed() {
+    return !isHalfEmpty()
+        || log().unloadedBytes() > MAX_ROOMS / 2 * diskBytes()
+        || retention.isScarce();
+  }
+
   /**
    * Whether a follower takes no more commands from its leader: its state machine has to get on, or
    * what it has yet to apply would fill the memory. Uncommitted entries are no reason: it may take

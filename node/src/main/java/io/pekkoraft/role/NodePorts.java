@@ -126,6 +126,9 @@ public interface NodePorts {
     takeSnapshot();
   }
 
+  /** A snapshot that is being written or sent cannot give way to requests for so long. */
+  default void hurrySnapshots(long forNanos) {}
+
   /**
    * Puts the state of a local snapshot file in place of the state machine's; answered by {@code
    * Applied} or a failure.

@@ -32,6 +32,9 @@ final class Retention {
   /** So much the log has lost by all cuts. */
   private long droppedBytes;
 
+  /** A member had to begin anew; until a cut finds that nobody catches up. */
+  private boolean wasTooLittle;
+
   Retention(NodeContext node) {
     this.node = node;
   }
@@ -81,8 +84,21 @@ final class Retention {
 
   /** Its member begins with the newest snapshot then. */
   private boolean keepsTooMuch(Need need) {
-    long bytes = droppedBytes - need.droppedBefore() - node.snapshots().room().diskBytes();
-    return bytes > node.settings().snapshots().keptLogBytes();
+    return keptBytes(need) > node.settings().snapshots().keptLogBytes();
+  }
+
+  private long keptBytes(Need need) {
+    return droppedBytes - need.droppedBefore() - node.snapshots().room().diskBytes();
+  }
+
+  /** Whether half of what may be kept for a member is, or all of it was not enough last time. */
+  boolean isScarce() {
+    for (Need need : needs.values()) {
+      if (!isOver(need) && keptBytes(need) > node.settings().snapshots().keptLogBytes() / 2) {
+        return true;
+      }
+    }
+    return wasTooLittle;
   }
 
   /** Whether the journal can be asked for the log from this entry on. */
@@ -108,7 +124,9 @@ final class Retention {
    */
   Kept cut(SnapshotDescriptor newest, long dropped) {
     droppedBytes += dropped;
-    needs.values().removeIf(need -> isOver(need) || keepsTooMuch(need));
+    wasTooLittle &= !needs.isEmpty();
+    needs.values().removeIf(this::isOver);
+    wasTooLittle |= needs.values().removeIf(this::keepsTooMuch);
     // A store commits often: another member may just have begun a file that nobody has named yet.
     boolean isCommit = !newest.hasState() && !node.isWitness();
     long first = isCommit ? node.state().log().firstIndex() : newest.index() + 1;

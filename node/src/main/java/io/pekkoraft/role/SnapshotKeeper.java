@@ -46,6 +46,7 @@ final class SnapshotKeeper {
   private final LogRoom room;
   private final Retention retention;
   private final StateExport export;
+  private final Standstill standstill;
 
   /** Somebody needs the state of this entry, or of a later one. */
   private long askedFor;
@@ -56,7 +57,7 @@ final class SnapshotKeeper {
   /**
    * @param index the last entry that the snapshot has to have
    */
-  private record Wanted(long index, TakeSnapshot asked) {}
+  private record Wanted(long index, TakeSnapshot asked, long sinceNanos) {}
 
   SnapshotKeeper(NodeContext node, NodePorts ports) {
     this.node = node;
@@ -64,6 +65,7 @@ final class SnapshotKeeper {
     this.retention = new Retention(node);
     this.room = new LogRoom(node, ports, retention);
     this.export = new StateExport(node, retention);
+    this.standstill = new Standstill(node);
     this.takenNanos = ports.monotonicNanos();
   }
 
@@ -174,7 +176,7 @@ final class SnapshotKeeper {
       if (asked.unreadable() != null) {
         unreadable(asked.unreadable());
       }
-      unanswered.add(new Wanted(Math.max(1, appliedIndex), asked));
+      unanswered.add(new Wanted(Math.max(1, appliedIndex), asked, node.monotonicNanos()));
       answerWanted();
     }
   }
@@ -214,6 +216,23 @@ final class SnapshotKeeper {
       answerWanted();
     }
     takeIfWanted();
+    if ((taking || export.writing() != null || retention.keepsLog()) && cannotWait()) {
+      ports.hurrySnapshots(2 * node.settings().electionTimeoutNanos()); // until the next look
+    }
+  }
+
+  /**
+   * Snapshots give way to requests until they have used half of the log's room, or somebody's
+   * patience. A group that applies nothing may lack the receiver for its majority.
+   */
+  private boolean cannotWait() {
+    long now = node.monotonicNanos();
+    for (Wanted wanted : unanswered) {
+      if (now - wanted.sinceNanos() >= wanted.asked().patienceNanos()) {
+        return true;
+      }
+    }
+    return room.isHalfUsed() || standstill.lasts(appliedIndex);
   }
 
   private void takeIfWanted() {

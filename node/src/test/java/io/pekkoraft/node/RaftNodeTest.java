@@ -3,8 +3,6 @@ package io.pekkoraft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Leadership;
@@ -16,14 +14,9 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.api.TransferOutcome;
-import io.pekkoraft.log.Configuration;
-import io.pekkoraft.log.GroupIdentity;
-import io.pekkoraft.log.Member;
-import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,125 +41,13 @@ import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.InvalidActorNameException;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group of one member in a real actor system, on the write-ahead journal. */
-class RaftNodeTest {
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
-  @TempDir Path temp;
-  private @Nullable ActorSystem<Void> started;
-
-  private ActorSystem<Void> start() {
-    return start(Map.of());
-  }
-
-  private ActorSystem<Void> start(Map<String, ?> overrides) {
-    Config config =
-        ConfigFactory.parseMap(overrides)
-            .withFallback(
-                ConfigFactory.parseString(
-                    """
-                    pekko.loglevel = ERROR
-                    pekko.stdout-loglevel = ERROR
-                    pekko-raft.heartbeat-interval = 10 ms
-                    pekko-raft.election-timeout = 50 ms
-                    pekko-raft.max-command-bytes = 100
-                    pekko-raft.retained-log-bytes = 10 KiB
-                    pekko-raft.persistence.journal.segment-size = 1 MiB
-                    """))
-            .withFallback(
-                ConfigFactory.parseMap(
-                    Map.of(
-                        "pekko-raft.persistence.journal.directory", temp.resolve("wal").toString(),
-                        "pekko-raft.persistence.snapshot-store.directory",
-                            temp.resolve("descriptors").toString())))
-            .withFallback(ConfigFactory.load());
-    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "test", config);
-    started = system;
-    return system;
-  }
-
-  @AfterEach
-  void stop() {
-    ActorSystem<Void> system = started;
-    if (system != null) {
-      system.terminate();
-      system.getWhenTerminated().toCompletableFuture().join();
-    }
-  }
-
-  private RaftGroup node(StateMachine stateMachine) {
-    return node(start(), stateMachine, "snapshots");
-  }
-
-  private RaftGroup node(ActorSystem<Void> system, StateMachine stateMachine, String snapshots) {
-    NodeId self = NodeId.of("a");
-    Configuration members = new Configuration(List.of(new Member(self, 7, "pekko://test")));
-    return RaftNode.start(
-        system,
-        new RaftNodeSettings(
-            new GroupIdentity("cluster", "group", 1),
-            self,
-            7,
-            members,
-            true,
-            stateMachine,
-            temp.resolve(snapshots),
-            SettingsReader.protocol(system.settings().config().getConfig("pekko-raft")),
-            "pekko-raft.persistence.journal",
-            "pekko-raft.persistence.snapshot-store",
-            100));
-  }
-
-  private static RaftGroup led(RaftGroup group) {
-    RaftStatus unused = await(group, RaftStatus.Role.LEADER);
-    return group;
-  }
-
-  private static RaftStatus await(RaftGroup group, RaftStatus.Role role) {
-    while (true) {
-      RaftStatus status = group.status().toCompletableFuture().join();
-      boolean busy = status.reason().contains("does not answer");
-      if (!busy && status.role() == role) {
-        return status;
-      }
-      assertThat(busy || status.role() != RaftStatus.Role.FAILED).as(status.reason()).isTrue();
-      LockSupport.parkNanos(1_000_000); // the condition is what is awaited, not the time
-    }
-  }
-
-  private static Outcome propose(RaftGroup group, byte[] command) {
-    return group.propose(command, TIMEOUT).toCompletableFuture().join();
-  }
-
-  /** Adds up. */
-  private static class Sum implements StateMachine {
-    private long sum;
-
-    @Override
-    public byte[] apply(long index, byte[] command) {
-      sum += command.length;
-      return ByteBuffer.allocate(8).putLong(sum).array();
-    }
-
-    @Override
-    public void writeSnapshot(OutputStream out) throws IOException {
-      new DataOutputStream(out).writeLong(sum);
-    }
-
-    @Override
-    public void restore(InputStream in) throws IOException {
-      sum = new DataInputStream(in).readLong();
-    }
-  }
-
+/** What a member does through its API, in a real actor system. */
+class RaftNodeTest extends LoneMember {
   /** Can be asked for the sum; or for the impossible. */
   private static final class AskedSum extends Sum {
     @Override

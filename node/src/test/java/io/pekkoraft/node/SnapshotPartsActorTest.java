@@ -54,7 +54,7 @@ class SnapshotPartsActorTest {
   }
 
   private BehaviorTestKit<SnapshotPartsActor.Command> start(long bytesPerSecond) {
-    SnapshotBudget budget = new SnapshotBudget(bytesPerSecond);
+    SnapshotBudget budget = new SnapshotBudget(bytesPerSecond, 0, now);
     return BehaviorTestKit.create(
         SnapshotPartsActor.create(files, node.getRef(), budget, () -> now));
   }

@@ -57,6 +57,7 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   private final Random random = new Random(7);
   @Nullable Kept kept;
   int snapshotsAskedFor;
+  private @Nullable Long hurriedUntil;
   int carried;
   long now;
 
@@ -124,6 +125,15 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public void takeSnapshot() {
     snapshotsAskedFor++;
+  }
+
+  @Override
+  public void hurrySnapshots(long forNanos) {
+    hurriedUntil = now + forNanos;
+  }
+
+  boolean snapshotsHurry() {
+    return hurriedUntil != null && hurriedUntil - now > 0;
   }
 
   @Override

@@ -40,6 +40,24 @@ class RetentionTest {
   }
 
   @Test
+  void a_transfer_hurries_from_half_of_the_limit_on_and_from_its_beginning_if_that_was_too_late() {
+    NodeId member = NodeId.of("b");
+    retention.needs(member, snapshot(10));
+    retention.cut(snapshot(20), LIMIT / 2);
+    assertThat(retention.isScarce()).isFalse();
+    retention.cut(snapshot(30), 1);
+    assertThat(retention.isScarce()).isTrue();
+
+    retention.cut(snapshot(40), LIMIT / 2);
+    retention.needs(member, snapshot(40));
+    retention.cut(snapshot(50), 1);
+    assertThat(retention.isScarce()).isTrue();
+    retention.caughtUp(member);
+    retention.cut(snapshot(60), 1);
+    assertThat(retention.isScarce()).isFalse();
+  }
+
+  @Test
   void members_that_fetch_the_same_snapshot_share_the_limit() {
     retention.needs(NodeId.of("b"), snapshot(10));
     retention.cut(snapshot(20), LIMIT);

@@ -24,7 +24,7 @@ class SnapshotOnDemandTest {
   private void ask(boolean withState) {
     node.deliver(
         new NodeCommand.TakeSnapshot(
-            withState, null, snapshot -> answers.add(snapshot.index()), answers::add));
+            withState, null, 0, snapshot -> answers.add(snapshot.index()), answers::add));
   }
 
   /** It leads, and has applied this entry. */

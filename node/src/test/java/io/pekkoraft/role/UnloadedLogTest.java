@@ -17,6 +17,7 @@ import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.NodeCommand.Applied;
 import io.pekkoraft.message.NodeCommand.LogRead;
 import io.pekkoraft.message.NodeCommand.Proposals;
+import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.SnapshotWanted;
@@ -113,6 +114,54 @@ class UnloadedLogTest {
     apply(2, log.length);
     assertThat(node.state().log().unloadedBytes()).isEqualTo(40 * COMMAND);
     assertThat(node.state().log().retainedBytes()).isBetween(4 * ROOM, 5 * ROOM);
+  }
+
+  @Test
+  void a_snapshot_gives_way_to_commands_until_they_take_half_of_the_room_on_disk() {
+    startWith(1);
+    apply(2, 23);
+    assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
+    assertThat(node.ports.snapshotsHurry()).isFalse();
+    apply(24, 24);
+    assertThat(node.ports.snapshotsHurry()).isTrue();
+  }
+
+  @Test
+  void a_small_one_until_they_take_half_of_the_room_in_the_heap() {
+    node.recover(List.of(new LogBatch(new HardState(1, null), null, 0, List.of())));
+    apply(1, 8);
+    assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
+    assertThat(node.ports.snapshotsHurry()).isFalse();
+    apply(9, 9);
+    assertThat(node.ports.snapshotsHurry()).isTrue();
+  }
+
+  /** Entries come, and none is committed. */
+  private void standStill() {
+    for (int i = 0; i < 3; i++) {
+      node.elapse(900);
+      node.from(C, new AppendEntries(1, RoleUnderTest.slice(log, 1, 2), 1, node.ports.now, 0));
+      node.persistAll().fire(Timeout.ELECTION);
+    }
+  }
+
+  @Test
+  void a_transfer_hurries_when_the_group_stands_still() {
+    startWith(1);
+    standStill();
+    assertThat(node.ports.snapshotsHurry()).as("for the snapshots of other groups").isFalse();
+    node.from(B, new SnapshotWanted(1, 1, node.state().snapshot(), 0, 4));
+    standStill();
+    assertThat(node.ports.snapshotsHurry()).isTrue();
+
+    node.elapse(2000);
+    apply(2, 2);
+    for (int i = 0; i < 3; i++) {
+      node.elapse(900);
+      commit(2, 2);
+      node.fire(Timeout.ELECTION);
+      assertThat(node.ports.snapshotsHurry()).as("in a group that is idle").isFalse();
+    }
   }
 
   @Test

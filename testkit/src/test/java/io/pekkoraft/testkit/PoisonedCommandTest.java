@@ -257,7 +257,9 @@ class PoisonedCommandTest {
   }
 
   private void askForSnapshot(String member) {
-    cluster.node(member).deliver(new NodeCommand.TakeSnapshot(false, null, taken -> {}, why -> {}));
+    cluster
+        .node(member)
+        .deliver(new NodeCommand.TakeSnapshot(false, null, 0, taken -> {}, why -> {}));
   }
 
   /** The member hears of the exception when the state of another has replaced its own. */

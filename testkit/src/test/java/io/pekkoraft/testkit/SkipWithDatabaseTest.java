@@ -32,7 +32,9 @@ class SkipWithDatabaseTest {
   }
 
   private void askForSnapshot(String member) {
-    cluster.node(member).deliver(new NodeCommand.TakeSnapshot(false, null, taken -> {}, why -> {}));
+    cluster
+        .node(member)
+        .deliver(new NodeCommand.TakeSnapshot(false, null, 0, taken -> {}, why -> {}));
   }
 
   private void crashAfterCommit(String member) {
