@@ -1,6 +1,7 @@
 package io.pekkoraft.largestate;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -11,8 +12,11 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 
-/** A port on loopback that leads to another one, and delays all bytes in both directions. */
-final class DelayedPort implements AutoCloseable {
+/**
+ * A port on loopback that leads to another one, and delays all bytes in both directions. In a
+ * process of its own, which keeps next to nothing: a garbage collection stops all links.
+ */
+final class DelayedPort {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   private static final int BUFFER = 128 * 1024;
@@ -25,22 +29,33 @@ final class DelayedPort implements AutoCloseable {
     void run() throws IOException, InterruptedException;
   }
 
-  private final ServerSocket server = new ServerSocket(0, 50, LOOPBACK);
+  private final ServerSocket server;
 
-  /** Used again: a garbage collection in this process would stop all links. */
   private final Deque<byte[]> spare = new ConcurrentLinkedDeque<>();
 
   private final int target;
   private final long delayNanos;
 
-  DelayedPort(int target, Duration roundTrip) throws IOException {
+  private DelayedPort(int port, int target, Duration roundTrip) throws IOException {
+    this.server = new ServerSocket(port, 50, LOOPBACK);
     this.target = target;
     this.delayNanos = roundTrip.toNanos() / 2;
-    beside(this::accept);
   }
 
-  int port() {
-    return server.getLocalPort();
+  /**
+   * Ends with its input.
+   *
+   * @param arguments each {@code PORT:TARGET}
+   */
+  public static void main(String[] arguments) throws IOException {
+    for (String link : arguments) {
+      String[] ports = link.split(":", -1);
+      DelayedPort delayed =
+          new DelayedPort(
+              Integer.parseInt(ports[0]), Integer.parseInt(ports[1]), LargeGroup.ROUND_TRIP);
+      beside(delayed::accept);
+    }
+    System.in.transferTo(OutputStream.nullOutputStream());
   }
 
   private void accept() throws IOException {
@@ -109,11 +124,5 @@ final class DelayedPort implements AutoCloseable {
             "delayed port");
     thread.setDaemon(true);
     thread.start();
-  }
-
-  /** Connections end with their processes. */
-  @Override
-  public void close() throws IOException {
-    server.close();
   }
 }

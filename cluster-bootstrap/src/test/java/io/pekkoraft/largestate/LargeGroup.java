@@ -31,7 +31,11 @@ final class LargeGroup implements AutoCloseable {
   private static final Duration AGAIN = Duration.ofMillis(50);
 
   /** The newcomer would have cores of its own: here it gets what the founders leave. */
-  private static final List<String> YIELDING = List.of("nice", "-n", "19");
+  private static final List<String> YIELDING = List.of("nice", "-n", "10");
+
+  /** And each member has cores to spare for its compilers: here all compile at the same time. */
+  private static final List<String> COMPILERS_YIELD =
+      List.of("-XX:ThreadPriorityPolicy=1", "-XX:CompilerThreadPriority=19");
 
   record Status(boolean leads, boolean votes, long term, long first, long last, long applied) {}
 
@@ -39,24 +43,39 @@ final class LargeGroup implements AutoCloseable {
   record Content(long length, long checksum) {}
 
   private final Path directory;
+  private final Path ofNewcomer;
   private final StateKind kind;
   private final List<String> options;
+  private final ChildProcess links;
+  private final BareFlushes flushes;
   private final Queue<Report> reports = new ConcurrentLinkedQueue<>();
   final List<Member> founders = List.of(new Member("a"), new Member("b"), new Member("c"));
   final Member newcomer = new Member("d");
 
   /**
+   * @param ofNewcomer for the data and the state of that member, perhaps on another disk
    * @param heap of each member; properties {@code pekko-raft.*} of this process are passed on too
    */
-  LargeGroup(Path directory, StateKind kind, String heap) throws IOException {
+  LargeGroup(Path directory, Path ofNewcomer, StateKind kind, String heap) throws IOException {
     this.directory = Files.createDirectories(directory);
+    this.ofNewcomer = ofNewcomer;
     this.kind = kind;
-    this.options = new ArrayList<>(List.of("-Xmx" + heap));
+    this.options = new ArrayList<>(COMPILERS_YIELD);
+    options.add("-Xmx" + heap);
     for (String name : System.getProperties().stringPropertyNames()) {
       if (name.startsWith("pekko-raft.")) {
         options.add("-D" + name + "=" + System.getProperty(name));
       }
     }
+    this.flushes = new BareFlushes(directory.resolve("flushes"), reports::add);
+    this.links =
+        ChildProcess.start(
+            List.of(),
+            List.of("-XX:+UseSerialGC", "-Xms256m"),
+            DelayedPort.class,
+            all().map(member -> member.delayedPort + ":" + member.lanePort).toList(),
+            directory.resolve("links.log"),
+            report -> {});
   }
 
   /** Starts the founders, and gives them so many blocks or keys. */
@@ -123,11 +142,10 @@ final class LargeGroup implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     running().forEach(Member::kill);
-    for (Member member : all().toList()) {
-      member.delayed.close();
-    }
+    links.end();
+    flushes.close();
   }
 
   /** A {@link LargeStateMember}, as the test sees it. */
@@ -135,11 +153,11 @@ final class LargeGroup implements AutoCloseable {
     private final String id;
     private final int port = FreePorts.take();
     private final int lanePort = FreePorts.take();
-    private final DelayedPort delayed = new DelayedPort(lanePort, ROUND_TRIP);
+    private final int delayedPort = FreePorts.take();
     private final BlockingQueue<Report> answers = new LinkedBlockingQueue<>();
     private @Nullable ChildProcess process;
 
-    private Member(String id) throws IOException {
+    private Member(String id) {
       this.id = id;
     }
 
@@ -149,9 +167,13 @@ final class LargeGroup implements AutoCloseable {
               founders.contains(this) ? List.of() : YIELDING,
               options,
               LargeStateMember.class,
-              List.of(kind.name(), directory.resolve(id + ".state").toString(), settings()),
+              List.of(kind.name(), disk().resolve(id + ".state").toString(), settings()),
               log(),
               report -> (report.kind().equals("answer") ? answers : reports).add(report));
+    }
+
+    private Path disk() {
+      return founders.contains(this) ? directory : ofNewcomer;
     }
 
     private String settings() {
@@ -168,7 +190,7 @@ final class LargeGroup implements AutoCloseable {
       pekko-raft.lane { port = %d, bind-port = %d }
       pekko-raft.node { id = %s, data-dir = "%s", join = %b, members = [ %s ] }
       """
-          .formatted(port, delayed.port(), lanePort, id, directory.resolve(id), joins, members);
+          .formatted(port, delayedPort, lanePort, id, disk().resolve(id), joins, members);
     }
 
     /** As {@code kill -9}. */
@@ -204,7 +226,7 @@ final class LargeGroup implements AutoCloseable {
 
     /** How much it has stored of a snapshot that is not whole yet. */
     long receivedBytes() throws IOException {
-      try (Stream<Path> files = Files.walk(directory.resolve(id))) {
+      try (Stream<Path> files = Files.walk(disk().resolve(id))) {
         return files
             .filter(file -> file.getFileName().toString().startsWith("temporary-received-"))
             .mapToLong(file -> file.toFile().length())
@@ -214,11 +236,13 @@ final class LargeGroup implements AutoCloseable {
       }
     }
 
-    /** How often it has begun to fetch a snapshot from the members that still run. */
+    /** How many different snapshots it has begun to fetch from the members that still run. */
     long fetches() throws IOException {
       return Files.readAllLines(log()).stream()
           .filter(line -> line.contains("fetches the snapshot up to "))
           .filter(line -> running().stream().anyMatch(one -> line.endsWith(" from " + one.id)))
+          .map(line -> line.replaceAll(".* up to (\\d+),.*", "$1"))
+          .distinct()
           .count();
     }
 

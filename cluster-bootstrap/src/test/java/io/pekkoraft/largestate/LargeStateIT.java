@@ -6,6 +6,8 @@ import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.largestate.LargeGroup.Content;
 import io.pekkoraft.largestate.LargeGroup.Member;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,15 +18,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 /**
  * Members with 256 MiB of heap have a larger state on disk, and take 5 MB of writes in a second. A
- * new one catches up, and the leader is killed meanwhile. Prints how long writes took.
+ * new one catches up, and the leader is killed meanwhile. Prints how long writes took, beside
+ * {@link BareFlushes}: where those wait, the disk or the machine does.
  *
  * <p>It needs the machine for itself, and runs only with {@code -Draft.state.mib=N}, 256 or more.
- * The disk needs 25 times that.
+ * The disk needs 25 times that. {@code -Draft.state.other-disk=DIRECTORY} gives the newcomer a disk
+ * of its own, as it would have, with room for 8 times that.
  */
 @Tag("sweep")
 @Tag("processes")
@@ -37,8 +44,24 @@ class LargeStateIT {
   /** A member that lacks only the writes of half a second has caught up. */
   private static final int UNDER_WAY = 250;
 
+  /** Of writes, and the longest between two commands with a capture in between; in ms. */
+  private record Times(double median, double p99, double pause) {}
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
+
+  @TempDir(factory = OtherDisk.class)
+  Path ofNewcomer;
+
+  static final class OtherDisk implements TempDirFactory {
+    @Override
+    public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test)
+        throws IOException {
+      String usual = System.getProperty("java.io.tmpdir");
+      return Files.createTempDirectory(
+          Path.of(System.getProperty("raft.state.other-disk", usual)), "newcomer");
+    }
+  }
 
   @Test
   void a_newcomer_catches_up_with_a_state_of_which_all_write_snapshots() throws Exception {
@@ -50,30 +73,40 @@ class LargeStateIT {
     run(StateKind.DURABLE);
   }
 
-  private void run(StateKind kind) throws Exception {
-    try (LargeGroup group = new LargeGroup(directory, kind, "256m")) {
-      group.found(MIB);
-      for (Member founder : group.founders) {
-        founder.snapshot(); // the state has grown from next to no log
-      }
-      group.write(true);
-      Board.elapse(QUIET); // for the compilers
-      long quiet = System.nanoTime();
-      Board.elapse(QUIET);
-      assertThat(print(group, kind + ", quiet", quiet))
-          .as("the links are slow")
-          .isGreaterThan((double) LargeGroup.ROUND_TRIP.toMillis());
+  @Test
+  void the_leader_writes_a_snapshot_beside_commands() throws Exception {
+    try (LargeGroup group = new LargeGroup(directory, ofNewcomer, StateKind.CAPTURED, "256m")) {
+      Times unused = beginQuietly(group, StateKind.CAPTURED);
+      long began = System.nanoTime();
+      group.leader().snapshot();
+      assertThat(print(group, "a snapshot of the leader", began).pause()).isBetween(0.1, 50.0);
+    }
+  }
 
+  private static Times beginQuietly(LargeGroup group, StateKind kind) throws Exception {
+    group.found(MIB);
+    for (Member founder : group.founders) {
+      founder.snapshot(); // the state has grown from next to no log
+    }
+    group.write(true);
+    Board.elapse(QUIET); // for the compilers
+    long began = System.nanoTime();
+    Board.elapse(QUIET);
+    Times quiet = print(group, kind + ", quiet", began);
+    assertThat(quiet.median())
+        .as("the links are slow")
+        .isGreaterThan((double) LargeGroup.ROUND_TRIP.toMillis());
+    return quiet;
+  }
+
+  private void run(StateKind kind) throws Exception {
+    try (LargeGroup group = new LargeGroup(directory, ofNewcomer, kind, "256m")) {
+      Times quiet = beginQuietly(group, kind);
       group.newcomer.start();
       group.write(true); // answered when its JVM has started
       long joined = System.nanoTime();
       catchUp(group);
-      print(group, kind + ", catching up", joined);
-      long caughtUp = System.nanoTime();
-      if (kind == StateKind.CAPTURED) {
-        group.leader().snapshot();
-        print(group, kind + ", a snapshot of the leader", caughtUp);
-      }
+      Times catchingUp = print(group, kind + ", catching up", joined);
 
       group.write(false);
       group.newcomer.kill();
@@ -81,6 +114,10 @@ class LargeStateIT {
       group.awaitAllApplied();
       requireAllWrites(group);
       assertThat(group.newcomer.fetches()).as("snapshots that were begun").isEqualTo(1);
+      assertThat(catchingUp.p99())
+          .as("p99 while it catches up")
+          .isLessThanOrEqualTo(2 * quiet.p99());
+      assertThat(catchingUp.pause()).as("the longest pause for a capture").isLessThanOrEqualTo(50);
     }
   }
 
@@ -116,16 +153,13 @@ class LargeStateIT {
     }
   }
 
-  /**
-   * @return the median of the writes since then
-   */
-  private static double print(LargeGroup group, String phase, long sinceNanos) throws Exception {
+  private static Times print(LargeGroup group, String phase, long sinceNanos) throws Exception {
     double[] written = millis(group.reports("written"), sinceNanos);
     double[] paused = millis(group.reports("paused"), sinceNanos);
     System.out.printf(
         Locale.ROOT,
         "%s: %.0f s, term %d, %d writes, %d failed; p50 %.1f ms, p99 %.1f, longest %.0f;"
-            + " %d captures, longest pause %.1f ms%n",
+            + " %d captures, longest pause %.1f ms; p99 of a bare flush %.1f ms%n",
         phase,
         (System.nanoTime() - sinceNanos) / 1e9,
         group.leader().status().term(),
@@ -135,8 +169,9 @@ class LargeStateIT {
         quantile(written, 0.99),
         quantile(written, 1),
         paused.length,
-        quantile(paused, 1));
-    return quantile(written, 0.5);
+        quantile(paused, 1),
+        quantile(millis(group.reports("flushed"), sinceNanos), 0.99));
+    return new Times(quantile(written, 0.5), quantile(written, 0.99), quantile(paused, 1));
   }
 
   private static double[] millis(List<Report> reports, long sinceNanos) {

@@ -34,7 +34,7 @@ class ManyKeysIT {
 
   private long heapWith(int keys) throws Exception {
     Path own = directory.resolve(Integer.toString(keys));
-    try (LargeGroup group = new LargeGroup(own, StateKind.KEYS, "1g")) {
+    try (LargeGroup group = new LargeGroup(own, own, StateKind.KEYS, "1g")) {
       group.found(keys);
       Content content = group.leader().content();
       double snapshot = 0;

@@ -5,9 +5,7 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.failover.Report;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writes 5 MB a second while its member leads, however slow the answers are. Reports {@code written
@@ -17,18 +15,13 @@ final class SteadyWrites {
   static final int BYTES = 10_000;
   private static final long EVERY_NANOS = 2_000_000;
 
-  private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
   private final byte[] command = command();
   private final RaftGroup group;
   private volatile boolean on;
-  private long dueNanos;
 
-  @SuppressWarnings("FutureReturnValueIgnored") // goes on until the process ends
   SteadyWrites(RaftGroup group) {
     this.group = group;
-    Runnable write = this::write;
-    dueNanos = System.nanoTime();
-    clock.scheduleAtFixedRate(write, 0, EVERY_NANOS, TimeUnit.NANOSECONDS);
+    new Thread(this::run, "steady writes").start();
   }
 
   static byte[] command() {
@@ -39,9 +32,17 @@ final class SteadyWrites {
     this.on = on;
   }
 
-  private void write() {
-    long due = dueNanos;
-    dueNanos += EVERY_NANOS;
+  /** Until the process ends. */
+  private void run() {
+    for (long due = System.nanoTime(); ; due += EVERY_NANOS) {
+      while (due - System.nanoTime() > 0) {
+        LockSupport.parkNanos(due - System.nanoTime());
+      }
+      write(due);
+    }
+  }
+
+  private void write(long due) {
     if (on && group.leadership() != null) {
       group
           .propose(command.clone(), Duration.ofSeconds(30))

@@ -1,0 +1,54 @@
+package io.pekkoraft.largestate;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.pekkoraft.failover.Report;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/**
+ * What the machine does to a writer that is no member: flushes 4 KiB on the members' disk, 50 times
+ * a second. Reports {@code flushed AT NANOS}, counted from when the flush was due.
+ */
+final class BareFlushes implements AutoCloseable {
+  private static final long EVERY_NANOS = 20_000_000;
+
+  private final CompletableFuture<Void> ended;
+  private volatile boolean closed;
+
+  BareFlushes(Path file, Consumer<Report> reports) {
+    ended =
+        CompletableFuture.runAsync(
+            () -> run(file, reports), task -> new Thread(task, "bare flushes").start());
+  }
+
+  private void run(Path path, Consumer<Report> reports) {
+    try (FileChannel file = FileChannel.open(path, CREATE, WRITE)) {
+      for (long due = System.nanoTime(); !closed; due += EVERY_NANOS) {
+        while (due - System.nanoTime() > 0) {
+          LockSupport.parkNanos(due - System.nanoTime());
+        }
+        file.write(ByteBuffer.allocate(4096), 0);
+        file.force(false);
+        long nanos = System.nanoTime() - due;
+        reports.accept(new Report("flushed", List.of(Long.toString(due), Long.toString(nanos))));
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    ended.join();
+  }
+}
