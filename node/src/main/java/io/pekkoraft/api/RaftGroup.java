@@ -105,7 +105,8 @@ public interface RaftGroup extends RaftClient {
    * sessions, timers and versions that belong to it. {@code bin/raft restore} begins a new group
    * with it.
    *
-   * @param timeout for how long to wait for the state; to write it takes what it takes
+   * @param timeout for how long to wait for the state, as for a {@link #snapshot}; to write the
+   *     backup takes what it takes
    * @return completed with the bytes of a backup, as {@code docs/format.md} has them. Reading them
    *     blocks; they are to be closed. Fails as {@link #snapshot} does
    */

@@ -29,9 +29,13 @@ public record SnapshotPart(
     return new SnapshotPart(term, null, 0, NO_BYTES, 0);
   }
 
-  /** The file of this snapshot is being written. */
-  public static SnapshotPart writing(long term, SnapshotDescriptor snapshot) {
-    return new SnapshotPart(term, snapshot.withoutState(), 0, NO_BYTES);
+  /**
+   * The file of this snapshot is being written.
+   *
+   * @param progress grows while that gets on, if the sender can tell
+   */
+  public static SnapshotPart writing(long term, SnapshotDescriptor snapshot, long progress) {
+    return new SnapshotPart(term, snapshot.withoutState(), progress, NO_BYTES);
   }
 
   /** Whether the bytes are as they were read. */

@@ -33,6 +33,7 @@ final class ActorPorts implements NodePorts {
   private final ActorRef<Supplier<NodeCommand>> snapshotWriter;
   private final ActorRef<SnapshotPartsActor.Command> snapshotParts;
   private final SnapshotBudget budget;
+  private final SnapshotPace pace;
   private final TimeAndChance time;
   private final RandomGenerator random;
   private final long features;
@@ -50,6 +51,7 @@ final class ActorPorts implements NodePorts {
       ActorRef<Supplier<NodeCommand>> snapshotWriter,
       ActorRef<SnapshotPartsActor.Command> snapshotParts,
       SnapshotBudget budget,
+      SnapshotPace pace,
       TimeAndChance time,
       RandomGenerator random,
       long features,
@@ -64,6 +66,7 @@ final class ActorPorts implements NodePorts {
     this.snapshotWriter = snapshotWriter;
     this.snapshotParts = snapshotParts;
     this.budget = budget;
+    this.pace = pace;
     this.time = time;
     this.random = random;
     this.features = features;
@@ -171,6 +174,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public void takeSnapshotToSend() {
     stateMachine.ask(new StateMachineActor.TakeSnapshot(snapshotWriter, true));
+  }
+
+  @Override
+  public long capturedBytesWritten() {
+    return pace.writtenBytes();
   }
 
   @Override

@@ -130,6 +130,7 @@ public final class RaftNode {
       Listeners listeners) {
     SerializationCheck.check(system);
     RemotingCheck.check(system);
+    SnapshotBudget.check(system.settings().config());
     RemotingCheck.checkSizes(system, settings.protocol(), settings.group().group());
     Transport.open(system, null);
     TimeAndChance time = TimeAndChance.of(system);
@@ -286,7 +287,7 @@ public final class RaftNode {
             blocking);
     var snapshotWriter =
         context.spawn(
-            StateMachineActor.snapshotWriter(self),
+            StateMachineActor.snapshotWriter(self, pace),
             "snapshot-writer",
             DispatcherSelector.fromConfig(SNAPSHOT_DISPATCHER));
     var snapshotParts =
@@ -333,6 +334,7 @@ public final class RaftNode {
             snapshotWriter,
             snapshotParts,
             budget,
+            pace,
             time,
             new SplittableRandom(time.random().nextLong()),
             SettingsReader.features(context.getSystem().settings().config()),

@@ -23,6 +23,7 @@ public final class SettingsReader {
    */
   public static NodeSettings protocol(Config config) {
     Config full = config.atPath(ROOT); // so that mistakes are named by their whole path
+    SnapshotBudget.check(full);
     try {
       return new NodeSettings(
           full.getDuration(PREFIX + "heartbeat-interval"),

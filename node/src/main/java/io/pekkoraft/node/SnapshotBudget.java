@@ -3,6 +3,7 @@ package io.pekkoraft.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -20,7 +21,7 @@ final class SnapshotBudget implements Extension {
   /** So long a request counts as load. */
   static final long LOAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Under load a snapshot may be so far ahead: a small one never waits. */
+  /** Under load a snapshot may be so far ahead: a small one by itself does not wait. */
   static final long AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** Bytes that wait are not told of a hurry: so none wait for long. */
@@ -59,6 +60,7 @@ final class SnapshotBudget implements Extension {
 
   private final Rate limit;
   private final Rate underLoad;
+  private final AtomicInteger stopping = new AtomicInteger();
   private volatile long loadedUntilNanos;
   private volatile long hurriedUntilNanos;
 
@@ -80,6 +82,13 @@ final class SnapshotBudget implements Extension {
   static SnapshotBudget from(Config config, long nowNanos) {
     return new SnapshotBudget(
         rate(config, LIMIT, 1), rate(config, UNDER_LOAD, LEAST_UNDER_LOAD), nowNanos);
+  }
+
+  /**
+   * @throws ConfigException naming the key that is out of range
+   */
+  static void check(Config config) {
+    SnapshotBudget unused = from(config, 0);
   }
 
   private static long rate(Config config, String key, long least) {
@@ -108,9 +117,20 @@ final class SnapshotBudget implements Extension {
     }
   }
 
+  /** The writer of a member needs a thread to end, which others may hold: they hurry until then. */
+  void memberStops() {
+    stopping.incrementAndGet();
+  }
+
+  /** Once for each {@link #memberStops}, in any order. */
+  void writerEnded() {
+    stopping.decrementAndGet();
+  }
+
   /** Takes bytes that are to be written, and says for how long they wait. */
   long toWrite(int bytes, long nowNanos) {
-    boolean givesWay = loadedUntilNanos - nowNanos > 0 && hurriedUntilNanos - nowNanos <= 0;
+    boolean hurries = hurriedUntilNanos - nowNanos > 0 || stopping.get() > 0;
+    boolean givesWay = loadedUntilNanos - nowNanos > 0 && !hurries;
     return givesWay ? Math.max(0, underLoad.take(bytes, nowNanos) - AHEAD_NANOS) : 0;
   }
 

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,6 +21,7 @@ final class SnapshotPace {
   private final SnapshotBudget budget;
   private final LongSupplier monotonicNanos;
   private final CountDownLatch stopped = new CountDownLatch(1);
+  private final AtomicLong writtenBytes = new AtomicLong();
 
   SnapshotPace(SnapshotBudget budget, LongSupplier monotonicNanos) {
     this.budget = budget;
@@ -43,6 +45,17 @@ final class SnapshotPace {
   /** Writing fails from now on. For any thread. */
   void stop() {
     stopped.countDown();
+    budget.memberStops();
+  }
+
+  /** The actor that writes has stopped. */
+  void writerEnded() {
+    budget.writerEnded();
+  }
+
+  /** About so many bytes of captured states were written so far. For any thread. */
+  long writtenBytes() {
+    return writtenBytes.get();
   }
 
   private final class PacedStream extends OutputStream {
@@ -77,6 +90,7 @@ final class SnapshotPace {
       left -= count;
       if (left == 0) {
         left = STEP;
+        writtenBytes.addAndGet(STEP);
         rest();
       }
     }

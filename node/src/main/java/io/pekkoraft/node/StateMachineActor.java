@@ -194,12 +194,19 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   }
 
   /** Writes the states that were captured for that, while the state machine goes on. */
-  static Behavior<Supplier<NodeCommand>> snapshotWriter(ActorRef<NodeCommand> node) {
-    return Behaviors.receiveMessage(
-        writing -> {
+  static Behavior<Supplier<NodeCommand>> snapshotWriter(
+      ActorRef<NodeCommand> node, SnapshotPace pace) {
+    return Behaviors.receive(
+        (context, writing) -> {
           NodeCommand report = writing.get();
           node.tell(report);
           endIfFatal(report);
+          return Behaviors.same();
+        },
+        (context, signal) -> {
+          if (signal instanceof PostStop) {
+            pace.writerEnded();
+          }
           return Behaviors.same();
         });
   }

@@ -129,6 +129,11 @@ public interface NodePorts {
   /** A snapshot that is being written or sent cannot give way to requests for so long. */
   default void hurrySnapshots(long forNanos) {}
 
+  /** Of all captured states of this member so far: grows while the writing of one gets on. */
+  default long capturedBytesWritten() {
+    return 0;
+  }
+
   /**
    * Puts the state of a local snapshot file in place of the state machine's; answered by {@code
    * Applied} or a failure.

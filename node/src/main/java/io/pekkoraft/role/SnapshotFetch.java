@@ -29,8 +29,9 @@ final class SnapshotFetch {
   private static final int WITHOUT_ELECTION_TIMEOUTS = 3;
 
   /**
-   * So long it may say that it is writing one, which the next member would have to begin too. Twice
-   * as long each time that this was not enough: it may hang, or the state is very large.
+   * So long it may say that it is writing one, which the next member would have to begin too,
+   * without progress. Twice as long each time that this was not enough: it may hang, or cannot
+   * tell.
    */
   private static final int WRITING_ELECTION_TIMEOUTS = 120;
 
@@ -59,6 +60,8 @@ final class SnapshotFetch {
   private boolean sourceWrites;
   private int askedInVain;
   private long writingTimeouts = WRITING_ELECTION_TIMEOUTS;
+  private long progress;
+  private long progressNanos;
   private long sinceNanos;
   private long heardNanos;
   private long questionNanos;
@@ -89,6 +92,7 @@ final class SnapshotFetch {
     parts = null;
     sinceNanos = node.monotonicNanos();
     heardNanos = sinceNanos;
+    progressNanos = sinceNanos;
     ask(other);
   }
 
@@ -123,6 +127,8 @@ final class SnapshotFetch {
       sourceWrites = given != null && present == null;
       if (given != null && sourceWrites) {
         askedInVain = 0;
+        progressNanos = part.offset() == progress ? progressNanos : heardNanos;
+        progress = part.offset();
         keep(given);
       }
       return;
@@ -196,7 +202,7 @@ final class SnapshotFetch {
     PartsAsked present = parts;
     if (node.state().commitIndex() >= index && node.applying().awaitsStateAt() == 0) {
       end();
-    } else if (sourceWrites && hasWaited(writingTimeouts)) {
+    } else if (sourceWrites && hasWaited(progressNanos, writingTimeouts)) {
       writingTimeouts *= 2;
       turnToNext(from);
     } else if (isGivenUp(present)) {
@@ -215,8 +221,8 @@ final class SnapshotFetch {
     whole = null;
   }
 
-  private boolean hasWaited(long electionTimeouts) {
-    return node.monotonicNanos() - sinceNanos
+  private boolean hasWaited(long fromNanos, long electionTimeouts) {
+    return node.monotonicNanos() - fromNanos
         >= electionTimeouts * node.settings().electionTimeoutNanos();
   }
 
@@ -227,7 +233,7 @@ final class SnapshotFetch {
     }
     return askedInVain >= LEAST_IN_VAIN
         && (node.monotonicNanos() - heardNanos >= SILENT_ELECTION_TIMEOUTS * patienceNanos
-            || (!sourceWrites && hasWaited(WITHOUT_ELECTION_TIMEOUTS)));
+            || (!sourceWrites && hasWaited(sinceNanos, WITHOUT_ELECTION_TIMEOUTS)));
   }
 
   /** Whoever leads next has to have the log above it. */

@@ -326,6 +326,11 @@ final class SnapshotKeeper {
     return export.writing();
   }
 
+  /** {@link NodePorts#capturedBytesWritten}. */
+  long capturedBytesWritten() {
+    return ports.capturedBytesWritten();
+  }
+
   /** A part of this snapshot could not be read: if it is the newest, another takes its place. */
   void unreadable(SnapshotDescriptor snapshot) {
     export.forget(snapshot);

@@ -48,7 +48,7 @@ final class SnapshotsGiven {
     SnapshotDescriptor coming = node.snapshots().exporting();
     return coming == null || node.health().diskHangs()
         ? SnapshotPart.none(term)
-        : SnapshotPart.writing(term, coming);
+        : SnapshotPart.writing(term, coming, node.snapshots().capturedBytesWritten());
   }
 
   /** What it has begun to fetch, if that does; null, and one will be written, if none does. */

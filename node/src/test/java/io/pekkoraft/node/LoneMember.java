@@ -80,12 +80,17 @@ abstract class LoneMember {
   }
 
   RaftGroup node(ActorSystem<Void> system, StateMachine stateMachine, String snapshots) {
+    return node(system, "group", stateMachine, snapshots);
+  }
+
+  RaftGroup node(
+      ActorSystem<Void> system, String name, StateMachine stateMachine, String snapshots) {
     NodeId self = NodeId.of("a");
     Configuration members = new Configuration(List.of(new Member(self, 7, "pekko://test")));
     return RaftNode.start(
         system,
         new RaftNodeSettings(
-            new GroupIdentity("cluster", "group", 1),
+            new GroupIdentity("cluster", name, 1),
             self,
             7,
             members,

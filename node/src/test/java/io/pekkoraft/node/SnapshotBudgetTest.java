@@ -58,7 +58,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void a_small_snapshot_never_waits() {
+  void a_small_snapshot_does_not_wait() {
     SnapshotBudget budget = configured("");
     budget.load(0);
     for (int part = 0; part < 16; part++) {
@@ -76,6 +76,17 @@ class SnapshotBudgetTest {
     assertThat(budget.toWrite(1000, 2)).isZero();
     assertThat(budget.toWrite(100, SECOND / 2)).isZero();
     assertThat(budget.toWrite(100, SECOND / 2)).isEqualTo(SECOND - AHEAD_NANOS);
+  }
+
+  @Test
+  void they_give_way_again_when_a_member_has_stopped() {
+    SnapshotBudget budget = new SnapshotBudget(0, 100, 0);
+    budget.load(0);
+    budget.toWrite(100, 0);
+    budget.memberStops();
+    assertThat(budget.toWrite(100, 0)).isZero();
+    budget.writerEnded();
+    assertThat(budget.toWrite(100, 0)).isPositive();
   }
 
   @Test

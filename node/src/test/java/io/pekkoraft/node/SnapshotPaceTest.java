@@ -2,6 +2,7 @@ package io.pekkoraft.node;
 
 import static io.pekkoraft.node.SnapshotPace.STEP;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.RaftGroup;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +26,8 @@ class SnapshotPaceTest extends LoneMember {
   private static final Map<String, String> SLOW =
       Map.of(
           "pekko-raft.snapshot-bytes-per-second-under-load", "1 MiB",
-          "pekko-raft.retained-log-bytes", "1 MiB");
+          "pekko-raft.retained-log-bytes", "1 MiB",
+          "pekko-raft.snapshot-dispatcher.thread-pool-executor.fixed-pool-size", "1");
 
   /** Has a command applied before each step of its snapshot, or is read. */
   private static final class Busy extends Sum {
@@ -70,7 +73,11 @@ class SnapshotPaceTest extends LoneMember {
   }
 
   private RaftGroup start(Busy machine) {
-    RaftGroup group = led(node(start(SLOW), machine, "snapshots"));
+    return start(start(SLOW), machine);
+  }
+
+  private RaftGroup start(ActorSystem<Void> system, Busy machine) {
+    RaftGroup group = led(node(system, machine, "snapshots"));
     machine.group.complete(group);
     propose(group, new byte[1]);
     return group;
@@ -99,6 +106,23 @@ class SnapshotPaceTest extends LoneMember {
   }
 
   @Test
+  void it_hurries_while_another_member_needs_its_thread_to_stop() {
+    ActorSystem<Void> system = start(SLOW);
+    RaftGroup other = led(node(system, "other", new Sum(), "snapshots of the other"));
+    Busy threeTimesTooSlow = new Busy(45 * (1 << 20) / STEP, false);
+    var unused = start(system, threeTimesTooSlow).snapshot(Duration.ofHours(1));
+    assertThat(threeTimesTooSlow.writer.join()).isNotNull();
+    assertThat(other.stop(Duration.ofSeconds(15)).toCompletableFuture().join()).isNotNull();
+  }
+
+  @Test
+  void too_few_bytes_are_refused_before_a_member_starts() {
+    String key = "pekko-raft.snapshot-bytes-per-second-under-load";
+    assertThatThrownBy(() -> node(start(Map.of(key, "1 KiB")), new Sum(), "snapshots"))
+        .hasMessageContaining(key);
+  }
+
+  @Test
   void one_that_is_asked_for_hurries_before_its_timeout() {
     Busy twiceTooSlow = new Busy(24 * (1 << 20) / STEP, false);
     assertThat(start(twiceTooSlow).snapshot(Duration.ofSeconds(12)).toCompletableFuture().join())
@@ -120,7 +144,9 @@ class SnapshotPaceTest extends LoneMember {
           out.write(state, STEP + 1, state.length - STEP - 1);
         };
     ByteArrayOutputStream written = new ByteArrayOutputStream();
-    new SnapshotPace(budget, () -> 0).paced(captured).writeTo(written);
+    SnapshotPace pace = new SnapshotPace(budget, () -> 0);
+    pace.paced(captured).writeTo(written);
+    assertThat(pace.writtenBytes()).isEqualTo(state.length);
     assertThat(written.toByteArray()).isEqualTo(state);
   }
 }

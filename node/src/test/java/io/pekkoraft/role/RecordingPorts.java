@@ -57,6 +57,7 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   private final Random random = new Random(7);
   @Nullable Kept kept;
   int snapshotsAskedFor;
+  long capturedBytesWritten;
   private @Nullable Long hurriedUntil;
   int carried;
   long now;
@@ -130,6 +131,11 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public void hurrySnapshots(long forNanos) {
     hurriedUntil = now + forNanos;
+  }
+
+  @Override
+  public long capturedBytesWritten() {
+    return capturedBytesWritten;
   }
 
   boolean snapshotsHurry() {

@@ -203,7 +203,7 @@ class SnapshotFetchTest {
   void a_pause_of_its_own_is_not_held_against_the_source() {
     order(C, 2);
     pause();
-    node.from(B, SnapshotPart.writing(2, SNAPSHOT));
+    node.from(B, SnapshotPart.writing(2, SNAPSHOT, 0));
     pause();
     assertThat(askedOf(C)).as("would write the state too").isEmpty();
 
@@ -217,7 +217,7 @@ class SnapshotFetchTest {
   private int secondsOfWriting(NodeId source, NodeId other) {
     int seconds = 0;
     for (; seconds < 1000 && askedOf(other).isEmpty(); seconds++) {
-      node.from(source, SnapshotPart.writing(2, SNAPSHOT));
+      node.from(source, SnapshotPart.writing(2, SNAPSHOT, 0));
       node.elapse(1000);
       node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
     }
@@ -232,9 +232,30 @@ class SnapshotFetchTest {
   }
 
   @Test
+  void its_time_counts_from_its_last_progress() {
+    order(C, 2);
+    for (int second = 1; second < 500; second++) {
+      node.from(B, SnapshotPart.writing(2, SNAPSHOT, second));
+      node.elapse(1000);
+      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+    }
+    assertThat(secondsOfWriting(B, C)).isEqualTo(120);
+  }
+
+  @Test
+  void a_source_tells_its_progress() {
+    RoleUnderTest giver = withSnapshot();
+    giver.deliver(new NodeCommand.Applied(4));
+    giver.deliver(new SnapshotPartRead(B, SNAPSHOT, 0, new Bytes(new byte[0]))); // writes another
+    giver.ports.capturedBytesWritten = 7;
+    giver.from(B, new SnapshotWanted(2, 5, null, 0, PART));
+    assertThat(giver.lastTo(B, SnapshotPart.class).offset()).isEqualTo(7);
+  }
+
+  @Test
   void the_others_keep_the_log_above_a_snapshot_while_it_is_written() {
     order(C, 2);
-    node.from(B, SnapshotPart.writing(2, SNAPSHOT));
+    node.from(B, SnapshotPart.writing(2, SNAPSHOT, 0));
     node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
     assertThat(node.lastTo(C, SnapshotWanted.class))
         .isEqualTo(new SnapshotWanted(2, 4, SNAPSHOT.withoutState(), 0, 0));

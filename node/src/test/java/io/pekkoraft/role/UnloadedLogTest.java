@@ -162,6 +162,10 @@ class UnloadedLogTest {
       node.fire(Timeout.ELECTION);
       assertThat(node.ports.snapshotsHurry()).as("in a group that is idle").isFalse();
     }
+    node.elapse(1000);
+    node.from(C, new AppendEntries(1, RoleUnderTest.slice(log, 2, 3), 2, node.ports.now, 0));
+    node.fire(Timeout.ELECTION);
+    assertThat(node.ports.snapshotsHurry()).as("for an entry that has just come").isFalse();
   }
 
   @Test
