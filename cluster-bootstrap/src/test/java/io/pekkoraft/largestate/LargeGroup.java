@@ -33,10 +33,6 @@ final class LargeGroup implements AutoCloseable {
   /** The newcomer would have cores of its own: here it gets what the founders leave. */
   private static final List<String> YIELDING = List.of("nice", "-n", "10");
 
-  /** And each member has cores to spare for its compilers: here all compile at the same time. */
-  private static final List<String> COMPILERS_YIELD =
-      List.of("-XX:ThreadPriorityPolicy=1", "-XX:CompilerThreadPriority=19");
-
   record Status(boolean leads, boolean votes, long term, long first, long last, long applied) {}
 
   /** Of the state as a snapshot has it. */
@@ -52,6 +48,9 @@ final class LargeGroup implements AutoCloseable {
   final List<Member> founders = List.of(new Member("a"), new Member("b"), new Member("c"));
   final Member newcomer = new Member("d");
 
+  /** One for each founder: they join and leave before anything is measured. */
+  final List<Member> guests = List.of(new Member("e"), new Member("f"), new Member("g"));
+
   /**
    * @param ofNewcomer for the data and the state of that member, perhaps on another disk
    * @param heap of each member; properties {@code pekko-raft.*} of this process are passed on too
@@ -60,8 +59,7 @@ final class LargeGroup implements AutoCloseable {
     this.directory = Files.createDirectories(directory);
     this.ofNewcomer = ofNewcomer;
     this.kind = kind;
-    this.options = new ArrayList<>(COMPILERS_YIELD);
-    options.add("-Xmx" + heap);
+    this.options = new ArrayList<>(List.of("-Xmx" + heap));
     for (String name : System.getProperties().stringPropertyNames()) {
       if (name.startsWith("pekko-raft.")) {
         options.add("-D" + name + "=" + System.getProperty(name));
@@ -83,6 +81,10 @@ final class LargeGroup implements AutoCloseable {
     for (Member founder : founders) {
       founder.start();
     }
+    add(size);
+  }
+
+  void add(int size) throws Exception {
     leader().ask("add " + size);
     awaitAllApplied();
   }
@@ -92,7 +94,7 @@ final class LargeGroup implements AutoCloseable {
   }
 
   private Stream<Member> all() {
-    return Stream.concat(founders.stream(), Stream.of(newcomer));
+    return Stream.of(founders, List.of(newcomer), guests).flatMap(List::stream);
   }
 
   Member leader() throws Exception {
@@ -164,7 +166,7 @@ final class LargeGroup implements AutoCloseable {
     void start() throws IOException {
       process =
           ChildProcess.start(
-              founders.contains(this) ? List.of() : YIELDING,
+              equals(newcomer) ? YIELDING : List.of(),
               options,
               LargeStateMember.class,
               List.of(kind.name(), disk().resolve(id + ".state").toString(), settings()),
@@ -179,7 +181,8 @@ final class LargeGroup implements AutoCloseable {
     private String settings() {
       boolean joins = !founders.contains(this);
       String members =
-          (joins ? all() : founders.stream())
+          Stream.concat(founders.stream(), Stream.of(this))
+              .distinct()
               .map(one -> "{ id = %s, host = 127.0.0.1, port = %d }".formatted(one.id, one.port))
               .collect(joining(", "));
       return """
@@ -213,6 +216,21 @@ final class LargeGroup implements AutoCloseable {
     Content content() throws InterruptedException {
       Report answer = ask("content");
       return new Content(answer.number(0), answer.number(1));
+    }
+
+    void lead() throws Exception {
+      await(
+          id + " leads",
+          () -> {
+            leader().ask("hand-over " + id);
+            return status().leads();
+          });
+    }
+
+    /** Kills it, and has the group go on without it. */
+    void remove() throws Exception {
+      kill();
+      await(id + " is removed", () -> Boolean.parseBoolean(leader().ask("remove " + id).text(0)));
     }
 
     void snapshot() throws InterruptedException {

@@ -1,10 +1,10 @@
 package io.pekkoraft.largestate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.Report;
-import io.pekkoraft.largestate.LargeGroup.Content;
 import io.pekkoraft.largestate.LargeGroup.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,7 +30,8 @@ import org.junit.jupiter.api.io.TempDirFactory;
  *
  * <p>It needs the machine for itself, and runs only with {@code -Draft.state.mib=N}, 256 or more.
  * The disk needs 25 times that. {@code -Draft.state.other-disk=DIRECTORY} gives the newcomer a disk
- * of its own, as it would have, with room for 8 times that.
+ * of its own, as it would have, with room for 10 times that. {@code -Draft.state.cold=true} leaves
+ * out the {@linkplain #rehearse rehearsal}.
  */
 @Tag("sweep")
 @Tag("processes")
@@ -39,6 +39,8 @@ import org.junit.jupiter.api.io.TempDirFactory;
 @EnabledIfSystemProperty(named = "raft.state.mib", matches = "\\d+")
 class LargeStateIT {
   private static final int MIB = Integer.getInteger("raft.state.mib", 0);
+  private static final boolean COLD = Boolean.getBoolean("raft.state.cold");
+  private static final int REHEARSED_MIB = 128;
   private static final Duration QUIET = Duration.ofMillis(30L * MIB);
 
   /** A member that lacks only the writes of half a second has caught up. */
@@ -46,6 +48,8 @@ class LargeStateIT {
 
   /** Of writes, and the longest between two commands with a capture in between; in ms. */
   private record Times(double median, double p99, double pause) {}
+
+  private final ExpectedState expected = new ExpectedState();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -83,11 +87,43 @@ class LargeStateIT {
     }
   }
 
-  private static Times beginQuietly(LargeGroup group, StateKind kind) throws Exception {
-    group.found(MIB);
-    for (Member founder : group.founders) {
-      founder.snapshot(); // the state has grown from next to no log
+  /**
+   * Each founder leads once while a guest joins. Code that runs for the first time has its JVM
+   * compile for seconds, and here all JVMs would do that at once, on the same cores.
+   */
+  private static void rehearse(LargeGroup group) throws Exception {
+    for (int i = 0; i < group.founders.size(); i++) {
+      Member guest = group.guests.get(i);
+      snapshots(group);
+      group.founders.get(i).lead();
+      guest.start();
+      guest.status(); // answered when its JVM has started
+      group.write(true);
+      awaitVotes(group, guest);
+      guest.remove();
+      group.write(false);
+      group.awaitAllApplied();
     }
+  }
+
+  /** Blocks make a large state of next to no log. */
+  private static void snapshots(LargeGroup group) throws InterruptedException {
+    for (Member founder : group.founders) {
+      founder.snapshot();
+    }
+  }
+
+  private Times beginQuietly(LargeGroup group, StateKind kind) throws Exception {
+    group.found(REHEARSED_MIB);
+    expected.addBlocks(REHEARSED_MIB);
+    if (!COLD) {
+      rehearse(group);
+      expected.addWritesUpTo(group.leader().content().length());
+    }
+    int rest = (int) Math.max(0, MIB - expected.content().length() / Blocks.BLOCK);
+    group.add(rest);
+    expected.addBlocks(rest);
+    snapshots(group);
     group.write(true);
     Board.elapse(QUIET); // for the compilers
     long began = System.nanoTime();
@@ -96,6 +132,7 @@ class LargeStateIT {
     assertThat(quiet.median())
         .as("the links are slow")
         .isGreaterThan((double) LargeGroup.ROUND_TRIP.toMillis());
+    assumeTrue(quiet.p99() < 3 * quiet.median(), "the machine is not quiet: any p99 would pass");
     return quiet;
   }
 
@@ -117,7 +154,9 @@ class LargeStateIT {
       assertThat(catchingUp.p99())
           .as("p99 while it catches up")
           .isLessThanOrEqualTo(2 * quiet.p99());
-      assertThat(catchingUp.pause()).as("the longest pause for a capture").isLessThanOrEqualTo(50);
+      if (kind == StateKind.CAPTURED) { // a store commits too, which takes what its flushes take
+        assertThat(catchingUp.pause()).as("the longest pause of apply").isLessThanOrEqualTo(50);
+      }
     }
   }
 
@@ -127,6 +166,10 @@ class LargeStateIT {
         "a third of the snapshot", () -> newcomer.receivedBytes() > (long) MIB * Blocks.BLOCK / 3);
     group.leader().kill();
     assertThat(newcomer.status().applied()).as("when the leader was killed").isZero();
+    awaitVotes(group, newcomer);
+  }
+
+  private static void awaitVotes(LargeGroup group, Member newcomer) throws Exception {
     group.await(
         "the newcomer has caught up, and votes",
         () -> {
@@ -136,20 +179,11 @@ class LargeStateIT {
         });
   }
 
-  private static void requireAllWrites(LargeGroup group) throws InterruptedException {
-    long length = group.newcomer.content().length();
-    long writes = (length - (long) MIB * Blocks.BLOCK) / SteadyWrites.BYTES;
-    assertThat(writes).isGreaterThanOrEqualTo(group.reports("written").size());
-    CRC32C sum = new CRC32C();
-    for (int block = 0; block < MIB; block++) {
-      sum.update(Blocks.block(block));
-    }
-    byte[] command = SteadyWrites.command();
-    for (long write = 0; write < writes; write++) {
-      sum.update(command);
-    }
+  private void requireAllWrites(LargeGroup group) throws InterruptedException {
+    expected.addWritesUpTo(group.newcomer.content().length());
+    assertThat(expected.writes()).isGreaterThanOrEqualTo(group.reports("written").size());
     for (Member member : group.running()) {
-      assertThat(member.content()).isEqualTo(new Content(length, sum.getValue()));
+      assertThat(member.content()).isEqualTo(expected.content());
     }
   }
 

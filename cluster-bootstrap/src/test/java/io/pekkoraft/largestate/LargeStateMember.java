@@ -9,6 +9,8 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -68,6 +70,8 @@ final class LargeStateMember {
       case "status" -> status();
       case "add" -> add(Integer.parseInt(words[1]));
       case "snapshot" -> List.of(group.snapshot(LargeGroup.PATIENCE).toCompletableFuture().join());
+      case "hand-over" -> handOver(NodeId.of(words[1]));
+      case "remove" -> remove(NodeId.of(words[1]));
       case "content" -> content();
       case "heap" -> heap();
       case "write" -> write(Boolean.parseBoolean(words[1]));
@@ -101,6 +105,25 @@ final class LargeStateMember {
       }
     }
     return List.of();
+  }
+
+  private List<?> handOver(NodeId to) {
+    var unused = group.transferLeadership(to, LargeGroup.PATIENCE).toCompletableFuture().join();
+    return List.of();
+  }
+
+  /** Answers whether it was gone already. */
+  private List<?> remove(NodeId member) {
+    Configuration members = group.status().toCompletableFuture().join().configuration();
+    if (members.member(member) == null) {
+      return List.of(true);
+    }
+    var unused =
+        group
+            .changeMembers(members, members.without(member), LargeGroup.PATIENCE)
+            .toCompletableFuture()
+            .join();
+    return List.of(false);
   }
 
   /** Only while nothing is applied. */

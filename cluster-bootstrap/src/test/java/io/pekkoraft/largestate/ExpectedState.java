@@ -1,0 +1,39 @@
+package io.pekkoraft.largestate;
+
+import io.pekkoraft.largestate.LargeGroup.Content;
+import java.util.zip.CRC32C;
+
+/** What {@link Blocks} hold after the commands of a test. */
+final class ExpectedState {
+  private final CRC32C sum = new CRC32C();
+  private long length;
+  private long writes;
+
+  void addBlocks(int count) {
+    for (int block = 0; block < count; block++) {
+      add(Blocks.block(block));
+    }
+  }
+
+  /** As many {@link SteadyWrites} as a state of this length has. */
+  void addWritesUpTo(long stateLength) {
+    byte[] command = SteadyWrites.command();
+    while (length < stateLength) {
+      add(command);
+      writes++;
+    }
+  }
+
+  private void add(byte[] bytes) {
+    sum.update(bytes);
+    length += bytes.length;
+  }
+
+  long writes() {
+    return writes;
+  }
+
+  Content content() {
+    return new Content(length, sum.getValue());
+  }
+}
