@@ -1,10 +1,15 @@
 package io.pekkoraft.bootstrap.local;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -86,8 +91,19 @@ final class ClusterFile {
     write(file, entries);
   }
 
-  /** Adds a node, at the ports after those of the others; one that is there keeps its own. */
+  /**
+   * Adds a node, at the ports after those of the others; one that is there keeps its own. Waits for
+   * other processes that add one.
+   */
   static void add(Path file, String id, boolean witness) throws IOException {
+    List<Entry> unusedYet = entries(file); // says what is wrong with it, and leaves no lock then
+    try (FileChannel lock = FileChannel.open(file.resolveSibling(NAME + ".lock"), CREATE, WRITE)) {
+      FileLock unused = lock.lock(); // until the channel is closed
+      addAlone(file, id, witness);
+    }
+  }
+
+  private static void addAlone(Path file, String id, boolean witness) throws IOException {
     List<Entry> entries = new ArrayList<>(entries(file));
     for (int i = 0; i < entries.size(); i++) {
       Entry present = entries.get(i);

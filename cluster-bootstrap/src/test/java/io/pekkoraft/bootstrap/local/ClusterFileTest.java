@@ -3,9 +3,13 @@ package io.pekkoraft.bootstrap.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.failover.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +31,32 @@ class ClusterFileTest {
       throws IOException {
     ClusterFile.write(file, 3, 2551, 8081);
     assertThat(ClusterFile.read(file)).containsOnlyKeys("a", "b", "c");
+  }
+
+  /** Adds 40 nodes to a file, whose names begin as it is told. */
+  static final class Joining {
+    private Joining() {}
+
+    public static void main(String[] arguments) throws IOException {
+      for (int i = 0; i < 40; i++) {
+        ClusterFile.add(Path.of(arguments[0]), arguments[1] + i, false);
+      }
+    }
+  }
+
+  @Test
+  void nodes_that_join_at_the_same_time_are_all_listed() throws Exception {
+    List<ChildProcess> processes = new ArrayList<>();
+    for (String name : List.of("x", "y")) {
+      List<String> arguments = List.of(file.toString(), name);
+      processes.add(
+          ChildProcess.start(List.of(), Joining.class, arguments, data.resolve(name), none -> {}));
+    }
+    for (ChildProcess process : processes) {
+      process.awaitEnd(Duration.ofMinutes(1));
+    }
+    assertThat(ClusterFile.read(file).values().stream().map(NodeClient::address).distinct())
+        .hasSize(84);
   }
 
   @Test
