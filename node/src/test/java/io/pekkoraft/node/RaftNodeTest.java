@@ -161,7 +161,7 @@ class RaftNodeTest extends LoneMember {
   void a_state_machine_without_queries_goes_on_and_says_what_a_read_would_need() {
     RaftGroup group = led(node(new Sum()));
     assertThat(read(group, new byte[1], ReadConsistency.linearizable()).toString())
-        .contains("Rejected", "RaftNodeTest$Sum answers no reads: implement StateMachine.query");
+        .contains("Rejected", "LoneMember$Sum answers no reads: implement StateMachine.query");
     assertThat(propose(group, new byte[3])).isInstanceOf(Outcome.Committed.class);
   }
 
