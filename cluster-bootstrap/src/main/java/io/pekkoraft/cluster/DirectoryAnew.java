@@ -97,6 +97,9 @@ final class DirectoryAnew {
       }
       data.files().delete(MARK);
       data.files().syncDirectory();
+    } catch (IOException failed) {
+      throw new IOException(
+          into + " is unfinished (" + failed + "): mend that, delete it and begin again", failed);
     }
   }
 

@@ -148,6 +148,17 @@ class LostMajorityTest {
   }
 
   @Test
+  void a_full_disk_is_told_with_the_directory_that_is_left() {
+    Path anew = directory.resolve("anew");
+    DirectoryAnew.Content full =
+        (data, log) -> {
+          throw new IOException("No space left on device");
+        };
+    assertThatThrownBy(() -> DirectoryAnew.write(anew, "shop", NodeId.of("a"), () -> 1, full))
+        .hasMessageContainingAll(anew.toString(), "No space left", "delete it");
+  }
+
+  @Test
   void what_is_left_is_ranked_and_a_majority_is_told_to_start() throws Exception {
     StoredDataTest.unpack(directory);
     Path a = directory.resolve("a");
