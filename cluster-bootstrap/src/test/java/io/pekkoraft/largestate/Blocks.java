@@ -20,7 +20,8 @@ import java.util.SplittableRandom;
  * A state machine whose state is a file that only grows, so that a captured state is the length
  * that the file had. A command of four bytes adds the block of that number; any other adds itself.
  *
- * <p>Reports {@code paused AT NANOS}: the time between the commands before and after a capture.
+ * <p>Reports {@code paused AT NANOS}: the time from the beginning of a capture until another thread
+ * has it.
  */
 class Blocks implements StateMachine {
   static final int BLOCK = 1 << 20;
@@ -29,8 +30,6 @@ class Blocks implements StateMachine {
   private final Path path;
   private FileChannel file;
   private long unflushed;
-  private long appliedNanos = System.nanoTime();
-  private boolean captured;
 
   Blocks(Path path) throws IOException {
     this.path = path;
@@ -54,17 +53,12 @@ class Blocks implements StateMachine {
 
   @Override
   public byte[] apply(long index, byte[] command) {
-    if (captured) {
-      captured = false;
-      Report.say("paused", appliedNanos, System.nanoTime() - appliedNanos);
-    }
     boolean isBlock = command.length == Integer.BYTES;
     try {
       append(ByteBuffer.wrap(isBlock ? block(ByteBuffer.wrap(command).getInt()) : command));
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
-    appliedNanos = System.nanoTime();
     return new byte[0];
   }
 
@@ -81,13 +75,18 @@ class Blocks implements StateMachine {
 
   @Override
   public CapturedState capture() {
-    captured = true;
+    long began = System.nanoTime();
+    Thread applies = Thread.currentThread();
     try {
       long length = file.position();
       InputStream in = Files.newInputStream(path); // a restored state is another file
       return new CapturedState() {
         @Override
         public void writeTo(OutputStream out) throws IOException {
+          Report.say("paused", began, System.nanoTime() - began);
+          if (Thread.currentThread().equals(applies)) {
+            throw new IOException("commands wait for the snapshot");
+          }
           copy(in, length, out);
         }
 

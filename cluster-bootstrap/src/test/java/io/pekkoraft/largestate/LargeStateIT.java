@@ -46,7 +46,7 @@ class LargeStateIT {
   /** A member that lacks only the writes of half a second has caught up. */
   private static final int UNDER_WAY = 250;
 
-  /** Of writes, and the longest between two commands with a capture in between; in ms. */
+  /** Of writes, and the longest pause for a capture; in ms. */
   private record Times(double median, double p99, double pause) {}
 
   private final ExpectedState expected = new ExpectedState();
@@ -83,7 +83,9 @@ class LargeStateIT {
       Times unused = beginQuietly(group, StateKind.CAPTURED);
       long began = System.nanoTime();
       group.leader().snapshot();
-      assertThat(print(group, "a snapshot of the leader", began).pause()).isBetween(0.1, 50.0);
+      assertThat(print(group, "a snapshot of the leader", began).pause())
+          .isPositive()
+          .isLessThanOrEqualTo(50);
     }
   }
 
@@ -154,9 +156,7 @@ class LargeStateIT {
       assertThat(catchingUp.p99())
           .as("p99 while it catches up")
           .isLessThanOrEqualTo(2 * quiet.p99());
-      if (kind == StateKind.CAPTURED) { // a store commits too, which takes what its flushes take
-        assertThat(catchingUp.pause()).as("the longest pause of apply").isLessThanOrEqualTo(50);
-      }
+      assertThat(catchingUp.pause()).as("the longest pause of apply").isLessThanOrEqualTo(50);
     }
   }
 
