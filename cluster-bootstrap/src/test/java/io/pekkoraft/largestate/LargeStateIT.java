@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
  * {@link BareFlushes}: where those wait, the disk or the machine does.
  *
  * <p>It needs the machine for itself, and runs only with {@code -Draft.state.mib=N}, 256 or more.
- * The disk needs 25 times that. {@code -Draft.state.other-disk=DIRECTORY} gives the newcomer a disk
+ * The disk needs 25 times that. {@code -Draft.state.other_disk=DIRECTORY} gives the newcomer a disk
  * of its own, as it would have, with room for 10 times that. {@code -Draft.state.cold=true} leaves
  * out the {@linkplain #rehearse rehearsal}.
  */
@@ -63,7 +63,7 @@ class LargeStateIT {
         throws IOException {
       String usual = System.getProperty("java.io.tmpdir");
       return Files.createTempDirectory(
-          Path.of(System.getProperty("raft.state.other-disk", usual)), "newcomer");
+          Path.of(System.getProperty("raft.state.other_disk", usual)), "newcomer");
     }
   }
 
