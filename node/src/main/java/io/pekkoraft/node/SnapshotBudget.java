@@ -19,7 +19,7 @@ final class SnapshotBudget implements Extension {
   private static final String UNDER_LOAD = LIMIT + "-under-load";
 
   /** So long a request counts as load. */
-  static final long LOAD_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long LOAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Under load a snapshot may be so far ahead: a small one by itself does not wait. */
   static final long AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -127,11 +127,15 @@ final class SnapshotBudget implements Extension {
     stopping.decrementAndGet();
   }
 
+  /** Whether snapshots wait for the sake of requests now. */
+  boolean givesWay(long nowNanos) {
+    boolean hurries = hurriedUntilNanos - nowNanos > 0 || stopping.get() > 0;
+    return loadedUntilNanos - nowNanos > 0 && !hurries;
+  }
+
   /** Takes bytes that are to be written, and says for how long they wait. */
   long toWrite(int bytes, long nowNanos) {
-    boolean hurries = hurriedUntilNanos - nowNanos > 0 || stopping.get() > 0;
-    boolean givesWay = loadedUntilNanos - nowNanos > 0 && !hurries;
-    return givesWay ? Math.max(0, underLoad.take(bytes, nowNanos) - AHEAD_NANOS) : 0;
+    return givesWay(nowNanos) ? Math.max(0, underLoad.take(bytes, nowNanos) - AHEAD_NANOS) : 0;
   }
 
   /** Takes bytes that are to be sent, and says for how long they wait. */

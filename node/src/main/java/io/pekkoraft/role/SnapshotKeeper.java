@@ -222,8 +222,8 @@ final class SnapshotKeeper {
   }
 
   /**
-   * Snapshots give way to requests until they have used half of the log's room, or somebody's
-   * patience. A group that applies nothing may lack the receiver for its majority.
+   * Snapshots give way to requests until the log has used half of its room, or a caller's patience
+   * is over. A group that applies nothing may lack the receiver for its majority.
    */
   private boolean cannotWait() {
     long now = node.monotonicNanos();

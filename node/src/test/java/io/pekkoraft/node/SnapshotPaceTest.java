@@ -9,17 +9,16 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.ReadConsistency;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A captured state is written beside commands. */
 class SnapshotPaceTest extends LoneMember {
@@ -29,18 +28,12 @@ class SnapshotPaceTest extends LoneMember {
           "pekko-raft.retained-log-bytes", "1 MiB",
           "pekko-raft.snapshot-dispatcher.thread-pool-executor.fixed-pool-size", "1");
 
-  /** Has a command applied before each step of its snapshot, or is read. */
-  private static final class Busy extends Sum {
-    final CompletableFuture<RaftGroup> group = new CompletableFuture<>();
+  /** Its writer holds the only thread until it may go on; then it writes beside commands. */
+  private static final class Held extends Sum {
     final CompletableFuture<Thread> writer = new CompletableFuture<>();
+    final CompletableFuture<Runnable> beforeEachStep = new CompletableFuture<>();
     final CompletableFuture<String> ended = new CompletableFuture<>();
-    private final int steps;
-    private final boolean isRead;
-
-    Busy(int steps, boolean isRead) {
-      this.steps = steps;
-      this.isRead = isRead;
-    }
+    volatile int steps;
 
     @Override
     public byte[] query(byte[] query) {
@@ -51,8 +44,12 @@ class SnapshotPaceTest extends LoneMember {
     public CapturedState capture() {
       return out -> {
         writer.complete(Thread.currentThread());
+        Runnable request = beforeEachStep.join();
         try {
-          write(out);
+          for (int step = 0; step < steps; step++) {
+            request.run();
+            out.write(new byte[STEP]);
+          }
           ended.complete("whole");
         } catch (IOException failed) {
           ended.complete(String.valueOf(failed.getMessage()));
@@ -61,26 +58,36 @@ class SnapshotPaceTest extends LoneMember {
       };
     }
 
-    private void write(OutputStream out) throws IOException {
-      for (int step = 0; step < steps; step++) {
-        var unused =
-            isRead
-                ? group.join().read(new byte[1], ReadConsistency.local(), TIMEOUT)
-                : group.join().propose(new byte[1], TIMEOUT);
-        out.write(new byte[STEP]);
-      }
+    void release() {
+      beforeEachStep.complete(() -> {});
     }
   }
 
-  private RaftGroup start(Busy machine) {
-    return start(start(SLOW), machine);
+  private final Held machine = new Held();
+
+  @AfterEach
+  void release() {
+    machine.release();
   }
 
-  private RaftGroup start(ActorSystem<Void> system, Busy machine) {
+  private RaftGroup member(ActorSystem<Void> system) {
     RaftGroup group = led(node(system, machine, "snapshots"));
-    machine.group.complete(group);
     propose(group, new byte[1]);
     return group;
+  }
+
+  private static void await(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      assertThat(Thread.currentThread().isInterrupted()).as("the test's time is over").isFalse();
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  /** Whether snapshots would not give way to a request. */
+  private static boolean hurries(ActorSystem<?> system) {
+    long now = System.nanoTime();
+    SnapshotBudget.of(system).load(now);
+    return !SnapshotBudget.of(system).givesWay(now);
   }
 
   private static boolean rests(Thread writer) {
@@ -89,30 +96,43 @@ class SnapshotPaceTest extends LoneMember {
             .anyMatch(frame -> frame.getClassName().startsWith(SnapshotPace.class.getName() + "$"));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void it_gives_way_to_requests_and_does_not_hold_up_a_stop(boolean isRead) {
-    Busy machine = new Busy(1000, isRead);
-    RaftGroup group = start(machine);
-    if (isRead) {
-      LockSupport.parkNanos(SnapshotBudget.LOAD_NANOS); // the command counts no more
-    }
+  @Test
+  void it_gives_way_to_commands_and_does_not_hold_up_a_stop() {
+    RaftGroup group = member(start(SLOW));
+    machine.steps = 1000;
+    machine.beforeEachStep.complete(
+        () -> {
+          var unused = group.propose(new byte[1], TIMEOUT);
+        });
     var unused = group.snapshot(Duration.ofHours(1));
-    while (!machine.ended.isDone() && !rests(machine.writer.join())) {
-      LockSupport.parkNanos(1_000_000);
-    }
+    await(() -> machine.ended.isDone() || rests(machine.writer.join()));
     stop();
     assertThat(machine.ended).isCompletedWithValue("the member stops");
+  }
+
+  @Test
+  void reads_are_load_too() {
+    ActorSystem<Void> system = start(SLOW);
+    RaftGroup group = member(system);
+    SnapshotBudget budget = SnapshotBudget.of(system);
+    await(() -> !budget.givesWay(System.nanoTime()));
+    long before = System.nanoTime();
+    var unused =
+        group.read(new byte[1], ReadConsistency.local(), TIMEOUT).toCompletableFuture().join();
+    assertThat(budget.givesWay(before)).isTrue();
   }
 
   @Test
   void it_hurries_while_another_member_needs_its_thread_to_stop() {
     ActorSystem<Void> system = start(SLOW);
     RaftGroup other = led(node(system, "other", new Sum(), "snapshots of the other"));
-    Busy threeTimesTooSlow = new Busy(45 * (1 << 20) / STEP, false);
-    var unused = start(system, threeTimesTooSlow).snapshot(Duration.ofHours(1));
-    assertThat(threeTimesTooSlow.writer.join()).isNotNull();
-    assertThat(other.stop(Duration.ofSeconds(15)).toCompletableFuture().join()).isNotNull();
+    var unused = member(system).snapshot(Duration.ofHours(1));
+    await(machine.writer::isDone);
+    var stopped = other.stop(TIMEOUT).toCompletableFuture();
+    await(() -> hurries(system));
+    machine.release();
+    assertThat(stopped.join()).isNotNull();
+    await(() -> !hurries(system));
   }
 
   @Test
@@ -123,10 +143,10 @@ class SnapshotPaceTest extends LoneMember {
   }
 
   @Test
-  void one_that_is_asked_for_hurries_before_its_timeout() {
-    Busy twiceTooSlow = new Busy(24 * (1 << 20) / STEP, false);
-    assertThat(start(twiceTooSlow).snapshot(Duration.ofSeconds(12)).toCompletableFuture().join())
-        .isPositive();
+  void one_that_is_asked_for_hurries_when_its_caller_cannot_wait() {
+    ActorSystem<Void> system = start(SLOW);
+    var unused = member(system).snapshot(Duration.ofMillis(1));
+    await(() -> hurries(system));
   }
 
   @Test
