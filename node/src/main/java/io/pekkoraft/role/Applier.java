@@ -14,7 +14,6 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -123,6 +121,7 @@ public final class Applier {
 
   private final Machine machine;
   private final Files files;
+  private final StateWriting writing;
   private final GroupIdentity group;
   private final @Nullable DurableState store;
   private CarryingOut carryingOut = new CarryingOut();
@@ -140,12 +139,10 @@ public final class Applier {
 
   private @Nullable String stopped;
 
-  /** A captured state is not closed yet. */
-  private final AtomicBoolean writesBeside = new AtomicBoolean();
-
   public Applier(Machine machine, Files files, GroupIdentity group) {
     this.machine = machine;
     this.files = files;
+    this.writing = new StateWriting(machine, files);
     this.group = group;
     this.store = machine.store();
   }
@@ -195,7 +192,7 @@ public final class Applier {
     if (stopped == null && store != null && stored == null) {
       failure = open(store, entries);
     } else if (stopped == null && store == null && appliedIndex == 0 && first == null) {
-      first = written();
+      first = writing.inMemory(own);
     }
     Set<Long> skipped = skippedBy(entries);
     int[] results = new int[entries.size()];
@@ -320,7 +317,7 @@ public final class Applier {
       if (appliedIndex == stateIndex()) {
         StatePlace place = new StatePlace(group, appliedIndex, appliedHash, own);
         byte[] bytes = place.toBytes();
-        guarded(
+        StateWriting.guarded(
             () -> {
               to.commit(bytes);
               return bytes;
@@ -471,7 +468,7 @@ public final class Applier {
     if (stopped != null) {
       return new NodeCommand.SnapshotNotTaken(new SnapshotLaterException(stopped));
     }
-    return store != null ? commit(store) : write(beside);
+    return store != null ? commit(store) : writing.write(appliedIndex, own, beside);
   }
 
   /**
@@ -486,105 +483,7 @@ public final class Applier {
     return stateIndex() > appliedIndex
         ? new NodeCommand.SnapshotNotTaken(
             new SnapshotLaterException("the log has yet to reach the state"))
-        : write(beside);
-  }
-
-  private @Nullable NodeCommand write(Consumer<Supplier<NodeCommand>> beside) {
-    if (writesBeside.get()) {
-      return new NodeCommand.SnapshotNotTaken(
-          new SnapshotLaterException("one is still being written"));
-    }
-    long index = appliedIndex;
-    try {
-      CapturedState captured = guarded(machine::capture);
-      if (captured == null) {
-        return written(index, this::writeSnapshot);
-      }
-      Content ownThen = capturedOwn();
-      writesBeside.set(true);
-      beside.accept(() -> writeBeside(index, ownThen, captured));
-      return null;
-    } catch (IOException e) {
-      return new NodeCommand.SnapshotNotTaken(e);
-    } catch (VirtualMachineError fatal) {
-      return new NodeCommand.StateMachineFailed(index, fatal);
-    }
-  }
-
-  /** By another thread: touches nothing that commands change. */
-  private NodeCommand writeBeside(long index, @Nullable Content ownThen, CapturedState captured) {
-    try (captured) {
-      return written(
-          index,
-          out ->
-              guarded(
-                  () -> {
-                    SessionSnapshot.write(ownThen, out, captured::writeTo);
-                    return out;
-                  }));
-    } finally {
-      writesBeside.set(false);
-    }
-  }
-
-  private NodeCommand written(long index, Content state) {
-    try {
-      SnapshotFile file = files.write(index, state);
-      return new NodeCommand.SnapshotTaken(index, file.name(), file.length(), file.contentHash());
-    } catch (IOException e) {
-      return new NodeCommand.SnapshotNotTaken(e); // what was there before is untouched
-    } catch (VirtualMachineError fatal) {
-      return new NodeCommand.StateMachineFailed(index, fatal);
-    }
-  }
-
-  private void writeSnapshot(OutputStream out) throws IOException {
-    guarded(
-        () -> {
-          SessionSnapshot.write(own, out, machine::writeSnapshot);
-          return out;
-        });
-  }
-
-  /** What stands beside the state machine's state belongs to the same entry. */
-  private @Nullable Content capturedOwn() throws IOException {
-    if (own.isNew()) {
-      return null;
-    }
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    own.write(bytes);
-    return bytes::writeTo;
-  }
-
-  /** What the application's code does when its state is written. */
-  private interface Writing<T> {
-    @Nullable T run() throws IOException;
-  }
-
-  /**
-   * @throws IOException also in place of whatever the state machine throws, unless that is fatal:
-   *     its state is as it was
-   */
-  private static <T> @Nullable T guarded(Writing<T> writing) throws IOException {
-    try {
-      return writing.run();
-    } catch (RuntimeException | Error e) {
-      if (isFatal(e)) {
-        throw e;
-      }
-      throw new IOException("the state machine cannot write its state: " + e, e);
-    }
-  }
-
-  /** Null if the state machine cannot write it; then no way leads back to it but a restart. */
-  private byte @Nullable [] written() {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try {
-      writeSnapshot(out);
-      return out.toByteArray();
-    } catch (IOException e) {
-      return null;
-    }
+        : writing.write(appliedIndex, own, beside);
   }
 
   /**
