@@ -3,6 +3,7 @@ package io.pekkoraft.cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.node.Off;
 import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import java.io.IOException;
@@ -39,7 +40,6 @@ import org.slf4j.LoggerFactory;
 final class BackupSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
   private static final String ROOT = "pekko-raft.backup.";
-  private static final String OFF = "off";
   private static final Duration LEAST = Duration.ofSeconds(1);
   private static final Duration MOST_BETWEEN_LOOKS = Duration.ofMinutes(1);
   private static final DateTimeFormatter TIME =
@@ -72,21 +72,21 @@ final class BackupSchedule {
      */
     static Settings of(String cluster, Config config) {
       try {
-        boolean isOff = config.getString(ROOT + "every").equals(OFF);
-        Duration every = isOff ? Duration.ZERO : config.getDuration(ROOT + "every");
+        Duration every = Off.or(Config::getDuration, config, ROOT + "every");
         String directory = config.getString(ROOT + "directory");
         int keep = config.getInt(ROOT + "keep");
-        if (!isOff && every.compareTo(LEAST) < 0) {
+        if (every != null && every.compareTo(LEAST) < 0) {
           throw OperatorException.configuration(ROOT + "every must be a second or more, or off.");
         }
-        if (!isOff && directory.isBlank()) {
+        if (every != null && directory.isBlank()) {
           throw OperatorException.configuration(
               ROOT + "directory is not set: it says where the backups go.");
         }
         if (keep < 1) {
           throw OperatorException.configuration(ROOT + "keep must be 1 or more.");
         }
-        return new Settings(cluster, every, Path.of(directory), keep);
+        return new Settings(
+            cluster, every == null ? Duration.ZERO : every, Path.of(directory), keep);
       } catch (ConfigException wrong) {
         throw OperatorException.configuration("configuration: " + wrong.getMessage());
       }

@@ -7,8 +7,6 @@ import io.pekkoraft.message.Feature;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.SnapshotSettings;
 import io.pekkoraft.rules.AutopilotSettings;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the settings of the protocol from configuration; {@code reference.conf} explains each. */
 public final class SettingsReader {
@@ -50,10 +48,9 @@ public final class SettingsReader {
 
   private static SnapshotSettings snapshots(Config full) {
     String block = PREFIX + "snapshots.";
-    String entries = full.getString(block + "every-entries");
     return new SnapshotSettings(
-        entries.equals("off") ? null : full.getLong(block + "every-entries"),
-        unlessOff(full, block + "every"),
+        Off.or(Config::getLong, full, block + "every-entries"),
+        Off.or(Config::getDuration, full, block + "every"),
         full.getInt(block + "kept"),
         full.getBytes(block + "kept-log-bytes"));
   }
@@ -61,8 +58,8 @@ public final class SettingsReader {
   private static AutopilotSettings autopilot(Config full) {
     String block = PREFIX + "autopilot.";
     return new AutopilotSettings(
-        unlessOff(full, block + "replace-after"),
-        unlessOff(full, block + "remove-after"),
+        Off.or(Config::getDuration, full, block + "replace-after"),
+        Off.or(Config::getDuration, full, block + "remove-after"),
         full.getInt(block + "voters"),
         full.getDuration(block + "promote-after"),
         full.getStringList(block + "preferred-leaders").stream()
@@ -77,10 +74,6 @@ public final class SettingsReader {
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("autopilot.preferred-leaders: " + e.getMessage(), e);
     }
-  }
-
-  private static @Nullable Duration unlessOff(Config config, String key) {
-    return config.getString(key).equals("off") ? null : config.getDuration(key);
   }
 
   /** Whoever has set only the other limit, and lower, has set both. */

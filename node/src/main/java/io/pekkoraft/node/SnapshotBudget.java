@@ -92,10 +92,10 @@ final class SnapshotBudget implements Extension {
   }
 
   private static long rate(Config config, String key, long least) {
-    if (config.getString(key).equals("off")) {
+    Long bytes = Off.or(Config::getBytes, config, key);
+    if (bytes == null) {
       return 0;
     }
-    long bytes = config.getBytes(key);
     if (bytes < least) {
       throw new ConfigException.BadValue(
           config.getValue(key).origin(),
