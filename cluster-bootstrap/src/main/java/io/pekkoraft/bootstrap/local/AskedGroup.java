@@ -89,9 +89,11 @@ record AskedGroup(Map<String, ? extends GroupNode> listed, boolean isOneNode) {
       return "no answer";
     }
     long bytes = member.getLong("snapshotBytes");
-    return bytes > 0
-        ? "lacks " + ((bytes + (1 << 20) - 1) >> 20) + " MiB"
-        : member.getLong("lacks") == 0 ? "has all" : "lacks " + member.getLong("lacks");
+    if (bytes > 0) {
+      return "lacks " + ((bytes + (1 << 20) - 1) >> 20) + " MiB";
+    }
+    long entries = member.getLong("lacks");
+    return entries == 0 ? "has all" : "lacks " + entries + (entries == 1 ? " entry" : " entries");
   }
 
   static Config shown(Reply reply) {

@@ -81,7 +81,7 @@ final class GroupReport {
 
   private void say(String... columns) {
     console.say(
-        String.format(Locale.ROOT, "%-8s %-8s %-14s %-12s %-22s %s", (Object[]) columns)
+        String.format(Locale.ROOT, "%-8s %-8s %-20s %-12s %-22s %s", (Object[]) columns)
             .stripTrailing());
   }
 
