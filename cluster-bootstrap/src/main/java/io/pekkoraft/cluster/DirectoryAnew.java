@@ -98,9 +98,18 @@ final class DirectoryAnew {
       data.files().delete(MARK);
       data.files().syncDirectory();
     } catch (IOException failed) {
-      throw new IOException(
-          into + " is unfinished (" + failed + "): mend that, delete it and begin again", failed);
+      throw unfinished(into, failed.toString(), failed);
+    } catch (OperatorException refused) {
+      if (isEmpty(into)) {
+        throw refused;
+      }
+      throw unfinished(into, refused.getMessage(), refused);
     }
+  }
+
+  private static IOException unfinished(Path into, String why, Exception cause) {
+    return new IOException(
+        into + " is unfinished (" + why + "): mend that, delete it and begin again", cause);
   }
 
   /**

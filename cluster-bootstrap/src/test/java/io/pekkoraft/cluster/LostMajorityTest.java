@@ -159,6 +159,27 @@ class LostMajorityTest {
   }
 
   @Test
+  void a_refusal_after_the_first_file_is_told_with_the_directory_that_is_left() {
+    Path anew = directory.resolve("anew");
+    DirectoryAnew.Content refused =
+        (data, log) -> {
+          Files.createFile(anew.resolve(DataDirectory.GROUP + "orders"));
+          GroupDirectory unused = data.group("orders");
+        };
+    assertThatThrownBy(() -> DirectoryAnew.write(anew, "shop", NodeId.of("a"), () -> 1, refused))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll(anew + " is unfinished", "delete it");
+  }
+
+  @Test
+  void a_refusal_that_leaves_no_file_stays_a_refusal() throws IOException {
+    Path anew = Files.createFile(directory.resolve("file")).resolve("anew");
+    assertThatThrownBy(
+            () -> DirectoryAnew.write(anew, "shop", NodeId.of("a"), () -> 1, (data, log) -> {}))
+        .isInstanceOf(OperatorException.class);
+  }
+
+  @Test
   void what_is_left_is_ranked_and_a_majority_is_told_to_start() throws Exception {
     StoredDataTest.unpack(directory);
     Path a = directory.resolve("a");

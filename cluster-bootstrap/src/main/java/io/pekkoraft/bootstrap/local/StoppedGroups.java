@@ -31,7 +31,9 @@ final class StoppedGroups {
       console.say("nothing was changed: " + refused.getMessage());
       return refused.exitCode() == OperatorException.CONFIGURATION ? WRONG_USE : REFUSED;
     } catch (IOException failed) {
-      console.say("not done: " + failed);
+      // The message of a subclass may be a bare path.
+      boolean isSentence = failed.getClass() == IOException.class;
+      console.say("not done: " + (isSentence ? failed.getMessage() : failed));
       return REFUSED;
     }
   }
