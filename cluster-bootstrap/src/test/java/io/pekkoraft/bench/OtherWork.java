@@ -12,13 +12,13 @@ import java.util.stream.Stream;
  * its children. Known on Linux, from {@code /proc}. Interrupts are left out: most serve the
  * members' own connections and disks.
  */
-final class OtherWork {
+public final class OtherWork {
   private static final Path PROC = Path.of("/proc");
 
   private final long[] start = read();
 
   /** Since this object was made, from 0 to 1; NaN where it is not known. */
-  double share() {
+  public double share() {
     long[] now = read();
     double all = now[0] - start[0];
     return all <= 0 ? Double.NaN : Math.max(0, (now[1] - start[1]) / all);

@@ -15,13 +15,17 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine whose state is a file that only grows, so that a captured state is the length
  * that the file had. A command of four bytes adds the block of that number; any other adds itself.
  *
- * <p>Reports {@code paused AT NANOS}: the time from the beginning of a capture until another thread
- * has it.
+ * <p>Reports {@code paused AT NANOS}: the time from the beginning of a capture until the next
+ * command is applied, or until another thread writes the state if that is sooner. Either alone may
+ * be late for reasons that hold up no command: none comes, or the snapshot's file waits for the
+ * disk.
  */
 class Blocks implements StateMachine {
   static final int BLOCK = 1 << 20;
@@ -30,6 +34,9 @@ class Blocks implements StateMachine {
   private final Path path;
   private FileChannel file;
   private long unflushed;
+
+  /** Of the capture whose pause is not reported yet. */
+  private final AtomicReference<@Nullable Long> pausedAt = new AtomicReference<>();
 
   Blocks(Path path) throws IOException {
     this.path = path;
@@ -53,6 +60,7 @@ class Blocks implements StateMachine {
 
   @Override
   public byte[] apply(long index, byte[] command) {
+    pauseEnds();
     boolean isBlock = command.length == Integer.BYTES;
     try {
       append(ByteBuffer.wrap(isBlock ? block(ByteBuffer.wrap(command).getInt()) : command));
@@ -76,6 +84,7 @@ class Blocks implements StateMachine {
   @Override
   public CapturedState capture() {
     long began = System.nanoTime();
+    pausedAt.set(began);
     Thread applies = Thread.currentThread();
     try {
       long length = file.position();
@@ -83,7 +92,7 @@ class Blocks implements StateMachine {
       return new CapturedState() {
         @Override
         public void writeTo(OutputStream out) throws IOException {
-          Report.say("paused", began, System.nanoTime() - began);
+          pauseEnds();
           if (Thread.currentThread().equals(applies)) {
             throw new IOException("commands wait for the snapshot");
           }
@@ -101,6 +110,13 @@ class Blocks implements StateMachine {
       };
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
+    }
+  }
+
+  private void pauseEnds() {
+    Long began = pausedAt.getAndSet(null);
+    if (began != null) {
+      Report.say("paused", began, System.nanoTime() - began);
     }
   }
 

@@ -3,6 +3,7 @@ package io.pekkoraft.largestate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pekkoraft.bench.OtherWork;
 import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.largestate.LargeGroup.Member;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
 /**
  * Members with 256 MiB of heap have a larger state on disk, and take 5 MB of writes in a second. A
  * new one catches up, and the leader is killed meanwhile. Prints how long writes took, beside
- * {@link BareFlushes}: where those wait, the disk or the machine does.
+ * {@link BareFlushes} and {@link OtherWork}, which show a disk or a machine that is not its own.
  *
  * <p>It needs the machine for itself, and runs only with {@code -Draft.state.mib=N}, 256 or more.
  * The disk needs 25 times that. {@code -Draft.state.other_disk=DIRECTORY} gives the newcomer a disk
@@ -48,6 +49,13 @@ class LargeStateIT {
 
   /** Of writes, and the longest pause for a capture; in ms. */
   private record Times(double median, double p99, double pause) {}
+
+  /** A measurement, which begins when this is made. */
+  private record Phase(String name, long sinceNanos, OtherWork others) {
+    Phase(String name) {
+      this(name, System.nanoTime(), new OtherWork());
+    }
+  }
 
   private final ExpectedState expected = new ExpectedState();
 
@@ -81,11 +89,9 @@ class LargeStateIT {
   void the_leader_writes_a_snapshot_beside_commands() throws Exception {
     try (LargeGroup group = new LargeGroup(directory, ofNewcomer, StateKind.CAPTURED, "256m")) {
       Times unused = beginQuietly(group, StateKind.CAPTURED);
-      long began = System.nanoTime();
+      Phase writing = new Phase("a snapshot of the leader");
       group.leader().snapshot();
-      assertThat(print(group, "a snapshot of the leader", began).pause())
-          .isPositive()
-          .isLessThanOrEqualTo(50);
+      assertThat(print(group, writing).pause()).isPositive().isLessThanOrEqualTo(50);
     }
   }
 
@@ -128,9 +134,9 @@ class LargeStateIT {
     snapshots(group);
     group.write(true);
     Board.elapse(QUIET); // for the compilers
-    long began = System.nanoTime();
+    Phase phase = new Phase(kind + ", quiet");
     Board.elapse(QUIET);
-    Times quiet = print(group, kind + ", quiet", began);
+    Times quiet = print(group, phase);
     assertThat(quiet.median())
         .as("the links are slow")
         .isGreaterThan((double) LargeGroup.ROUND_TRIP.toMillis());
@@ -143,9 +149,9 @@ class LargeStateIT {
       Times quiet = beginQuietly(group, kind);
       group.newcomer.start();
       group.write(true); // answered when its JVM has started
-      long joined = System.nanoTime();
+      Phase phase = new Phase(kind + ", catching up");
       catchUp(group);
-      Times catchingUp = print(group, kind + ", catching up", joined);
+      Times catchingUp = print(group, phase);
 
       group.write(false);
       group.newcomer.kill();
@@ -187,14 +193,15 @@ class LargeStateIT {
     }
   }
 
-  private static Times print(LargeGroup group, String phase, long sinceNanos) throws Exception {
+  private static Times print(LargeGroup group, Phase phase) throws Exception {
+    long sinceNanos = phase.sinceNanos();
     double[] written = millis(group.reports("written"), sinceNanos);
     double[] paused = millis(group.reports("paused"), sinceNanos);
     System.out.printf(
         Locale.ROOT,
-        "%s: %.0f s, term %d, %d writes, %d failed; p50 %.1f ms, p99 %.1f, longest %.0f;"
-            + " %d captures, longest pause %.1f ms; p99 of a bare flush %.1f ms%n",
-        phase,
+        "%s: %.0f s, term %d, %d writes, %d failed; p50 %.1f ms, p99 %.1f, longest %.0f; %d"
+            + " captures, longest pause %.1f ms; p99 of a bare flush %.1f ms; other work %.0f %%%n",
+        phase.name(),
         (System.nanoTime() - sinceNanos) / 1e9,
         group.leader().status().term(),
         written.length,
@@ -204,7 +211,8 @@ class LargeStateIT {
         quantile(written, 1),
         paused.length,
         quantile(paused, 1),
-        quantile(millis(group.reports("flushed"), sinceNanos), 0.99));
+        quantile(millis(group.reports("flushed"), sinceNanos), 0.99),
+        100 * phase.others().share());
     return new Times(quantile(written, 0.5), quantile(written, 0.99), quantile(paused, 1));
   }
 
