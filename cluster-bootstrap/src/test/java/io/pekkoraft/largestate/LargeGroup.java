@@ -33,6 +33,10 @@ final class LargeGroup implements AutoCloseable {
   /** The newcomer would have cores of its own: here it gets what the founders leave. */
   private static final List<String> YIELDING = List.of("nice", "-n", "10");
 
+  /** A collection stops all links for tens of ms: there is room for a whole run without one. */
+  private static final List<String> UNCOLLECTED =
+      List.of("-XX:+UseSerialGC", "-Xms512m", "-Xmx512m", "-Xmn448m", "-XX:+AlwaysPreTouch");
+
   record Status(boolean leads, boolean votes, long term, long first, long last, long applied) {}
 
   /** Of the state as a snapshot has it. */
@@ -69,7 +73,7 @@ final class LargeGroup implements AutoCloseable {
     this.links =
         ChildProcess.start(
             List.of(),
-            List.of("-XX:+UseSerialGC", "-Xms256m"),
+            UNCOLLECTED,
             DelayedPort.class,
             all().map(member -> member.delayedPort + ":" + member.lanePort).toList(),
             directory.resolve("links.log"),
