@@ -109,6 +109,8 @@ final class Newcomers {
     if (outcome instanceof Refused refused) {
       why = refused.explanation();
       listener.answered(newcomer, why, refused.why() == Refusal.STILL_RUNS);
+    } else if (outcome instanceof MembershipOutcome.Unknown unknown) {
+      why = unknown.reason();
     }
     String answer =
         "'%s' at %s %s"

@@ -101,7 +101,7 @@ final class MembershipChange {
     Asked next = new Asked(request, node.monotonicNanos(), attendance.ranNanos());
     for (Asked other : asked) {
       if (!other.request.isDone() && other.isForTheSame(next.members)) {
-        other.request.complete(new Outcome.Indeterminate("the same was asked for again"));
+        other.request.complete(new Outcome.Indeterminate("the change is still under way"));
         next.sinceNanos = other.sinceNanos;
         next.sinceRanNanos = other.sinceRanNanos;
       }

@@ -329,8 +329,11 @@ public final class NodeContext {
       return "this member was removed from the group; it can be started as a newcomer, with an"
           + " empty data directory";
     }
-    return state.configuration().has(self(), identity.incarnation())
-        ? ""
+    if (state.configuration().has(self(), identity.incarnation())) {
+      return "";
+    }
+    return fetch.isUnderWay()
+        ? "this node is joining, and fetches a snapshot first"
         : "this node is no member of the group";
   }
 

@@ -72,6 +72,10 @@ final class SnapshotFetch {
     this.questionNanos = node.monotonicNanos() - node.settings().electionTimeoutNanos();
   }
 
+  boolean isUnderWay() {
+    return source != null;
+  }
+
   /** The leader says that this member needs a snapshot, and who has one. */
   void ordered(FetchSnapshot order) {
     sources = order.from();

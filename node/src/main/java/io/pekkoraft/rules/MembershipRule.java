@@ -172,6 +172,7 @@ public final class MembershipRule {
         ? new Append(next)
         : new Wait(
             Refusal.NOT_CAUGHT_UP,
-            behind + " have not caught up; they go on as learners. Ask again for the same");
+            behind
+                + " have not caught up; they go on as learners, and the request can be repeated");
   }
 }

@@ -109,6 +109,16 @@ class SnapshotFetchTest {
   }
 
   @Test
+  void a_newcomer_that_fetches_does_not_say_that_it_is_no_member() {
+    RoleUnderTest newcomer =
+        RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "b", "c"), 2);
+    newcomer.from(C, new Heartbeat(2, 0, newcomer.ports.now, 0));
+    assertThat(newcomer.runtime.noMember()).contains("no member");
+    newcomer.from(C, new FetchSnapshot(2, SNAPSHOT.position(), B_THEN_C));
+    assertThat(newcomer.runtime.noMember()).contains("fetches a snapshot");
+  }
+
+  @Test
   void several_parts_are_on_their_way_at_once() {
     order(C, 2);
     askedOf(B);
