@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -145,6 +146,13 @@ public final class BackedUpGroups {
                   backup.file()));
     }
     return lines;
+  }
+
+  /** Where {@link #restore} would keep the present data directory; empty if there is none. */
+  public static Optional<Path> kept(Path into) throws IOException {
+    return DirectoryAnew.isEmpty(into)
+        ? Optional.empty()
+        : Optional.of(new DirectoryAnew(into).kept());
   }
 
   /**

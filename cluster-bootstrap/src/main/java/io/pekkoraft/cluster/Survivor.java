@@ -128,7 +128,7 @@ final class Survivor implements AutoCloseable {
     try {
       files = DirectoryStorage.openExisting(path);
     } catch (DirectoryInUseException used) {
-      throw OperatorException.configuration(path + " is in use: stop that process first");
+      throw OperatorException.refused(path + " is in use: stop that process first");
     } catch (NoSuchFileException missing) {
       throw OperatorException.configuration(path + " does not exist");
     }

@@ -82,7 +82,8 @@ class BackupTest {
       assertThat(restore(1, file, "--into", systems.data("a"), "--id", "a"))
           .contains("is not empty. With --replace", "a.kept-1");
       assertThat(restore(0, file, "--into", systems.data("a"), "--id", "a", "--replace"))
-          .contains("group 'counter' of 20", "entries to " + index, "done: start 'a'");
+          .contains("group 'counter' of 20", "entries to " + index, "done: start 'a'")
+          .contains("is kept as " + directory.resolve("a.kept-1"));
       assertThat(directory.resolve("a.kept-1")).isDirectory();
 
       RaftGroup again = start(systems, "a", "");

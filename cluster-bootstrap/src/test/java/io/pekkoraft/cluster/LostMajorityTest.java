@@ -101,7 +101,11 @@ class LostMajorityTest {
         assertThat(Systems.count(a.counter(), "order " + i)).isEqualTo(i);
       }
       long token = a.token();
-      assertThatThrownBy(() -> look(systems.data("a"))).hasMessageContaining("is in use");
+      assertThatThrownBy(() -> look(systems.data("a")))
+          .hasMessageContaining("is in use")
+          .isInstanceOfSatisfying(
+              OperatorException.class,
+              refused -> assertThat(refused.exitCode()).isEqualTo(OperatorException.REFUSED));
       List.of("c", "b", "a").forEach(systems::kill);
       Files.move(systems.data("b"), directory.resolve("lost"));
       Map<String, String> before = contents(systems.data("a"));

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Begins groups anew with the states that backups have of them: {@code bin/raft restore}. */
@@ -44,8 +45,10 @@ public final class RestoreTool {
     NodeId node = NodeId.of(arguments.value(ID));
     BackedUpGroups groups = BackedUpGroups.of(backups, why -> console.say("passed over: " + why));
     groups.describe().forEach(console::say);
+    Optional<Path> kept = BackedUpGroups.kept(into);
     groups.restore(
         node, arguments.value(CLUSTER), into, arguments.has(REPLACE), new SecureRandom()::nextLong);
+    kept.ifPresent(before -> console.say("the data directory before is kept as " + before));
     console.say(
         "done: start '%s' with %s as its data directory. It leads at once, alone; the others join"
                 .formatted(node, into)
