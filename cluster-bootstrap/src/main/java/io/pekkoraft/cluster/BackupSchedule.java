@@ -172,7 +172,7 @@ final class BackupSchedule {
       Instant now = Instant.EPOCH.plus(timeOfDayMicros.getAsLong(), ChronoUnit.MICROS);
       Path file = file(name, now);
       Path before = file(name, now.minus(settings.every()));
-      List<Path> present = files(name, BackedUpGroups.SUFFIX);
+      List<Path> present = files(name);
       requireOwn(present);
       boolean isThere =
           present.stream().anyMatch(one -> one.compareTo(before) > 0 && one.compareTo(file) <= 0);
@@ -214,10 +214,14 @@ final class BackupSchedule {
     return settings.directory().resolve(group + "-" + TIME.format(time) + BackedUpGroups.SUFFIX);
   }
 
+  /** Of the files of a group, as a regular expression. */
+  private static String names(String group) {
+    return Pattern.quote(group) + "-\\d{8}T\\d{6}Z" + Pattern.quote(BackedUpGroups.SUFFIX);
+  }
+
   /** Those of a group that were written by a schedule, the newest last. */
-  private List<Path> files(String group, String suffix) throws IOException {
-    Pattern ofGroup =
-        Pattern.compile(Pattern.quote(group) + "-\\d{8}T\\d{6}Z" + Pattern.quote(suffix));
+  private List<Path> files(String group) throws IOException {
+    Pattern ofGroup = Pattern.compile(names(group));
     try (Stream<Path> files = Files.list(settings.directory())) {
       return files
           .filter(file -> ofGroup.matcher(file.getFileName().toString()).matches())
@@ -230,10 +234,8 @@ final class BackupSchedule {
 
   private void deleteOld(String group) {
     try {
-      for (Path broken : files(group, BackedUpGroups.SUFFIX + BackupFile.UNFINISHED)) {
-        Files.deleteIfExists(broken); // by the end of a process
-      }
-      List<Path> present = files(group, BackedUpGroups.SUFFIX);
+      BackupFile.deleteUnfinished(settings.directory(), names(group));
+      List<Path> present = files(group);
       for (Path old : present.subList(0, Math.max(0, present.size() - settings.keep()))) {
         Files.deleteIfExists(old);
       }

@@ -158,7 +158,7 @@ public final class DirectoryStorage implements Storage {
   }
 
   /** Creates an empty file that nobody else may read. */
-  public static void createOwnerOnly(Path file) throws IOException {
+  static void createOwnerOnly(Path file) throws IOException {
     Files.createFile(file, OWNER_ONLY_FILE);
   }
 

@@ -9,15 +9,18 @@ import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * Backups of a group's state, as files ({@code docs/format.md}, "Backups"). One has its name only
@@ -25,7 +28,7 @@ import java.util.Objects;
  */
 public final class BackupFile {
   /** Ends the name of a backup while it is written. */
-  public static final String UNFINISHED = ".part";
+  private static final String UNFINISHED = ".part";
 
   private static final int BUFFER = 256 << 10;
 
@@ -41,7 +44,8 @@ public final class BackupFile {
   }
 
   /**
-   * Writes a backup to a file that does not exist yet, and reads it again. Blocks.
+   * Writes a backup to a file that does not exist yet, and reads it again. Blocks. Of two that are
+   * written to one name at once the earlier one fails.
    *
    * @param backup the bytes; not closed
    * @throws IOException if they are no whole backup, or cannot be written; there is no file then
@@ -51,27 +55,61 @@ public final class BackupFile {
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       throw new IOException(file + " exists already");
     }
-    Path unfinished = target.resolveSibling(target.getFileName() + UNFINISHED);
-    Files.deleteIfExists(unfinished);
+    Path directory = Objects.requireNonNull(target.getParent());
+    if (!Files.isDirectory(directory)) {
+      throw new IOException("there is no directory " + directory);
+    }
+    String name = String.valueOf(target.getFileName());
+    deleteUnfinished(directory, Pattern.quote(name));
+    // For its owner alone, and under a name that no other writer has.
+    Path unfinished = Files.createTempFile(directory, name + ".", UNFINISHED);
+    BackupHeader header;
     try {
-      DirectoryStorage.createOwnerOnly(unfinished);
-      try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE);
-          OutputStream out = Channels.newOutputStream(channel)) {
-        byte[] piece = new byte[SnapshotWriter.MOST_UNFLUSHED];
-        for (int count; (count = backup.readNBytes(piece, 0, piece.length)) > 0; ) {
-          out.write(piece, 0, count);
-          channel.force(false);
-        }
-        channel.force(true);
+      write(backup, unfinished);
+      header = verify(unfinished, file.toString());
+      Files.move(unfinished, target);
+    } catch (FileAlreadyExistsException meanwhile) {
+      throw new IOException(file + " exists already", meanwhile);
+    } catch (IOException failed) {
+      if (Files.notExists(unfinished)) {
+        throw new IOException(
+            unfinished + " was deleted, perhaps by another backup to " + file, failed);
       }
-      BackupHeader header = verify(unfinished, file.toString());
-      Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
-      DirectoryStorage.sync(Objects.requireNonNull(target.getParent()));
-      return header;
-    } catch (NoSuchFileException noDirectory) {
-      throw new IOException("there is no directory " + target.getParent(), noDirectory);
+      throw failed;
     } finally {
       Files.deleteIfExists(unfinished);
+    }
+    DirectoryStorage.sync(directory);
+    return header;
+  }
+
+  private static void write(InputStream backup, Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
+        OutputStream out = Channels.newOutputStream(channel)) {
+      byte[] piece = new byte[SnapshotWriter.MOST_UNFLUSHED];
+      for (int count; (count = backup.readNBytes(piece, 0, piece.length)) > 0; ) {
+        out.write(piece, 0, count);
+        channel.force(false);
+      }
+      channel.force(true);
+    }
+  }
+
+  /**
+   * Deletes the unfinished files of some backups, as the end of a process leaves them.
+   *
+   * @param names of the backups, as a regular expression
+   */
+  public static void deleteUnfinished(Path directory, String names) throws IOException {
+    Pattern unfinished = Pattern.compile(names + "(\\.\\d+)?" + Pattern.quote(UNFINISHED));
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        if (unfinished.matcher(String.valueOf(file.getFileName())).matches()) {
+          Files.deleteIfExists(file);
+        }
+      }
+    } catch (AccessDeniedException onlyToWrite) {
+      // They stay, and are in nobody's way.
     }
   }
 

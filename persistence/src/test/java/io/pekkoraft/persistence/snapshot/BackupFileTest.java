@@ -8,6 +8,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.persistence.file.DurableText;
 import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -15,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +108,59 @@ class BackupFileTest {
     Path later = file(text.getBytes(UTF_8));
     assertThatThrownBy(() -> BackupFile.verify(later))
         .hasMessageEndingWith("has format 2, and this version reads format 1: use a newer one");
+  }
+
+  /** Gives the bytes, and has something done when they are written. */
+  private static InputStream followedBy(byte[] bytes, Runnable written) {
+    return new FilterInputStream(new ByteArrayInputStream(bytes)) {
+      @Override
+      public int readNBytes(byte[] into, int offset, int length) throws IOException {
+        if (available() == 0) {
+          written.run();
+        }
+        return super.readNBytes(into, offset, length);
+      }
+    };
+  }
+
+  @Test
+  void of_two_backups_to_one_name_none_takes_the_file_of_the_other() throws Exception {
+    Path file = directory.resolve("kv.backup");
+    Semaphore secondHasWritten = new Semaphore(0);
+    Semaphore firstHasEnded = new Semaphore(0);
+    InputStream second =
+        followedBy(
+            bytes(),
+            () -> {
+              secondHasWritten.release();
+              firstHasEnded.acquireUninterruptibly();
+            });
+    FutureTask<BackupHeader> saving = new FutureTask<>(() -> BackupFile.save(second, file));
+    InputStream first =
+        followedBy(
+            bytes(),
+            () -> {
+              new Thread(saving).start();
+              secondHasWritten.acquireUninterruptibly();
+            });
+    try {
+      assertThatThrownBy(() -> BackupFile.save(first, file)).hasMessageContaining("another backup");
+    } finally {
+      firstHasEnded.release();
+    }
+    assertThat(saving.get()).isEqualTo(BackupFile.verify(file));
+    try (Stream<Path> files = Files.list(directory)) {
+      assertThat(files).containsExactly(file);
+    }
+  }
+
+  @Test
+  void a_file_that_appears_meanwhile_stays() throws IOException {
+    Path other = Files.writeString(directory.resolve("other"), "mine");
+    Path file = directory.resolve("kv.backup");
+    InputStream backup = followedBy(bytes(), () -> other.toFile().renameTo(file.toFile()));
+    assertThatThrownBy(() -> BackupFile.save(backup, file)).hasMessageEndingWith("exists already");
+    assertThat(file).hasContent("mine");
   }
 
   @Test
