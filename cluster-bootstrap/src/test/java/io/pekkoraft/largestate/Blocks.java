@@ -15,7 +15,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +22,7 @@ import org.jspecify.annotations.Nullable;
  * that the file had. A command of four bytes adds the block of that number; any other adds itself.
  *
  * <p>Reports {@code paused AT NANOS}: the time from the beginning of a capture until the next
- * command is applied, or until another thread writes the state if that is sooner. Either alone may
- * be late for reasons that hold up no command: none comes, or the snapshot's file waits for the
- * disk.
+ * command is applied. That is an upper bound: it includes the wait for that command.
  */
 class Blocks implements StateMachine {
   static final int BLOCK = 1 << 20;
@@ -36,7 +33,7 @@ class Blocks implements StateMachine {
   private long unflushed;
 
   /** Of the capture whose pause is not reported yet. */
-  private final AtomicReference<@Nullable Long> pausedAt = new AtomicReference<>();
+  private @Nullable Long pausedAt;
 
   Blocks(Path path) throws IOException {
     this.path = path;
@@ -83,8 +80,9 @@ class Blocks implements StateMachine {
 
   @Override
   public CapturedState capture() {
-    long began = System.nanoTime();
-    pausedAt.set(began);
+    if (pausedAt == null) {
+      pausedAt = System.nanoTime();
+    }
     Thread applies = Thread.currentThread();
     try {
       long length = file.position();
@@ -92,7 +90,6 @@ class Blocks implements StateMachine {
       return new CapturedState() {
         @Override
         public void writeTo(OutputStream out) throws IOException {
-          pauseEnds();
           if (Thread.currentThread().equals(applies)) {
             throw new IOException("commands wait for the snapshot");
           }
@@ -114,9 +111,9 @@ class Blocks implements StateMachine {
   }
 
   private void pauseEnds() {
-    Long began = pausedAt.getAndSet(null);
-    if (began != null) {
-      Report.say("paused", began, System.nanoTime() - began);
+    if (pausedAt != null) {
+      Report.say("paused", pausedAt, System.nanoTime() - pausedAt);
+      pausedAt = null;
     }
   }
 

@@ -163,6 +163,9 @@ class LargeStateIT {
           .as("p99 while it catches up")
           .isLessThanOrEqualTo(2 * quiet.p99());
       assertThat(catchingUp.pause()).as("the longest pause of apply").isLessThanOrEqualTo(50);
+      if (kind == StateKind.DURABLE) {
+        assertThat(catchingUp.pause()).as("the sender has captured its state").isPositive();
+      }
     }
   }
 
