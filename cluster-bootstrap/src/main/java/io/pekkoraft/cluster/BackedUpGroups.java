@@ -150,7 +150,7 @@ public final class BackedUpGroups {
 
   /** Where {@link #restore} would keep the present data directory; empty if there is none. */
   public static Optional<Path> kept(Path into) throws IOException {
-    return DirectoryAnew.isEmpty(into)
+    return DirectoryAnew.isEmpty(LocalDirectory.requireUnambiguous(into))
         ? Optional.empty()
         : Optional.of(new DirectoryAnew(into).kept());
   }
@@ -169,27 +169,28 @@ public final class BackedUpGroups {
    */
   public void restore(NodeId node, String cluster, Path into, boolean replaces, LongSupplier random)
       throws IOException {
-    DirectoryAnew directory = new DirectoryAnew(into);
-    if (!Files.exists(into)) {
+    Path path = LocalDirectory.requireUnambiguous(into);
+    DirectoryAnew directory = new DirectoryAnew(path);
+    if (!Files.exists(path)) {
       directory.replace(anew -> write(node, cluster, anew, random));
       return;
     }
-    if (DirectoryAnew.isEmpty(into)) { // it may be a volume
-      write(node, cluster, into, random);
+    if (DirectoryAnew.isEmpty(path)) { // it may be a volume
+      write(node, cluster, path, random);
       return;
     }
     if (!replaces) {
       throw OperatorException.refused(
-          into
+          path
               + " is not empty. With --replace a new data directory takes its place, and it is kept"
               + " as "
               + directory.kept());
     }
     DirectoryStorage present;
     try {
-      present = DirectoryStorage.openExisting(into);
+      present = DirectoryStorage.openExisting(path);
     } catch (DirectoryInUseException used) {
-      throw OperatorException.refused(into + " is in use: stop that process first");
+      throw OperatorException.refused(path + " is in use: stop that process first");
     }
     try {
       directory.requireMovable();

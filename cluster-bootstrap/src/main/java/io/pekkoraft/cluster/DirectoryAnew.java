@@ -38,7 +38,7 @@ final class DirectoryAnew {
   }
 
   DirectoryAnew(Path directory) {
-    this.directory = directory.toAbsolutePath().normalize();
+    this.directory = LocalDirectory.requireUnambiguous(directory);
   }
 
   private Path beside(String suffix) {
@@ -87,23 +87,30 @@ final class DirectoryAnew {
    */
   static void write(Path into, String cluster, NodeId node, LongSupplier random, Content content)
       throws IOException {
-    requireEmpty(into);
+    Path directory = LocalDirectory.requireUnambiguous(into);
+    requireEmpty(directory);
     try (DataDirectory data =
-        DataDirectory.open(new DirectoryStorageProvider(), into, cluster, node, random)) {
+        DataDirectory.open(new DirectoryStorageProvider(), directory, cluster, node, random)) {
+      if (Files.exists(directory.resolve(StoreDirectories.JOURNAL))) {
+        throw notEmpty(directory); // another run was quicker
+      }
+      fill(data, content);
+    }
+  }
+
+  private static void fill(DataDirectory data, Content content) throws IOException {
+    try {
       data.files().create(MARK).close();
       data.files().syncDirectory();
-      try (OfflineLog log = OfflineLog.create(into.resolve(StoreDirectories.JOURNAL))) {
+      try (OfflineLog log = OfflineLog.create(data.path().resolve(StoreDirectories.JOURNAL))) {
         content.write(data, log);
       }
       data.files().delete(MARK);
       data.files().syncDirectory();
     } catch (IOException failed) {
-      throw unfinished(into, failed.toString(), failed);
+      throw unfinished(data.path(), failed.toString(), failed);
     } catch (OperatorException refused) {
-      if (isEmpty(into)) {
-        throw refused;
-      }
-      throw unfinished(into, refused.getMessage(), refused);
+      throw unfinished(data.path(), refused.getMessage(), refused);
     }
   }
 
@@ -132,17 +139,27 @@ final class DirectoryAnew {
       throw OperatorException.refused(directory + " is a file: name a directory");
     }
     try (Stream<Path> files = Files.list(directory)) {
-      return files.allMatch(file -> file.endsWith(LocalDirectory.OF_VOLUME));
+      return files.allMatch(LocalDirectory::mayPrecedeIdentity);
     }
   }
 
   /**
    * @throws OperatorException if there is something in it
    */
-  private static void requireEmpty(Path into) throws IOException {
-    if (!isEmpty(into)) {
-      throw OperatorException.configuration(
-          into + " is not empty. If a start anew was cut short, delete it and begin again");
+  static void requireEmpty(Path directory) throws IOException {
+    if (!isEmpty(directory)) {
+      throw notEmpty(directory);
     }
+  }
+
+  private static OperatorException notEmpty(Path directory) {
+    boolean isUnfinished =
+        Files.exists(directory.resolve(MARK)) || directory.toString().endsWith(UNFINISHED);
+    return OperatorException.configuration(
+        directory
+            + (isUnfinished
+                ? " is unfinished. Unless another recover or restore is writing it, delete it and"
+                    + " begin again"
+                : " is not empty: name a new directory"));
   }
 }

@@ -37,7 +37,7 @@ final class LocalDirectory {
           StoreDirectories.DESCRIPTORS);
 
   /** What a new file system has in it. */
-  static final String OF_VOLUME = "lost+found";
+  private static final String OF_VOLUME = "lost+found";
 
   /** What may stand in a directory whose IDENTITY was not finished, or that is a mount point. */
   private static final Set<String> MAY_PRECEDE_IDENTITY =
@@ -187,13 +187,15 @@ final class LocalDirectory {
     }
   }
 
+  /** Whether a directory with this file in it still counts as empty. */
+  static boolean mayPrecedeIdentity(Path file) {
+    return MAY_PRECEDE_IDENTITY.contains(String.valueOf(file.getFileName()));
+  }
+
   private static void refuseForeignContent(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       @Nullable Path foreign =
-          files
-              .filter(file -> !MAY_PRECEDE_IDENTITY.contains(String.valueOf(file.getFileName())))
-              .findFirst()
-              .orElse(null);
+          files.filter(file -> !mayPrecedeIdentity(file)).findFirst().orElse(null);
       if (foreign != null) {
         throw DataDirectory.refuse(
             directory,

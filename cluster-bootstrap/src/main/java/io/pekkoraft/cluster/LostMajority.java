@@ -136,6 +136,15 @@ public final class LostMajority implements AutoCloseable {
     inPlace().requireMovable();
   }
 
+  /**
+   * May be called before {@link #startAnew}.
+   *
+   * @throws OperatorException if the new data directory cannot be there
+   */
+  public static void requireEmpty(Path into) throws IOException {
+    DirectoryAnew.requireEmpty(LocalDirectory.requireUnambiguous(into));
+  }
+
   private DirectoryAnew inPlace() {
     return new DirectoryAnew(directory());
   }
@@ -161,7 +170,7 @@ public final class LostMajority implements AutoCloseable {
           for (LostGroup group : groups) {
             group.startAnew(data.group(group.name()), log, random.getAsLong());
           }
-          keepOthers(into, log);
+          keepOthers(data.path(), log);
         });
   }
 

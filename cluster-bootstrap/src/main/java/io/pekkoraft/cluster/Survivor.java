@@ -123,7 +123,7 @@ final class Survivor implements AutoCloseable {
    * @throws IOException if it cannot be read
    */
   static Survivor open(Path directory, PrintStream err) throws IOException {
-    Path path = directory.toAbsolutePath().normalize();
+    Path path = LocalDirectory.requireUnambiguous(directory);
     DirectoryStorage files;
     try {
       files = DirectoryStorage.openExisting(path);

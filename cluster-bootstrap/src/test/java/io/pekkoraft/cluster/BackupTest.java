@@ -77,6 +77,11 @@ class BackupTest {
       assertThat(Systems.count(a, "order 4")).isEqualTo(4);
       assertThat(restore(1, file, "--into", systems.data("a"), "--id", "a", "--replace"))
           .contains("is in use: stop that process first");
+      assertThat(restore(1, file, "--into", directory.resolve("none/../a"), "--id", "a"))
+          .contains("is not empty");
+      Path link = Files.createSymbolicLink(directory.resolve("link"), systems.data("b"));
+      assertThat(restore(2, file, "--into", link.resolve("../a"), "--id", "a", "--replace"))
+          .contains("behind a symbolic link");
       List.of("a", "b").forEach(systems::kill);
 
       assertThat(restore(1, file, "--into", systems.data("a"), "--id", "a"))
@@ -171,7 +176,7 @@ class BackupTest {
               () -> Map.of("counter", a),
               (group, reason) -> {},
               micros::get);
-      Files.createFile(backups.resolve("counter-20241003T000000Z.backup.part"));
+      Files.createFile(backups.resolve("counter-20241003T000000Z.backup.17.part"));
       List<Path> written = new ArrayList<>();
       for (int i = 0; i < 6; i++) {
         schedule.look().toCompletableFuture().join();

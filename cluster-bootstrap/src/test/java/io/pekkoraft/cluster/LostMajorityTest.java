@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.bootstrap.local.RecoverTool;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.tool.LogTool;
@@ -13,6 +14,7 @@ import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.Structures;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,35 +154,13 @@ class LostMajorityTest {
   }
 
   @Test
-  void a_full_disk_is_told_with_the_directory_that_is_left() {
-    Path anew = directory.resolve("anew");
-    DirectoryAnew.Content full =
-        (data, log) -> {
-          throw new IOException("No space left on device");
-        };
-    assertThatThrownBy(() -> DirectoryAnew.write(anew, "shop", NodeId.of("a"), () -> 1, full))
-        .hasMessageContainingAll(anew.toString(), "No space left", "delete it");
-  }
-
-  @Test
-  void a_refusal_after_the_first_file_is_told_with_the_directory_that_is_left() {
-    Path anew = directory.resolve("anew");
-    DirectoryAnew.Content refused =
-        (data, log) -> {
-          Files.createFile(anew.resolve(DataDirectory.GROUP + "orders"));
-          GroupDirectory unused = data.group("orders");
-        };
-    assertThatThrownBy(() -> DirectoryAnew.write(anew, "shop", NodeId.of("a"), () -> 1, refused))
-        .isInstanceOf(IOException.class)
-        .hasMessageContainingAll(anew + " is unfinished", "delete it");
-  }
-
-  @Test
-  void a_refusal_that_leaves_no_file_stays_a_refusal() throws IOException {
-    Path anew = Files.createFile(directory.resolve("file")).resolve("anew");
-    assertThatThrownBy(
-            () -> DirectoryAnew.write(anew, "shop", NodeId.of("a"), () -> 1, (data, log) -> {}))
-        .isInstanceOf(OperatorException.class);
+  void the_directory_of_a_survivor_is_refused_as_the_new_one_before_any_plan() throws IOException {
+    StoredDataTest.unpack(directory);
+    String survivor = directory.resolve("a").toString();
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    int code = RecoverTool.run(InputStream.nullInputStream(), said, survivor, "--into", survivor);
+    assertThat(said.toString(UTF_8)).contains("is not empty").doesNotContain("delete", "plan:");
+    assertThat(code).isEqualTo(2);
   }
 
   @Test

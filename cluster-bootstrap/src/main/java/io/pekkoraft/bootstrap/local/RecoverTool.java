@@ -49,8 +49,10 @@ public final class RecoverTool {
           "name the data directory of the process that is to go on, then those of other survivors,"
               + " or copies of them");
     }
-    Path target =
-        arguments.has(INTO) ? Path.of(arguments.value(INTO)).toAbsolutePath().normalize() : null;
+    Path target = arguments.has(INTO) ? Path.of(arguments.value(INTO)).toAbsolutePath() : null;
+    if (target != null) {
+      LostMajority.requireEmpty(target);
+    }
     try (LostMajority lost = LostMajority.of(directories, err)) {
       if (target == null) {
         lost.requireMovable();
