@@ -196,6 +196,9 @@ final class LogChecks {
     if (same < w.lastIndex && !startedAnew) {
       truncated(node, w, same);
     }
+    if (startedAnew && base < w.lastIndex) {
+      simulation.counters().add(Counters.Kind.SNAPSHOT_OVER_TAIL);
+    }
     setBase(w, log);
     for (long i = Math.max(same, base) + 1; i <= log.lastIndex(); i++) {
       LogEntry entry = log.entry(i);

@@ -132,6 +132,7 @@ final class FaultModel {
           Kind.STATE_HELD,
           Kind.STATE_OLDER,
           Kind.SNAPSHOT_INSTALLED,
+          Kind.SNAPSHOT_OVER_TAIL,
           Kind.FETCH_FROM_FOLLOWER,
           Kind.MANY_PARTS_RECEIVED,
           Kind.HINDERED_BY_APPLYING,

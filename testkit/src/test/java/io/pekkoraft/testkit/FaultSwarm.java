@@ -134,9 +134,10 @@ public final class FaultSwarm {
       new PartialPartition(simulation, plan.seed()).check();
     }
     checkCopies();
+    // A new phase comes last, so that whatever a seed stood for before stays the same.
+    new DeposedLeader(simulation, plan.seed()).check();
   }
 
-  /** Last, so that whatever a seed stood for before stays the same. */
   private void checkCopies() {
     world.calm();
     if (!plan.readmits() && !simulation.hasWitnesses()) {

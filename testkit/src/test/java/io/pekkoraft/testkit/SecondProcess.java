@@ -1,7 +1,6 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.log.Configuration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,16 +17,18 @@ final class SecondProcess {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final Simulation simulation;
+  private final Serving serving;
   private final SplittableRandom random;
 
   SecondProcess(Simulation simulation, long seed) {
     this.simulation = simulation;
+    this.serving = new Serving(simulation);
     this.random = new SplittableRandom(seed * 31);
   }
 
   /** Nothing else may be wrong. */
   void check() {
-    List<SimulatedNode> able = simulation.nodes().stream().filter(this::isSpare).toList();
+    List<SimulatedNode> able = simulation.nodes().stream().filter(serving::isSpare).toList();
     if (able.isEmpty()) {
       return;
     }
@@ -35,7 +36,7 @@ final class SecondProcess {
     CopiedMembers copies = simulation.network().copies();
     SimulatedNode copy = copies.copy(member);
     List<SimulatedNode> others = new ArrayList<>(simulation.nodes());
-    others.removeIf(other -> other == member || !serves(other));
+    others.removeIf(other -> other == member || !serving.serves(other));
     int first = random.nextInt(others.size());
     for (int i = 0; i < others.size(); i++) {
       copies.route(others.get(i), i == first || random.nextInt(3) == 0 ? copy : member);
@@ -55,23 +56,6 @@ final class SecondProcess {
     simulation.elapse(SECOND.multipliedBy(3));
     must(() -> !member.knowsItsLoss());
     simulation.counters().add(Counters.Kind.SECOND_PROCESS);
-  }
-
-  private boolean serves(SimulatedNode node) {
-    Configuration now = simulation.configuration();
-    return now.isVoter(node.id())
-        && now.has(node.id(), node.incarnation())
-        && node.isRunning()
-        && !node.isOut()
-        && !simulation.invariants().hasFailed(node);
-  }
-
-  /** Whether the others are a majority. */
-  private boolean isSpare(SimulatedNode node) {
-    Configuration now = simulation.configuration();
-    return !now.isJoint()
-        && serves(node)
-        && Quorums.isMajority(now, id -> !id.equals(node.id()) && serves(simulation.node(id)));
   }
 
   private void commit(List<SimulatedNode> at) {

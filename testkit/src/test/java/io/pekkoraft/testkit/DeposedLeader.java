@@ -1,0 +1,66 @@
+package io.pekkoraft.testkit;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * A leader is cut off and takes many small commands. The others commit a few large ones, and drop
+ * them from their logs. So it returns to a snapshot that ends within its own tail, on an entry of
+ * another term. Random faults seldom bring all that about.
+ */
+final class DeposedLeader {
+  private static final long SALT = 0x2BL << 40;
+  private static final int TAIL = 200;
+  private static final Duration GAP = Duration.ofMillis(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final long LIMIT_NANOS = 20_000_000_000L;
+  private static final long RETURN_NANOS = 150_000_000;
+
+  private final Simulation simulation;
+  private final SplittableRandom random;
+
+  DeposedLeader(Simulation simulation, long seed) {
+    this.simulation = simulation;
+    this.random = new SplittableRandom(seed ^ SALT);
+  }
+
+  /** Nothing else may be wrong. Afterwards all members are alike again. */
+  void check() {
+    SimulatedNode leader =
+        simulation.nodes().stream().filter(SimulatedNode::isLeader).findFirst().orElse(null);
+    if (random.nextBoolean() || leader == null || !new Serving(simulation).isSpare(leader)) {
+      return;
+    }
+    List<SimulatedNode> others = simulation.nodes().stream().filter(n -> n != leader).toList();
+    long shared = leader.state().log().lastIndex();
+    simulation.noteWorld(leader.id() + " is cut off with a long tail");
+    others.forEach(other -> simulation.network().cut(leader.index(), other.index()));
+    for (int i = 0; i < TAIL; i++) {
+      simulation.propose(leader, Long.BYTES, TIMEOUT);
+    }
+    writeUntilDropped(others, shared + 1);
+    simulation.network().healAll();
+    if (random.nextBoolean()) {
+      simulation.elapse(Duration.ofNanos(random.nextLong(RETURN_NANOS)));
+      leader.crash(); // before, while or after it takes the snapshot
+      leader.start();
+    }
+    new Recovery(simulation).check(() -> {});
+  }
+
+  private void writeUntilDropped(List<SimulatedNode> at, long index) {
+    long endNanos = simulation.nowNanos() + LIMIT_NANOS;
+    while (simulation.nowNanos() < endNanos) {
+      for (SimulatedNode node : at) {
+        if (node.isLeader()) {
+          if (node.state().log().firstIndex() > index + 1) {
+            return;
+          }
+          simulation.propose(node, simulation.settings().maxCommandBytes(), TIMEOUT);
+        }
+      }
+      simulation.elapse(GAP);
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.pekkoraft.testkit;
+
+import io.pekkoraft.log.Configuration;
+
+/** The voters that are well, and whether the group can do without one of them. */
+final class Serving {
+  private final Simulation simulation;
+
+  Serving(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  boolean serves(SimulatedNode node) {
+    Configuration now = simulation.configuration();
+    return now.isVoter(node.id())
+        && now.has(node.id(), node.incarnation())
+        && node.isRunning()
+        && !node.isOut()
+        && !simulation.invariants().hasFailed(node);
+  }
+
+  /** Whether the others are a majority. */
+  boolean isSpare(SimulatedNode node) {
+    Configuration now = simulation.configuration();
+    return !now.isJoint()
+        && serves(node)
+        && Quorums.isMajority(now, id -> !id.equals(node.id()) && serves(simulation.node(id)));
+  }
+}
