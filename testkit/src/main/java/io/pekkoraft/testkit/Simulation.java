@@ -354,9 +354,12 @@ public final class Simulation {
 
   // --- time
 
-  /** A run that goes on for longer makes no progress, and is stopped as a violation. */
+  /**
+   * A run that goes on for longer makes no progress, and is stopped as a violation. The lowest
+   * limit holds.
+   */
   void limitEvents(long max) {
-    maxEvents = max;
+    maxEvents = Math.min(maxEvents, max);
   }
 
   EventQueue.Event scheduleAt(long timeNanos, SimulatedNode node, long life, Object what) {

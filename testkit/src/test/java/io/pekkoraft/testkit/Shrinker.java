@@ -17,7 +17,10 @@ final class Shrinker {
   /** Enough for a person to read. */
   static final long FEW_EVENTS = 200;
 
-  private static final int MOST_CHANCES = 40;
+  private static final int MOST_CHANCES = 200;
+
+  /** A group that is left alone has its first leader by then. */
+  private static final long FORMED_MICROS = 2_500_000;
 
   /**
    * A failure.
@@ -90,6 +93,7 @@ final class Shrinker {
       fewerSteps();
       lessTime();
       otherChance();
+      lastStepsAlone();
     } while (best.events() < before && best.events() > FEW_EVENTS && hasTime());
     fewerSteps();
     return best;
@@ -105,7 +109,8 @@ final class Shrinker {
       return false;
     }
     runs++;
-    Failure failure = failure(plan, tamper);
+    long most = best.events();
+    Failure failure = failure(plan, tamper.andThen(simulation -> simulation.limitEvents(most)));
     boolean smaller =
         failure != null
             && failure.invariant().equals(best.invariant())
@@ -169,7 +174,7 @@ final class Shrinker {
   private void lessTime() {
     for (int i = 0; i < best.plan().steps().size() && hasTime(); i++) {
       long gap = gapBefore(i);
-      for (long less = gap; less > 1_000 && !accept(sooner(i, less)); less /= 2) {
+      for (long less = gap; less > 1_000 && !accept(sooner(best.plan(), i, less)); less /= 2) {
         // half of that, then
       }
     }
@@ -186,8 +191,7 @@ final class Shrinker {
     return steps.get(index).atMicros() - (index == 0 ? 0 : steps.get(index - 1).atMicros());
   }
 
-  private Plan sooner(int index, long micros) {
-    Plan plan = best.plan();
+  private static Plan sooner(Plan plan, int index, long micros) {
     List<Step> steps = new ArrayList<>(plan.steps());
     for (int i = index; i < steps.size(); i++) {
       steps.set(i, steps.get(i).at(steps.get(i).atMicros() - micros));
@@ -199,6 +203,24 @@ final class Shrinker {
   private void otherChance() {
     for (int chance = 1; chance <= MOST_CHANCES && best.events() > FEW_EVENTS; chance++) {
       accept(best.plan().withChance(chance));
+    }
+  }
+
+  /**
+   * A step may be needed only because the delays after it would be others without it. So the last
+   * steps are tried right after the first election, with many other delays.
+   */
+  private void lastStepsAlone() {
+    Plan plan = best.plan();
+    int all = plan.steps().size();
+    for (int kept = 1; kept < all && best.events() > FEW_EVENTS; kept *= 2) {
+      Plan last = plan.with(plan.steps().subList(all - kept, all));
+      Plan early = sooner(last, 0, Math.max(0, last.steps().get(0).atMicros() - FORMED_MICROS));
+      for (int chance = 0; chance <= MOST_CHANCES; chance++) {
+        if (accept(early.withChance(chance))) {
+          return;
+        }
+      }
     }
   }
 }
