@@ -71,6 +71,9 @@ final class DirectoryAnew {
   /** Blocks. */
   void replace(Writing writing) throws IOException {
     Path unfinished = beside(UNFINISHED);
+    if (!isEmpty(unfinished)) {
+      throw leftOver(unfinished);
+    }
     Path kept = kept();
     writing.write(unfinished);
     if (Files.exists(directory)) {
@@ -153,13 +156,15 @@ final class DirectoryAnew {
   }
 
   private static OperatorException notEmpty(Path directory) {
-    boolean isUnfinished =
-        Files.exists(directory.resolve(MARK)) || directory.toString().endsWith(UNFINISHED);
+    return Files.exists(directory.resolve(MARK))
+        ? leftOver(directory)
+        : OperatorException.configuration(directory + " is not empty: name a new directory");
+  }
+
+  private static OperatorException leftOver(Path directory) {
     return OperatorException.configuration(
         directory
-            + (isUnfinished
-                ? " is unfinished. Unless another recover or restore is writing it, delete it and"
-                    + " begin again"
-                : " is not empty: name a new directory"));
+            + " is unfinished. Unless another recover or restore is writing it, delete it and begin"
+            + " again");
   }
 }

@@ -85,6 +85,16 @@ class DirectoryAnewTest {
   void one_that_was_finished_and_never_put_in_place_is_to_be_deleted() throws IOException {
     anew = directory.resolve("a.anew");
     write(NO_GROUP);
-    assertThatThrownBy(() -> write(NO_GROUP)).hasMessageContaining("delete it");
+    assertThatThrownBy(() -> new DirectoryAnew(directory.resolve("a")).replace(into -> {}))
+        .hasMessageContainingAll(anew + " is unfinished", "delete it");
+  }
+
+  @Test
+  void a_finished_target_is_not_to_be_deleted_whatever_its_name() throws IOException {
+    anew = directory.resolve("mine.anew");
+    write(NO_GROUP);
+    assertThatThrownBy(() -> write(NO_GROUP))
+        .hasMessageContaining("is not empty")
+        .hasMessageNotContaining("delete");
   }
 }
