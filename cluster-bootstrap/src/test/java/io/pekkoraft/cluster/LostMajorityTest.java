@@ -126,7 +126,8 @@ class LostMajorityTest {
       Systems.await("c takes no part", () -> old.status().role() == RaftStatus.Role.FAILED);
       assertThat(old.status().reason())
           .contains("'counter' was started anew without this member")
-          .contains("says 'a'", "rename its data directory", "PEKKO_RAFT_JOIN");
+          .contains("says 'a'", "rename its data directory", "PEKKO_RAFT_JOIN")
+          .contains("started anew too, and is to stay, stop the other one");
 
       Shop b = Shop.start(systems, "b", more + "pekko-raft.node.join = true\n");
       Systems.awaitVoter(again.counter(), "b");

@@ -126,6 +126,25 @@ class MembershipTest {
     assertThat(cluster.configuration().isVoter(cluster.node(d).id())).isTrue();
   }
 
+  @Test
+  void a_request_that_is_repeated_takes_the_place_of_the_one_that_waits() {
+    String leader = cluster.awaitLeader();
+    cluster.commit(leader);
+    String d = cluster.join();
+    cluster.crash(d);
+    cluster.awaitChanged(cluster.changeMembers(leader, List.of("a", "b", "c"), List.of(d)));
+    MembersOperation first = cluster.changeMembers(leader, "a", "b", "c", d);
+    cluster.elapse(1_000);
+    MembersOperation second = cluster.changeMembers(leader, "a", "b", "c", d);
+    cluster.elapse(10);
+    assertThat(first.outcome())
+        .isInstanceOfSatisfying(
+            MembershipOutcome.Unknown.class,
+            unknown -> assertThat(unknown.reason()).contains("still under way"));
+    cluster.start(d);
+    cluster.awaitChanged(second);
+  }
+
   private MemberProgress progress(String leader, String member) {
     return cluster.status(leader).progress().stream()
         .filter(far -> far.member().value().equals(member))
