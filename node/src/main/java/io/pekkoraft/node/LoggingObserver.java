@@ -13,6 +13,7 @@ import io.pekkoraft.persistence.JournalRefusedException;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.OtherProcessStaysException;
+import io.pekkoraft.role.SnapshotWay;
 import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,21 @@ final class LoggingObserver implements NodeObserver {
         Level.INFO,
         "fetches the snapshot up to %d, of %d bytes, from %s"
             .formatted(snapshot.index(), snapshot.length(), from));
+  }
+
+  @Override
+  public void resumesFetch(SnapshotDescriptor snapshot, long storedBytes) {
+    say(
+        Level.INFO,
+        "resumes the transfer: %d of %d bytes are here already"
+            .formatted(storedBytes, snapshot.length()));
+  }
+
+  @Override
+  public void snapshotMoved(SnapshotWay way, long bytes, long nanos) {
+    if (way == SnapshotWay.RECEIVED) {
+      say(Level.INFO, "has received the snapshot, of " + bytes + " bytes");
+    }
   }
 
   @Override

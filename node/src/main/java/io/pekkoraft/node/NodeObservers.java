@@ -159,6 +159,12 @@ public final class NodeObservers extends Setup {
     }
 
     @Override
+    public void resumesFetch(SnapshotDescriptor snapshot, long storedBytes) {
+      one.resumesFetch(snapshot, storedBytes);
+      other.resumesFetch(snapshot, storedBytes);
+    }
+
+    @Override
     public void snapshotMoved(SnapshotWay way, long bytes, long nanos) {
       one.snapshotMoved(way, bytes, nanos);
       other.snapshotMoved(way, bytes, nanos);

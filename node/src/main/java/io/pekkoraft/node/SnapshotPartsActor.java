@@ -196,15 +196,6 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       open = files.receive(snapshot.index(), snapshot.length(), snapshot.contentHash());
       writer = open;
       receiving = snapshot;
-      if (open.length() > 0) {
-        getContext()
-            .getLog()
-            .info(
-                "resumes the transfer of the snapshot up to {}: {} of {} bytes are here",
-                snapshot.index(),
-                open.length(),
-                snapshot.length());
-      }
     }
     if (store.offset() == open.length()) {
       open.stream().write(store.bytes().array());

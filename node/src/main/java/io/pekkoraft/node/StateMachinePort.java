@@ -111,9 +111,9 @@ final class StateMachinePort {
     lateNanos = Math.max(0, lateNanos + nanos - USUAL_NANOS);
     if (lateNanos > PATIENCE_NANOS) {
       quick = false;
-      LOG.warn(
-          "{}: the state machine says that it applies quickly, and has just taken {} ms. From now"
-              + " on it has a thread of its own",
+      LOG.info(
+          "{}: applying has taken {} ms, too long for the node's thread (appliesQuickly): the state"
+              + " machine goes on in a thread of its own",
           member,
           TimeUnit.NANOSECONDS.toMillis(nanos));
     }

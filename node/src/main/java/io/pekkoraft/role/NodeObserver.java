@@ -50,6 +50,9 @@ public interface NodeObserver {
   /** This node begins to fetch a snapshot from another member, or goes on after a start. */
   default void fetches(SnapshotDescriptor snapshot, NodeId from) {}
 
+  /** So many bytes of the snapshot that it {@link #fetches} are on its disk from an earlier try. */
+  default void resumesFetch(SnapshotDescriptor snapshot, long storedBytes) {}
+
   /** How long a command took that this leader has followed: one at a time. */
   default void commandTimed(CommandTimes times) {}
 

@@ -164,6 +164,9 @@ final class PartsAsked {
    * @return false if what is there is not the snapshot
    */
   boolean stored(SnapshotPartStored part) {
+    if (!known && part.nextOffset() > arrived) {
+      node.observer().resumesFetch(snapshot, part.nextOffset());
+    }
     storing = Math.max(0, storing - 1);
     known = true;
     movedNanos = node.monotonicNanos();

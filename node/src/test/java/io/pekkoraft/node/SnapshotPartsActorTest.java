@@ -20,10 +20,8 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import org.apache.pekko.actor.testkit.typed.CapturedLogEvent;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
-import org.apache.pekko.actor.typed.PostStop;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,20 +118,5 @@ class SnapshotPartsActorTest {
     store(snapshot, PART);
     assertThat(store(snapshot, 0).nextOffset()).isEqualTo(2 * PART);
     assertThat(store(snapshot, 2 * PART).complete()).isTrue();
-  }
-
-  @Test
-  void a_transfer_that_is_resumed_after_a_restart_says_so() throws GeneralSecurityException {
-    SnapshotDescriptor snapshot = snapshot(5);
-    store(snapshot, 0);
-    store(snapshot, PART);
-    assertThat(parts.getAllLogEntries()).isEmpty();
-    parts.signal(PostStop.instance());
-
-    parts = start(0);
-    assertThat(store(snapshot, 0).nextOffset()).isEqualTo(2 * PART);
-    assertThat(parts.getAllLogEntries())
-        .extracting(CapturedLogEvent::message)
-        .containsExactly("resumes the transfer of the snapshot up to 5: 200 of 250 bytes are here");
   }
 }

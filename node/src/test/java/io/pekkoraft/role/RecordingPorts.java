@@ -50,6 +50,7 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   final List<Part> partsStored = new ArrayList<>();
   final List<IdentityRule.Verdict> dropped = new ArrayList<>();
   final List<NodeId> fetchedFrom = new ArrayList<>();
+  final List<Long> resumedAt = new ArrayList<>();
   final List<SnapshotWay> moved = new ArrayList<>();
   final List<String> alarms = new ArrayList<>();
   final List<RaftStatus.Role> roles = new ArrayList<>();
@@ -184,6 +185,11 @@ final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {
     dropped.add(verdict);
+  }
+
+  @Override
+  public void resumesFetch(SnapshotDescriptor snapshot, long storedBytes) {
+    resumedAt.add(storedBytes);
   }
 
   @Override

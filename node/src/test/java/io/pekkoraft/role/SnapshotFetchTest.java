@@ -125,6 +125,17 @@ class SnapshotFetchTest {
     node.from(B, part(2, 0));
     store();
     assertThat(askedOf(B)).containsExactly(4L, 8L);
+    assertThat(node.ports.resumedAt).isEmpty();
+  }
+
+  @Test
+  void one_that_finds_parts_of_an_earlier_try_says_that_it_resumes() {
+    order(C, 2);
+    askedOf(B);
+    node.from(B, part(2, 0));
+    node.deliver(new SnapshotPartStored(SNAPSHOT, 24, false));
+    assertThat(askedOf(B)).startsWith(24L);
+    assertThat(node.ports.resumedAt).containsExactly(24L);
   }
 
   @Test
