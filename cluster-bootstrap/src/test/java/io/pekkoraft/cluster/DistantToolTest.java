@@ -139,7 +139,7 @@ class DistantToolTest {
       form(systems, "");
       assertDone("d will learn", raft(systems, "b", "add", "d", "--learner"));
       assertThat(raft(systems, "b", "add", "d", "--wait", "1").text())
-          .contains("d has not asked to join");
+          .contains("d has not asked to join", "give --wait SECONDS");
 
       RaftMember d = start(systems, "d", JOINS);
       Systems.await(

@@ -86,7 +86,8 @@ final class GroupReport {
   }
 
   int status() {
-    Map<String, Optional<NodeStatus>> statuses = Statuses.ask(group.listed()).byId();
+    Statuses asked = Statuses.ask(group.listed());
+    Map<String, Optional<NodeStatus>> statuses = asked.byId();
     statuses.forEach(
         (id, status) ->
             console.say(
@@ -103,7 +104,7 @@ final class GroupReport {
                     .orElseGet(
                         () ->
                             AskedGroup.advised(
-                                (id.isEmpty() ? "it" : id) + "  does not answer",
+                                (id.isEmpty() ? "it" : id) + "  " + asked.silence(id),
                                 List.of(Objects.requireNonNull(group.listed().get(id)))))));
     return statuses.values().stream().anyMatch(Optional::isPresent) ? 0 : RaftTool.REFUSED;
   }

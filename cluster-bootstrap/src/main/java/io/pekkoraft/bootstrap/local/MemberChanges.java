@@ -139,7 +139,7 @@ final class MemberChanges {
       progress("waiting: " + why + progressOf(newcomer));
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     } while (System.nanoTime() - endNanos < 0);
-    console.say("not done in time: " + why);
+    console.say("not done in time: " + why + ". To wait longer, repeat it, or give --wait SECONDS");
     return RaftTool.REFUSED;
   }
 

@@ -180,15 +180,22 @@ public final class RaftTool {
     };
   }
 
-  /** Each member that has a state. */
+  /** Done if each member that keeps a state has written one. */
   private int snapshot(AskedGroup group) {
-    boolean done = false;
+    Statuses statuses = Statuses.ask(group.listed());
+    boolean any = false;
+    boolean all = true;
     for (Map.Entry<String, ? extends GroupNode> one : group.listed().entrySet()) {
-      String name = one.getKey().isEmpty() ? "it" : one.getKey();
+      String id = one.getKey();
       Optional<Reply> answer = one.getValue().snapshot();
-      done |= answer.map(Reply::isDone).orElse(false);
+      boolean done = answer.map(Reply::isDone).orElse(false);
+      any |= done;
+      all &=
+          done
+              || statuses.isNoMember(id)
+              || statuses.of(id).filter(NodeStatus::witness).isPresent();
       console.say(
-          name
+          (id.isEmpty() ? "it" : id)
               + "  "
               + answer
                   .map(
@@ -197,15 +204,20 @@ public final class RaftTool {
                               ? "has a snapshot up to entry "
                                   + AskedGroup.shown(reply).getLong("index")
                               : reply.detail())
-                  .orElseGet(() -> AskedGroup.advised("does not answer", List.of(one.getValue()))));
+                  .orElseGet(
+                      () -> AskedGroup.advised(statuses.silence(id), List.of(one.getValue()))));
     }
-    return done ? 0 : REFUSED;
+    return any && all ? 0 : REFUSED;
   }
 
   /** Of the leader, if there is one: it has the newest state. */
   private int backup(AskedGroup group, Path file) {
     if (Files.exists(file)) {
       throw new IllegalArgumentException(file + " exists already");
+    }
+    Path directory = file.toAbsolutePath().getParent();
+    if (directory != null && !Files.isDirectory(directory)) {
+      throw new IllegalArgumentException("there is no directory " + directory);
     }
     List<GroupNode> nodes = group.leaderFirst();
     String why = group.noAnswer();

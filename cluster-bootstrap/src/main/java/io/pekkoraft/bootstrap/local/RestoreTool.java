@@ -53,6 +53,9 @@ public final class RestoreTool {
         "done: start '%s' with %s as its data directory. It leads at once, alone; the others join"
                 .formatted(node, into)
             + " it, each with an empty data directory (bin/run-node ID --join)");
+    if (arguments.has(CLUSTER)) {
+      console.say("All of them need PEKKO_RAFT_CLUSTER=" + arguments.value(CLUSTER));
+    }
     return StoppedGroups.DONE;
   }
 }

@@ -52,6 +52,11 @@ record Statuses(Map<String, Optional<NodeStatus>> byId) {
     return !members.isEmpty() && !members.contains(id);
   }
 
+  /** What is said of a node that does not answer: one that is no member is missed by nobody. */
+  String silence(String id) {
+    return isNoMember(id) ? "does not answer, and is no member" : "does not answer";
+  }
+
   /**
    * Whether all nodes that are members follow one leader.
    *

@@ -27,7 +27,7 @@ final class Askers {
     if (before == null || !Incarnation.isSameDirectory(before, asker.incarnation())) {
       LOG.info(
           "'{}' looks for the group '{}', and is no member of it with its data directory"
-              + " (incarnation {}). It was told so.",
+              + " (incarnation {}). It was told that the group exists.",
           asker.node(),
           asker.group(),
           Long.toHexString(asker.incarnation()));

@@ -254,6 +254,12 @@ class ManualIT {
     return node.said().split("\\.backup has all up to entry", -1).length - 1;
   }
 
+  private static String refused(Manual manual, int exitCode, String command) throws Exception {
+    Tool tool = manual.begin(command);
+    assertThat(tool.awaitEnd()).as(tool.said()).isEqualTo(exitCode);
+    return tool.said();
+  }
+
   private static void end(Tool tool) throws InterruptedException {
     tool.stop();
     tool.awaitEnd();
@@ -270,6 +276,8 @@ class ManualIT {
           .containsPattern("c  has a snapshot up to entry \\d+");
       assertThat(manual.type("Back up", "bin/raft backup kv.backup"))
           .containsPattern("^kv.backup has all up to entry \\d+, \\d+ bytes$");
+      assertThat(refused(manual, WRONG_USE, "bin/raft backup none/kv.backup"))
+          .contains("there is no directory");
       manual.write("after");
       end(cluster);
 
@@ -287,12 +295,16 @@ class ManualIT {
       manual.write("anew");
       assertThat(read(manual, "before")).isEqualTo(200);
       assertThat(read(manual, "after")).isEqualTo(404);
+      assertThat(manual.type("bin/raft status")).contains("b  does not answer, and is no member");
+      assertThat(manual.type("bin/raft snapshot")).contains("a  has a snapshot");
       int backups = backups(a); // one may be under way
       Await.until("a backup has that write", () -> backups(a) > backups + 1, a::said);
       manual.type(restore, "mv data/b data/b.kept");
       Tool b = manual.begin(restore, "bin/run-node b --join");
       assertThat(manual.type(restore, "bin/raft add b")).endsWith("b votes");
       end(b);
+      assertThat(refused(manual, RaftTool.REFUSED, "bin/raft snapshot"))
+          .contains("a  has a snapshot", "b  does not answer\n");
       end(a);
 
       String standby = "A standby elsewhere";
@@ -303,6 +315,8 @@ class ManualIT {
       assertThat(read(manual, "before")).isEqualTo(200);
       assertThat(read(manual, "anew")).isEqualTo(200);
       Await.until("the standby makes backups too", () -> backups(there) > 0, there::said);
+      assertThat(refused(manual, RaftTool.REFUSED, "bin/run-node a --restore backups standby"))
+          .contains("omit --restore");
       assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
     }
   }
