@@ -174,9 +174,17 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       node.tell(new NodeCommand.SnapshotPartStored(store.snapshot(), 0, false));
     } catch (IOException e) {
       forget();
-      node.tell(new NodeCommand.StorageFailed(e));
+      node.tell(new NodeCommand.StorageFailed(notStored(store.snapshot(), e)));
     }
     return this;
+  }
+
+  private IOException notStored(SnapshotDescriptor snapshot, IOException cause) {
+    return new IOException(
+        "[%s] cannot take a snapshot of %d bytes from another member: %s."
+                .formatted(files.describe(), snapshot.length(), cause.getMessage())
+            + " If that disk is too full for it, free some space; then start the member again",
+        cause);
   }
 
   /**

@@ -110,6 +110,23 @@ class SnapshotPartsActorTest {
     }
   }
 
+  @Test
+  void a_snapshot_that_the_disk_has_no_room_for_is_refused_at_its_first_part()
+      throws GeneralSecurityException {
+    SnapshotDescriptor small = snapshot(5);
+    SnapshotDescriptor huge =
+        new SnapshotDescriptor(
+            small.position(), 5, small.configuration(), "theirs", 1L << 62, small.contentHash());
+    parts.run(new SnapshotPartsActor.Store(huge, 0, new Bytes(new byte[PART])));
+    assertThat(node.receiveMessage())
+        .isInstanceOfSatisfying(
+            NodeCommand.StorageFailed.class,
+            failed ->
+                assertThat(failed.cause())
+                    .hasMessageContainingAll(
+                        directory.toString(), (1L << 62) + " are to come", "free some space"));
+  }
+
   /** Whoever goes on with a transfer begins with the first part, to learn how much is there. */
   @Test
   void a_part_that_comes_twice_is_stored_once() throws GeneralSecurityException {

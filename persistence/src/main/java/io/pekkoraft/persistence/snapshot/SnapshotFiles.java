@@ -77,6 +77,7 @@ public final class SnapshotFiles implements AutoCloseable {
    * Starts a file for a snapshot that another member sends, or goes on with what is there of it.
    *
    * @param contentHash as it was announced; the file shows whether it is true when it is whole
+   * @throws IOException also if the disk has no room for the rest; what is there stays
    */
   public SnapshotWriter receive(long index, long length, String contentHash) throws IOException {
     String announced = length + " " + contentHash;
@@ -90,7 +91,20 @@ public final class SnapshotFiles implements AutoCloseable {
         storage.delete(name);
       }
     }
-    return new SnapshotWriter(this, index, temporary, there);
+    SnapshotWriter writer = new SnapshotWriter(this, index, temporary, there);
+    long toCome = length - writer.length();
+    long usable = storage.usableBytes();
+    if (usable < toCome) {
+      writer.leave();
+      throw new IOException(
+          "the disk has " + usable + " bytes left, and " + toCome + " are to come");
+    }
+    return writer;
+  }
+
+  /** What to call the directory in messages. */
+  public String describe() {
+    return storage.describe();
   }
 
   private static String received(long index) {
