@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -177,12 +178,18 @@ public final class KeyValueStore implements StateMachine {
     for (int i = 0; i < count; i++) {
       byte[] key = read(in, in.readUnsignedShort(), KeyValueCommand.MAX_KEY_BYTES);
       byte[] value = read(in, in.readInt(), KeyValueCommand.MAX_VALUE_BYTES);
-      restored.put(new Put(new String(key, StandardCharsets.UTF_8), value));
+      restored.put(shared(new String(key, StandardCharsets.UTF_8), value));
     }
     if (in.read() >= 0) {
       throw new IOException("bytes follow the end of a key-value snapshot");
     }
     view = restored;
+  }
+
+  /** Both states are in the heap until the new one is whole: what they share is there once. */
+  private Put shared(String key, byte[] value) {
+    byte[] present = view.map.get(key);
+    return new Put(key, present != null && Arrays.equals(present, value) ? present : value);
   }
 
   private static byte[] read(DataInputStream in, int length, int limit) throws IOException {
