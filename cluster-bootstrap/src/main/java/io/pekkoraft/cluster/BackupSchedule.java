@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -50,6 +51,9 @@ final class BackupSchedule {
   private final Listener listener;
   private final LongSupplier timeOfDayMicros;
   private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+  private final Map<String, Pause> pauses = new ConcurrentHashMap<>();
+
+  private record Pause(long sinceMicros, long micros) {}
 
   /** Called by any thread, after each look at a group. */
   interface Listener {
@@ -118,8 +122,7 @@ final class BackupSchedule {
     }
     BackupSchedule schedule =
         new BackupSchedule(settings, groups, listener, TimeAndChance.of(system)::timeOfDayMicros);
-    Duration tenth = settings.every().dividedBy(10);
-    Duration between = tenth.compareTo(MOST_BETWEEN_LOOKS) < 0 ? tenth : MOST_BETWEEN_LOOKS;
+    Duration between = betweenLooks(settings);
     system
         .scheduler()
         .scheduleWithFixedDelay(
@@ -142,7 +145,7 @@ final class BackupSchedule {
             (name, group) -> {
               if (group.leadership() == null) {
                 listener.troubled(name, "");
-              } else if (underWay.add(name)) {
+              } else if (!isPaused(name) && underWay.add(name)) {
                 begun.add(
                     backUp(name, group)
                         .handle((done, failure) -> ended(name, failure))
@@ -150,6 +153,36 @@ final class BackupSchedule {
               }
             });
     return CompletableFuture.allOf(begun.toArray(CompletableFuture[]::new));
+  }
+
+  private boolean isPaused(String group) {
+    Pause pause = pauses.get(group);
+    if (pause == null) {
+      return false;
+    }
+    long passed = timeOfDayMicros.getAsLong() - pause.sinceMicros();
+    return passed >= 0 && passed < pause.micros(); // the clock may have been set back
+  }
+
+  /** Each try has the group write a snapshot: after a failure the next one waits, ever longer. */
+  private void tried(String group, boolean written) {
+    if (written) {
+      pauses.remove(group);
+      return;
+    }
+    Pause before = pauses.get(group);
+    long micros = before == null ? micros(betweenLooks(settings)) : 2 * before.micros();
+    pauses.put(
+        group, new Pause(timeOfDayMicros.getAsLong(), Math.min(micros, micros(settings.every()))));
+  }
+
+  private static long micros(Duration time) {
+    return TimeUnit.MICROSECONDS.convert(time);
+  }
+
+  private static Duration betweenLooks(Settings settings) {
+    Duration tenth = settings.every().dividedBy(10);
+    return tenth.compareTo(MOST_BETWEEN_LOOKS) < 0 ? tenth : MOST_BETWEEN_LOOKS;
   }
 
   private boolean ended(String group, @Nullable Throwable failure) {
@@ -179,8 +212,10 @@ final class BackupSchedule {
       if (isThere) {
         return CompletableFuture.completedFuture(null);
       }
+      BackupFile.deleteUnfinished(settings.directory(), names(name));
       return group
           .backup(file, settings.every())
+          .whenComplete((index, failure) -> tried(name, failure == null))
           .thenAccept(
               index -> {
                 LOG.info("{}: {} has all up to entry {}", name, file, index);
@@ -234,7 +269,6 @@ final class BackupSchedule {
 
   private void deleteOld(String group) {
     try {
-      BackupFile.deleteUnfinished(settings.directory(), names(group));
       List<Path> present = files(group);
       for (Path old : present.subList(0, Math.max(0, present.size() - settings.keep()))) {
         Files.deleteIfExists(old);

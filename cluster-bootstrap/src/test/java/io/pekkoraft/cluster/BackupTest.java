@@ -15,6 +15,8 @@ import io.pekkoraft.persistence.snapshot.BackupFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -224,6 +227,41 @@ class BackupTest {
         .contains("there is no whole backup");
     assertThat(restore(2, backups, "--into", directory.resolve("c"))).contains("--id");
     assertThat(directory.resolve("c")).doesNotExist();
+  }
+
+  @Test
+  void a_schedule_first_deletes_what_a_crash_has_left_and_tries_ever_less_often() throws Exception {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    Path left = Files.createFile(backups.resolve("counter-20241003T000000Z.backup.17.part"));
+    AtomicLong minutes = new AtomicLong();
+    List<Long> tried = new ArrayList<>();
+    try (Systems systems = new Systems(directory, "a")) {
+      RaftGroup a = start(systems, "a", "");
+      Systems.await("it leads", () -> a.leadership() != null);
+      InvocationHandler fullDisk =
+          (proxy, method, arguments) -> {
+            if (!method.getName().equals("backup")) {
+              return method.invoke(a, arguments);
+            }
+            tried.add(minutes.get());
+            return CompletableFuture.failedFuture(new IOException("No space left on device"));
+          };
+      RaftGroup failing =
+          (RaftGroup)
+              Proxy.newProxyInstance(
+                  getClass().getClassLoader(), new Class<?>[] {RaftGroup.class}, fullDisk);
+      BackupSchedule schedule =
+          new BackupSchedule(
+              new BackupSchedule.Settings("shop", Duration.ofMinutes(10), backups, 2),
+              () -> Map.of("counter", failing),
+              (group, reason) -> assertThat(reason).contains("No space left"),
+              () -> TimeUnit.MINUTES.toMicros(minutes.get()));
+      for (; minutes.get() < 40; minutes.incrementAndGet()) {
+        schedule.look().toCompletableFuture().join();
+      }
+    }
+    assertThat(left).doesNotExist();
+    assertThat(tried).containsExactly(0L, 1L, 3L, 7L, 15L, 25L, 35L);
   }
 
   private Path backup() throws IOException {
