@@ -48,7 +48,8 @@ interface GroupNode {
    * Has it back the group up, which may take longer.
    *
    * @param file does not exist yet
-   * @throws IOException if the file cannot be written
+   * @throws Download.BrokenOffException if the node does not give all of it
+   * @throws IOException if the file cannot be written, or is no whole backup
    */
   Optional<Reply> backup(Path file) throws IOException;
 

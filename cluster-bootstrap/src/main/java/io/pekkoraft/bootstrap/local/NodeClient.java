@@ -173,7 +173,7 @@ public final class NodeClient implements GroupNode {
         return Optional.of(
             reply(response.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8)));
       }
-      BackupHeader header = BackupFile.save(body, file);
+      BackupHeader header = BackupFile.save(new Download(body), file);
       return Optional.of(
           Reply.done(null, Map.of("index", header.last().index(), "bytes", header.length())));
     }

@@ -3,11 +3,13 @@ package io.pekkoraft.bootstrap.local;
 import com.typesafe.config.Config;
 import io.pekkoraft.bootstrap.members.Reply;
 import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -220,14 +222,17 @@ public final class RaftTool {
       throw new IllegalArgumentException("there is no directory " + directory);
     }
     List<GroupNode> nodes = group.leaderFirst();
-    String why = group.noAnswer();
+    Set<String> reasons = new LinkedHashSet<>();
     for (GroupNode node : nodes) {
       Optional<Reply> answer;
       try {
         answer = node.backup(file);
-      } catch (IOException failed) {
-        why = "the backup broke off, and " + file + " was not written: " + failed.getMessage();
+      } catch (Download.BrokenOffException | SnapshotDamagedException failed) {
+        reasons.add(named(node) + "the backup broke off: " + failed.getMessage());
         continue;
+      } catch (IOException failed) {
+        console.say("not done: " + file + " cannot be written: " + failed.getMessage());
+        return REFUSED;
       }
       if (answer.isPresent() && answer.get().isDone()) {
         Config done = AskedGroup.shown(answer.get());
@@ -239,10 +244,14 @@ public final class RaftTool {
         }
         return 0;
       }
-      why = answer.map(Reply::detail).orElse(why);
+      answer.ifPresent(refusal -> reasons.add(named(node) + refusal.detail()));
     }
-    console.say("not done: " + why);
+    console.say("not done: " + (reasons.isEmpty() ? group.noAnswer() : String.join("; ", reasons)));
     return REFUSED;
+  }
+
+  private static String named(GroupNode node) {
+    return node.status().map(status -> "at " + status.node() + ", ").orElse("");
   }
 
   private int incident(AskedGroup group) throws IOException {

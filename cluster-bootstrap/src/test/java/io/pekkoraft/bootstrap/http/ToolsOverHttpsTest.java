@@ -153,6 +153,19 @@ class ToolsOverHttpsTest {
   }
 
   @Test
+  void a_backup_that_fails_says_whether_the_member_or_the_file_is_the_cause() {
+    String plain = "127.0.0.1:" + serve(HttpProtection.none());
+    assertThat(raft(1, "backup", file("kv.backup"), "--node", plain))
+        .contains("at a, no snapshot: the disk is full");
+    node.backup = new byte[] {1};
+    assertThat(raft(1, "backup", file("kv.backup"), "--node", plain))
+        .contains("at a, the backup broke off");
+    String tooLong = file("k".repeat(250));
+    assertThat(raft(1, "backup", tooLong, "--node", plain))
+        .contains(tooLong + " cannot be written");
+  }
+
+  @Test
   void files_that_cannot_be_used_are_named_where_they_are_needed() {
     String plain = "127.0.0.1:" + serve(HttpProtection.none());
     variables.put(AUTHORITIES, file("none.crt"));
