@@ -13,8 +13,8 @@ groups:
         expr: increase(pekko_raft_alarms_total[15m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.group }}: member {{ $labels.node }} has seen what no correct member does"
-          description: Its log says what
+          summary: "{{ $labels.group }}: member {{ $labels.node }} has raised an alarm"
+          description: Its log says why, such as a snapshot that cannot be written, or a member that breaks the protocol
       - alert: RaftMemberSilent
         expr: max by (group, member) (pekko_raft_member_answers) == 0
         for: 2m

@@ -42,8 +42,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, group: kv, node: a }
             exp_annotations:
-              summary: "kv: member a has seen what no correct member does"
-              description: Its log says what
+              summary: "kv: member a has raised an alarm"
+              description: Its log says why, such as a snapshot that cannot be written, or a member that breaks the protocol
       - { eval_time: 19m, alertname: RaftAlarm }
   - name: a member with a reason, and a log without room
     interval: 15s

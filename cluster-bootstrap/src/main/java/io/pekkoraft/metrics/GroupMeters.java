@@ -245,7 +245,7 @@ final class GroupMeters implements NodeObserver {
   }
 
   private Counter alarms() {
-    return counter("alarms", "What no correct member does; the log says what");
+    return counter("alarms", "What needs an operator; the log says what");
   }
 
   @Override

@@ -72,8 +72,8 @@ public interface NodeObserver {
   default void autopilot(AutopilotRule.Decision decision) {}
 
   /**
-   * Something that no correct member does. The node goes on, or has failed and says so by {@link
-   * #failed} too.
+   * Something that no correct member does, or a snapshot that cannot be written. The node goes on,
+   * or has failed and says so by {@link #failed} too.
    */
   default void alarm(String what) {}
 
