@@ -41,11 +41,14 @@ import org.junit.jupiter.api.io.TempDirFactory;
 class LargeStateIT {
   private static final int MIB = Integer.getInteger("raft.state.mib", 0);
   private static final boolean COLD = Boolean.getBoolean("raft.state.cold");
-  private static final int REHEARSED_MIB = 128;
+  private static final int REHEARSED_MIB = 64;
   private static final Duration QUIET = Duration.ofMillis(30L * MIB);
 
   /** A member that lacks only the writes of half a second has caught up. */
   private static final int UNDER_WAY = 250;
+
+  /** So many writes have the log cut. Without that a guest would need no snapshot. */
+  private static final int LONG_LOG = 4_000;
 
   /** Of writes, and the longest pause for a capture; in ms. */
   private record Times(double median, double p99, double pause) {}
@@ -100,6 +103,9 @@ class LargeStateIT {
    * compile for seconds, and here all JVMs would do that at once, on the same cores.
    */
   private static void rehearse(LargeGroup group) throws Exception {
+    group.write(true);
+    group.await("a long log", () -> group.leader().status().last() >= LONG_LOG);
+    group.write(false);
     for (int i = 0; i < group.founders.size(); i++) {
       Member guest = group.guests.get(i);
       snapshots(group);
@@ -108,6 +114,7 @@ class LargeStateIT {
       guest.status(); // answered when its JVM has started
       group.write(true);
       awaitVotes(group, guest);
+      assertThat(guest.fetches()).as("snapshots that a guest has fetched").isPositive();
       guest.remove();
       group.write(false);
       group.awaitAllApplied();
