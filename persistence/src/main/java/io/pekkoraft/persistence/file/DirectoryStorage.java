@@ -32,7 +32,7 @@ public final class DirectoryStorage implements Storage {
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   /** A file system frees, and may discard, a gibibyte in one go, and flushes wait meanwhile. */
-  static final long FREED_AT_ONCE = 8 << 20;
+  static final long FREED_AT_ONCE = 2 << 20;
 
   private final Path directory;
   private final @Nullable DirectoryLock lock;
