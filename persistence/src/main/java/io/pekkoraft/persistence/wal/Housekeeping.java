@@ -7,8 +7,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,7 +38,9 @@ final class Housekeeping {
   private final Deque<Long> damaged = new ArrayDeque<>();
   private final Set<Long> toKeep = ConcurrentHashMap.newKeySet();
   private final Deque<WalIndex.LiveEvent> copying = new ArrayDeque<>();
-  private final ReentrantLock backgroundLock = new ReentrantLock();
+  private final Queue<Long> unread = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger toDelete = new AtomicInteger();
+  private final ReentrantLock backgroundLock = new ReentrantLock(true);
   private boolean dropping;
   private boolean rewriting;
   private long current;
@@ -167,27 +172,44 @@ final class Housekeeping {
     }
   }
 
-  /** Gives up the file of a segment that the log has dropped and nobody reads any more. */
+  /**
+   * Gives up the file of a segment that the log has dropped and nobody reads any more. On any
+   * thread. One task at a time: the next segment is prepared between them, not after them all.
+   */
   void deleteSegment(long segment) {
-    writer.background(
-        () -> {
-          try {
-            String name = SegmentFormat.fileName(segment);
-            if (toKeep.contains(segment)) {
-              storage.rename(name, name + SegmentFormat.DAMAGED_SUFFIX);
-              storage.syncDirectory();
-            } else {
-              supply.takeBack(segment);
-            }
-          } catch (IOException failed) {
-            LOG.warn(
-                "Write-ahead log [{}]: segment [{}] holds nothing any more, but cannot be deleted;"
-                    + " it will be when the store is opened again",
-                storage.describe(),
-                SegmentFormat.fileName(segment),
-                failed);
-          }
-        });
+    unread.add(segment);
+    if (toDelete.getAndIncrement() == 0) {
+      writer.background(this::deleteNext);
+    }
+  }
+
+  private void deleteNext() {
+    try {
+      delete(unread.remove());
+    } finally {
+      if (toDelete.decrementAndGet() > 0) {
+        writer.background(this::deleteNext);
+      }
+    }
+  }
+
+  private void delete(long segment) {
+    String name = SegmentFormat.fileName(segment);
+    try {
+      if (toKeep.contains(segment)) {
+        storage.rename(name, name + SegmentFormat.DAMAGED_SUFFIX);
+        storage.syncDirectory();
+      } else {
+        supply.takeBack(segment);
+      }
+    } catch (IOException failed) {
+      LOG.warn(
+          "Write-ahead log [{}]: segment [{}] holds nothing any more, but cannot be deleted;"
+              + " it will be when the store is opened again",
+          storage.describe(),
+          name,
+          failed);
+    }
   }
 
   /** Runs a background task, so that closing waits for it, or not at all once closed. */

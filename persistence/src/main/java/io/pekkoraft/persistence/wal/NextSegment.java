@@ -15,6 +15,11 @@ final class NextSegment {
   private static final Logger LOG = LoggerFactory.getLogger(NextSegment.class);
   private static final Duration PREPARE_AGAIN_AFTER = Duration.ofSeconds(1);
 
+  /** A new file is filled while the current segment goes from this share to that one. */
+  private static final double BEGIN = 0.5;
+
+  private static final double END = 0.75;
+
   private final WalSettings settings;
   private final Storage storage;
   private final WalWriter writer;
@@ -24,6 +29,9 @@ final class NextSegment {
   private int size;
 
   private boolean preparing;
+
+  /** So many bytes of it were asked for. */
+  private int askedBytes;
 
   /** Whether a larger one than that could not be had. */
   private boolean largest;
@@ -57,27 +65,39 @@ final class NextSegment {
 
   /** Prepares one that takes such a batch, unless one is being prepared. */
   void prepare(int length) {
+    prepare(length, Integer.MAX_VALUE);
+  }
+
+  private void prepare(int length, int dueBytes) {
     if (preparing) {
       return;
     }
     preparing = true;
+    askedBytes = dueBytes;
     int wanted = wanted(length);
     long segment = log.segment() + 1;
     writer.background(
         () -> {
           try {
-            writer.housekeeping().supply().make(log.store(), segment, wanted);
-            writer.tell(() -> prepared(wanted));
+            SegmentSupply supply = writer.housekeeping().supply();
+            boolean isWhole = supply.make(log.store(), segment, wanted, dueBytes);
+            writer.tell(isWhole ? () -> prepared(wanted) : () -> preparing = false);
           } catch (IOException | RuntimeException failed) {
             writer.tell(() -> notPrepared(failed));
           }
         });
   }
 
-  /** Prepares one in good time. */
+  /**
+   * Prepares one in good time, at the pace of the log. All members need a new file at about the
+   * same moment: filled in one go, it would slow the flushes of a majority.
+   */
   void prepareAhead() {
-    if (size == 0) {
-      prepare(0);
+    double share = Math.min(1, (log.usedShare() - BEGIN) / (END - BEGIN));
+    int slices = (int) Math.ceil(share * settings.segmentSize() / SegmentFiles.SLICE);
+    int dueBytes = Math.max(0, slices) * SegmentFiles.SLICE;
+    if (size == 0 && dueBytes > askedBytes) {
+      prepare(0, dueBytes);
     }
   }
 
@@ -128,6 +148,7 @@ final class NextSegment {
   /** The log has gone on to it. */
   void used() {
     size = 0;
+    askedBytes = 0;
     largest = false;
   }
 }

@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** Creates the files of a store: each is complete and durable before it has its name. */
 final class SegmentFiles {
   /** Filled and flushed piece by piece, so that a batch's flush never waits for the whole file. */
-  private static final int SLICE = 1 << 20;
+  static final int SLICE = 1 << 20;
+
+  private static final byte[] ZEROS = new byte[SLICE / 4];
 
   private SegmentFiles() {}
 
@@ -19,14 +21,23 @@ final class SegmentFiles {
    * left of it.
    */
   static void create(Storage storage, UUID store, long segment, int size) throws IOException {
-    String name = SegmentFormat.fileName(segment);
-    String temporary = name + SegmentFormat.TEMPORARY_SUFFIX;
-    storage.delete(temporary);
-    try (StorageFile file = storage.create(temporary)) {
-      byte[] slice = new byte[Math.min(SLICE, size)];
-      for (int at = 0; at < size; at += slice.length) {
-        file.write(at, slice, 0, Math.min(slice.length, size - at));
+    create(storage, store, segment, size, 0, size);
+  }
+
+  /** The same in steps: writes these of the zeros. With the last ones it gets header and name. */
+  static void create(Storage storage, UUID store, long segment, int size, int from, int to)
+      throws IOException {
+    String temporary = temporary(segment);
+    if (from == 0) {
+      storage.delete(temporary);
+    }
+    try (StorageFile file = from == 0 ? storage.create(temporary) : storage.open(temporary)) {
+      for (int at = from; at < to; at += SLICE) {
+        writeZeros(file, at, Math.min(at + SLICE, to));
         flush(file);
+      }
+      if (to < size) {
+        return;
       }
       byte[] header = SegmentFormat.encodeHeader(store, segment, size);
       file.write(0, header, 0, header.length);
@@ -35,7 +46,22 @@ final class SegmentFiles {
       deleteUnfinished(storage, temporary, failed);
       throw failed;
     }
-    giveName(storage, temporary, name);
+    giveName(storage, temporary, SegmentFormat.fileName(segment));
+  }
+
+  private static void writeZeros(StorageFile file, int from, int to) throws IOException {
+    for (int at = from; at < to; at += ZEROS.length) {
+      file.write(at, ZEROS, 0, Math.min(ZEROS.length, to - at));
+    }
+  }
+
+  /** Deletes a segment that was begun. */
+  static void abandon(Storage storage, long segment) throws IOException {
+    storage.deleteGradually(temporary(segment));
+  }
+
+  private static String temporary(long segment) {
+    return SegmentFormat.fileName(segment) + SegmentFormat.TEMPORARY_SUFFIX;
   }
 
   /** Or what is free of a full disk would be taken by a part of a segment. */

@@ -34,6 +34,9 @@ final class SegmentSupply {
   /** What sealed segments hold: otherwise they would have to be read before they are used again. */
   private final Map<Long, byte[]> stamps = new ConcurrentHashMap<>();
 
+  /** So many bytes of the next segment are there, if it is not whole yet. */
+  private int begunBytes;
+
   /**
    * @param file under a name that a start deletes
    * @param stamps of what it holds, if they are known
@@ -61,7 +64,7 @@ final class SegmentSupply {
     byte[] known = stamps.remove(segment);
     String name = SegmentFormat.fileName(segment);
     if (spares.size() == MOST_SPARES || sizeOf(name) != settings.segmentSize()) {
-      storage.delete(name);
+      storage.deleteGradually(name);
       storage.syncDirectory();
       return;
     }
@@ -79,20 +82,42 @@ final class SegmentSupply {
   }
 
   /**
-   * Makes a segment, which is durable when this returns.
+   * Makes a segment, or goes on with it.
    *
+   * @param dueBytes a new file of the usual size is filled only so far
+   * @return whether it is whole, and durable
    * @throws SegmentFiles.FlushFailedException if the storage can be trusted no more
    * @throws IOException if there is no room for it
    */
-  void make(UUID store, long segment, int size) throws IOException {
+  boolean make(UUID store, long segment, int size, int dueBytes) throws IOException {
+    boolean isUsual = size == settings.segmentSize();
+    int from = begunBytes;
+    begunBytes = 0;
+    if (from > 0 && !isUsual) {
+      SegmentFiles.abandon(storage, segment);
+      from = 0;
+    }
+    if (from == 0) {
+      if (recycleAny(store, segment, size)) {
+        return true;
+      }
+      requireSpace(size);
+    }
+    int to = isUsual ? Math.min(dueBytes, size) : size;
+    SegmentFiles.create(storage, store, segment, size, from, to);
+    begunBytes = to < size ? to : 0;
+    return to == size;
+  }
+
+  /** Deletes the spares that it cannot use. */
+  private boolean recycleAny(UUID store, long segment, int size) throws IOException {
     for (Spare spare = spares.poll(); spare != null; spare = spares.poll()) {
       if (size == settings.segmentSize() && recycle(spare, store, segment, size)) {
-        return;
+        return true;
       }
-      storage.delete(spare.file());
+      storage.deleteGradually(spare.file());
     }
-    requireSpace(size);
-    SegmentFiles.create(storage, store, segment, size);
+    return false;
   }
 
   private boolean recycle(Spare spare, UUID store, long segment, int size)

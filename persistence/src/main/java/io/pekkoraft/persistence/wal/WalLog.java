@@ -230,8 +230,9 @@ final class WalLog implements AutoCloseable {
     return marked;
   }
 
-  boolean isHalfFull() {
-    return offset > size / 2;
+  /** The share of the current segment that is used. */
+  double usedShare() {
+    return (double) offset / size;
   }
 
   long segment() {

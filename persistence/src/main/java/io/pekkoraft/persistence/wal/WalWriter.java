@@ -151,9 +151,7 @@ final class WalWriter {
     }
     gate.open();
     housekeeping.afterBatch(log.segment());
-    if (log.isHalfFull()) {
-      nextSegment.prepareAhead();
-    }
+    nextSegment.prepareAhead();
   }
 
   private void hearNotices() {

@@ -21,6 +21,7 @@ public final class MemoryStorage implements Storage {
   private final Map<String, Content> files = new TreeMap<>();
   private final Map<String, Content> durableNames = new TreeMap<>();
   private final List<String> calls = new ArrayList<>();
+  private final List<String> freedGradually = new ArrayList<>();
   private Runnable beforeFlush = () -> {};
   private int writesUntilFailure = Integer.MAX_VALUE;
   private int flushesUntilFailure = Integer.MAX_VALUE;
@@ -168,6 +169,17 @@ public final class MemoryStorage implements Storage {
     if (files.remove(name) != null) {
       calls.add("delete " + name);
     }
+  }
+
+  @Override
+  public synchronized void deleteGradually(String name) {
+    freedGradually.add(name);
+    delete(name);
+  }
+
+  /** The files for which {@link #deleteGradually} was called. */
+  public List<String> freedGradually() {
+    return freedGradually;
   }
 
   @Override

@@ -418,7 +418,7 @@ class WalRecycleTest {
       SegmentSupply supply = new SegmentSupply(settings, storage);
       supply.takeBack(1);
       storage.failReadAfter(fails ? 0 : Integer.MAX_VALUE);
-      supply.make(store, 2, settings.segmentSize());
+      supply.make(store, 2, settings.segmentSize(), settings.segmentSize());
       assertThat(storage.list()).containsExactly(SegmentFormat.fileName(2));
       byte[] made = RecycledLog.bytes(storage.durable(), SegmentFormat.fileName(2));
       assertThat(SegmentFormat.isRecycled(made)).isEqualTo(!fails);
