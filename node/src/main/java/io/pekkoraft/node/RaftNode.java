@@ -149,6 +149,7 @@ public final class RaftNode {
     SnapshotFiles files = open(system, settings.snapshotDirectory());
     History history = new History(time::monotonicNanos);
     FlightRecorder recorder = new FlightRecorder(time, settings.group(), settings.self());
+    KeptProcesses kept = new KeptProcesses(book);
     NodeObserver all =
         NodeObservers.both(
             new LoggingObserver(settings.group(), settings.self(), history, recorder),
@@ -160,7 +161,14 @@ public final class RaftNode {
       ActorRef<NodeCommand> node =
           Transport.of(system)
               .start(
-                  behavior(settings, book, gate, files, undertaker.leadership(), recorder, all),
+                  behavior(
+                      settings,
+                      book,
+                      gate,
+                      files,
+                      undertaker.leadership(),
+                      recorder,
+                      NodeObservers.both(kept, all)),
                   actorName(settings.group()),
                   DispatcherSelector.fromConfig(DISPATCHER),
                   NodeCommand.Envelope.class,
@@ -169,7 +177,7 @@ public final class RaftNode {
       Runnable unwatch =
           Transport.of(system)
               .watch(
-                  () -> book.addresses().values(),
+                  kept::addresses,
                   process ->
                       book.membersAt(process)
                           .forEach(peer -> node.tell(new NodeCommand.ConnectionClosed(peer))));
