@@ -5,15 +5,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pekkoraft.bench.OtherWork;
 import io.pekkoraft.failover.Board;
-import io.pekkoraft.failover.Report;
 import io.pekkoraft.largestate.LargeGroup.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,7 +41,13 @@ class LargeStateIT {
   private static final int MIB = Integer.getInteger("raft.state.mib", 0);
   private static final boolean COLD = Boolean.getBoolean("raft.state.cold");
   private static final int REHEARSED_MIB = 64;
-  private static final Duration QUIET = Duration.ofMillis(30L * MIB);
+  private static final Duration WARM_UP = Duration.ofMillis(30L * MIB);
+
+  /** About as long as catching up: a disk that stalls now and then does so in both. */
+  private static final Duration QUIET = WARM_UP.multipliedBy(3);
+
+  /** A bare flush that takes longer shows that the disk, or the machine, stood still for all. */
+  private static final Duration STALL = Duration.ofMillis(40);
 
   /** A member that lacks only the writes of half a second has caught up. */
   private static final int UNDER_WAY = 250;
@@ -50,8 +55,12 @@ class LargeStateIT {
   /** So many writes have the log cut. Without that a guest would need no snapshot. */
   private static final int LONG_LOG = 4_000;
 
-  /** Of writes, and the longest pause for a capture; in ms. */
-  private record Times(double median, double p99, double pause) {}
+  /**
+   * Of writes, and the longest pause for a capture; in ms.
+   *
+   * @param unstalledP99 of the writes that met no {@link #STALL}
+   */
+  private record Times(double median, double p99, double unstalledP99, double pause) {}
 
   /** A measurement, which begins when this is made. */
   private record Phase(String name, long sinceNanos, OtherWork others) {
@@ -91,7 +100,7 @@ class LargeStateIT {
   @Test
   void the_leader_writes_a_snapshot_beside_commands() throws Exception {
     try (LargeGroup group = new LargeGroup(directory, ofNewcomer, StateKind.CAPTURED, "256m")) {
-      Times unused = beginQuietly(group, StateKind.CAPTURED);
+      warmUp(group);
       Phase writing = new Phase("a snapshot of the leader");
       group.leader().snapshot();
       assertThat(print(group, writing).pause()).isPositive().isLessThanOrEqualTo(50);
@@ -128,7 +137,7 @@ class LargeStateIT {
     }
   }
 
-  private Times beginQuietly(LargeGroup group, StateKind kind) throws Exception {
+  private void warmUp(LargeGroup group) throws Exception {
     group.found(REHEARSED_MIB);
     expected.addBlocks(REHEARSED_MIB);
     if (!COLD) {
@@ -140,20 +149,25 @@ class LargeStateIT {
     expected.addBlocks(rest);
     snapshots(group);
     group.write(true);
-    Board.elapse(QUIET); // for the compilers
+    Board.elapse(WARM_UP); // for the compilers
+  }
+
+  private static Times quiet(LargeGroup group, StateKind kind) throws Exception {
     Phase phase = new Phase(kind + ", quiet");
     Board.elapse(QUIET);
     Times quiet = print(group, phase);
     assertThat(quiet.median())
         .as("the links are slow")
         .isGreaterThan((double) LargeGroup.ROUND_TRIP.toMillis());
-    assumeTrue(quiet.p99() < 3 * quiet.median(), "the machine is not quiet: any p99 would pass");
+    assumeTrue(
+        quiet.unstalledP99() < 3 * quiet.median(), "the machine is not quiet: any p99 would pass");
     return quiet;
   }
 
   private void run(StateKind kind) throws Exception {
     try (LargeGroup group = new LargeGroup(directory, ofNewcomer, kind, "256m")) {
-      Times quiet = beginQuietly(group, kind);
+      warmUp(group);
+      Times quiet = quiet(group, kind);
       group.newcomer.start();
       group.write(true); // answered when its JVM has started
       Phase phase = new Phase(kind + ", catching up");
@@ -166,6 +180,9 @@ class LargeStateIT {
       group.awaitAllApplied();
       requireAllWrites(group);
       assertThat(group.newcomer.fetches()).as("snapshots that were begun").isEqualTo(1);
+      assertThat(catchingUp.unstalledP99())
+          .as("p99 while it catches up, without stalls: they would raise the quiet one too")
+          .isLessThanOrEqualTo(2 * quiet.unstalledP99());
       assertThat(catchingUp.p99())
           .as("p99 while it catches up")
           .isLessThanOrEqualTo(2 * quiet.p99());
@@ -204,37 +221,35 @@ class LargeStateIT {
   }
 
   private static Times print(LargeGroup group, Phase phase) throws Exception {
-    long sinceNanos = phase.sinceNanos();
-    double[] written = millis(group.reports("written"), sinceNanos);
-    double[] paused = millis(group.reports("paused"), sinceNanos);
+    Function<String, Durations> reported =
+        kind -> new Durations(group.reports(kind)).since(phase.sinceNanos());
+    Durations written = reported.apply("written");
+    Durations paused = reported.apply("paused");
+    Durations flushed = reported.apply("flushed");
+    Durations unstalled = written.apartFrom(flushed.longerThan(STALL));
     System.out.printf(
         Locale.ROOT,
         "%s: %.0f s, term %d, %d writes, %d failed; p50 %.1f ms, p99 %.1f, longest %.0f; %d"
-            + " captures, longest pause %.1f ms; p99 of a bare flush %.1f ms; other work %.0f %%%n",
+            + " captures, longest pause %.1f ms; p99 of a bare flush %.1f ms; %.1f %% met a stall,"
+            + " p99 of the others %.1f; other work %.0f %%%n",
         phase.name(),
-        (System.nanoTime() - sinceNanos) / 1e9,
+        (System.nanoTime() - phase.sinceNanos()) / 1e9,
         group.leader().status().term(),
-        written.length,
-        millis(group.reports("failed"), sinceNanos).length,
-        quantile(written, 0.5),
-        quantile(written, 0.99),
-        quantile(written, 1),
-        paused.length,
-        quantile(paused, 1),
-        quantile(millis(group.reports("flushed"), sinceNanos), 0.99),
+        written.count(),
+        reported.apply("failed").count(),
+        written.quantile(0.5),
+        written.quantile(0.99),
+        written.quantile(1),
+        paused.count(),
+        paused.quantile(1),
+        flushed.quantile(0.99),
+        100 - 100.0 * unstalled.count() / written.count(),
+        unstalled.quantile(0.99),
         100 * phase.others().share());
-    return new Times(quantile(written, 0.5), quantile(written, 0.99), quantile(paused, 1));
-  }
-
-  private static double[] millis(List<Report> reports, long sinceNanos) {
-    return reports.stream()
-        .filter(report -> report.number(0) - sinceNanos >= 0)
-        .mapToDouble(report -> report.number(1) / 1e6)
-        .sorted()
-        .toArray();
-  }
-
-  private static double quantile(double[] sorted, double share) {
-    return sorted.length == 0 ? 0 : sorted[(int) Math.ceil(share * sorted.length) - 1];
+    return new Times(
+        written.quantile(0.5),
+        written.quantile(0.99),
+        unstalled.quantile(0.99),
+        paused.quantile(1));
   }
 }

@@ -1,0 +1,49 @@
+package io.pekkoraft.largestate;
+
+import io.pekkoraft.failover.Report;
+import java.time.Duration;
+import java.util.List;
+
+/** How long things took, from reports {@code KIND AT NANOS}. */
+record Durations(List<Report> reports) {
+
+  /** Those that began then, or later. */
+  Durations since(long nanos) {
+    return new Durations(reports.stream().filter(one -> begin(one) - nanos >= 0).toList());
+  }
+
+  Durations longerThan(Duration least) {
+    return new Durations(reports.stream().filter(one -> nanos(one) > least.toNanos()).toList());
+  }
+
+  /** Those that were never under way at the same time as one of the others. */
+  Durations apartFrom(Durations others) {
+    return new Durations(
+        reports.stream()
+            .filter(one -> others.reports.stream().noneMatch(other -> overlap(one, other)))
+            .toList());
+  }
+
+  int count() {
+    return reports.size();
+  }
+
+  /** In ms; 0 if there are none. */
+  double quantile(double share) {
+    long[] sorted = reports.stream().mapToLong(Durations::nanos).sorted().toArray();
+    return sorted.length == 0 ? 0 : sorted[(int) Math.ceil(share * sorted.length) - 1] / 1e6;
+  }
+
+  private static boolean overlap(Report one, Report other) {
+    long later = begin(other) - begin(one);
+    return later < nanos(one) && -later < nanos(other);
+  }
+
+  private static long begin(Report report) {
+    return report.number(0);
+  }
+
+  private static long nanos(Report report) {
+    return report.number(1);
+  }
+}
