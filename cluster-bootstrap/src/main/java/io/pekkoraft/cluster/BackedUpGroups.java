@@ -179,6 +179,9 @@ public final class BackedUpGroups {
       write(node, cluster, path, random);
       return;
     }
+    if (DirectoryAnew.isUnfinished(path)) {
+      throw DirectoryAnew.leftOver(path);
+    }
     if (!replaces) {
       throw OperatorException.refused(
           path
@@ -204,6 +207,8 @@ public final class BackedUpGroups {
       throws IOException {
     String ofBackups = groups.values().iterator().next().header().group().cluster();
     String name = cluster.isEmpty() ? ofBackups : Names.check("cluster name", cluster);
+    DirectoryAnew.requireRoom(
+        into, groups.values().stream().mapToLong(backup -> backup.header().length()).sum());
     DirectoryAnew.write(into, name, node, random, (data, log) -> writeGroups(data, log, random));
   }
 

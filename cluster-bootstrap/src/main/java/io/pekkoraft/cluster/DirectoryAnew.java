@@ -68,6 +68,24 @@ final class DirectoryAnew {
     }
   }
 
+  /**
+   * @param directory need not exist
+   * @throws OperatorException if its disk has less than so many bytes left
+   */
+  static void requireRoom(Path directory, long bytes) throws IOException {
+    Path existing = directory.toAbsolutePath();
+    while (!Files.exists(existing)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    long usable = Files.getFileStore(existing).getUsableSpace();
+    if (usable < bytes) {
+      throw OperatorException.refused(
+          "the states alone take %d bytes, and the disk of %s has %d left: free some space, or name"
+                  .formatted(bytes, existing, usable)
+              + " another directory");
+    }
+  }
+
   /** Blocks. */
   void replace(Writing writing) throws IOException {
     Path unfinished = beside(UNFINISHED);
@@ -155,13 +173,18 @@ final class DirectoryAnew {
     }
   }
 
+  /** Whether {@link #write} was cut short there, or is under way. */
+  static boolean isUnfinished(Path directory) {
+    return Files.exists(directory.resolve(MARK));
+  }
+
   private static OperatorException notEmpty(Path directory) {
-    return Files.exists(directory.resolve(MARK))
+    return isUnfinished(directory)
         ? leftOver(directory)
         : OperatorException.configuration(directory + " is not empty: name a new directory");
   }
 
-  private static OperatorException leftOver(Path directory) {
+  static OperatorException leftOver(Path directory) {
     return OperatorException.configuration(
         directory
             + " is unfinished. Unless another recover or restore is writing it, delete it and begin"

@@ -304,6 +304,21 @@ class BackupTest {
   }
 
   @Test
+  void what_a_restore_has_left_unfinished_is_to_be_deleted_and_not_kept() throws Exception {
+    Path file = backup();
+    Path into = directory.resolve("b");
+    DirectoryAnew.Content full =
+        (data, log) -> {
+          throw new IOException("No space left on device");
+        };
+    assertThatThrownBy(() -> DirectoryAnew.write(into, "shop", NodeId.of("b"), () -> 1, full))
+        .isInstanceOf(IOException.class);
+    assertThat(restore(2, file, "--into", into, "--id", "b"))
+        .contains(into + " is unfinished", "delete it")
+        .doesNotContain("--replace");
+  }
+
+  @Test
   void a_schedule_that_cannot_be_kept_is_refused_at_the_start() throws IOException {
     String wanted = Page.of("docs/operations/backup.md").blocks("hocon").get(0);
     assertThat(BackupSchedule.Settings.of("shop", ConfigFactory.parseString(wanted)).every())

@@ -41,6 +41,14 @@ class DirectoryAnewTest {
   }
 
   @Test
+  void a_disk_without_room_is_refused_with_both_sizes() throws IOException {
+    DirectoryAnew.requireRoom(anew.resolve("below"), 1);
+    assertThatThrownBy(() -> DirectoryAnew.requireRoom(anew.resolve("below"), Long.MAX_VALUE))
+        .isInstanceOf(OperatorException.class)
+        .hasMessageContainingAll(Long.MAX_VALUE + " bytes", directory + " has ", "free some space");
+  }
+
+  @Test
   void a_refusal_half_way_is_told_with_the_directory_that_is_left() {
     DirectoryAnew.Content refused =
         (data, log) -> {
