@@ -218,7 +218,7 @@ public final class DirectoryStorage implements Storage {
     Files.deleteIfExists(resolve(name));
   }
 
-  /** A file stays whole for its readers, and under its other names. */
+  /** A file stays whole for the readers that opened it here, and under its other names. */
   @Override
   public void deleteGradually(String name) throws IOException {
     Path file = resolve(name);

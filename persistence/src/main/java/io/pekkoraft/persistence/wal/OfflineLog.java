@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OfflineLog implements AutoCloseable {
   /** As the default of {@code segment-size}; later files have what is configured. */
-  private static final int SEGMENT_SIZE = 64 << 20;
+  public static final int SEGMENT_SIZE = 64 << 20;
 
   private static final int BATCH_BYTES = 1 << 20;
 

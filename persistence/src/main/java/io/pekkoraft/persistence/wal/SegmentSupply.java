@@ -97,12 +97,10 @@ final class SegmentSupply {
       SegmentFiles.abandon(storage, segment);
       from = 0;
     }
-    if (from == 0) {
-      if (recycleAny(store, segment, size)) {
-        return true;
-      }
-      requireSpace(size);
+    if (from == 0 && recycleAny(store, segment, size)) {
+      return true;
     }
+    requireSpace(segment, size, from);
     int to = isUsual ? Math.min(dueBytes, size) : size;
     SegmentFiles.create(storage, store, segment, size, from, to);
     begunBytes = to < size ? to : 0;
@@ -137,12 +135,16 @@ final class SegmentSupply {
     }
   }
 
-  private void requireSpace(int size) throws IOException {
+  /** A begun file that cannot be finished gives its bytes back. */
+  private void requireSpace(long segment, int size, int begun) throws IOException {
     long usable = storage.usableBytes();
-    if (usable - settings.freeSpaceReserve() < size) {
+    if (usable - settings.freeSpaceReserve() < size - begun) {
+      if (begun > 0) {
+        SegmentFiles.abandon(storage, segment);
+      }
       throw new IOException(
           "the disk has "
-              + usable
+              + (usable + begun)
               + " bytes left; the next file takes "
               + size
               + ", and "

@@ -81,9 +81,9 @@ class NextSegmentTest {
   }
 
   @Test
-  void a_disk_that_gets_full_meanwhile_keeps_no_part_of_the_file() {
+  void a_disk_that_gets_too_full_for_the_rest_keeps_no_part_of_the_file() {
     writeUntilThereIs(BEGUN);
-    log.storage.limitSpace(0);
+    log.storage.limitSpace(SETTINGS.freeSpaceReserve() + 2 * SLICE);
     write(2 * EVENT);
     assertThat(log.storage.list()).doesNotContain(BEGUN, NEXT);
 
