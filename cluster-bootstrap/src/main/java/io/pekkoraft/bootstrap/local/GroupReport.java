@@ -170,7 +170,11 @@ final class GroupReport {
             .filter(id -> byId.containsKey(id) && byId.get(id).isEmpty())
             .toList();
     if (!silent.isEmpty()) {
-      console.say("no answer from " + silent + "; nobody leads unless a majority runs");
+      console.say(
+          "no answer from "
+              + silent
+              + "; nobody leads unless a majority runs. If most are gone for good: bin/raft"
+              + " recover");
     }
   }
 
