@@ -70,9 +70,10 @@ final class DirectoryAnew {
 
   /**
    * @param directory need not exist
-   * @throws OperatorException if its disk has less than so many bytes left
+   * @throws OperatorException if its disk has no room for states of so many bytes, and a log
    */
-  static void requireRoom(Path directory, long bytes) throws IOException {
+  static void requireRoom(Path directory, long stateBytes) throws IOException {
+    long bytes = stateBytes + OfflineLog.SEGMENT_SIZE;
     Path existing = directory.toAbsolutePath();
     while (!Files.exists(existing)) {
       existing = Objects.requireNonNull(existing.getParent());
@@ -80,7 +81,7 @@ final class DirectoryAnew {
     long usable = Files.getFileStore(existing).getUsableSpace();
     if (usable < bytes) {
       throw OperatorException.refused(
-          "the states alone take %d bytes, and the disk of %s has %d left: free some space, or name"
+          "states and log take %d bytes, and the disk of %s has %d left: free some space, or name"
                   .formatted(bytes, existing, usable)
               + " another directory");
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.wal.OfflineLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,10 +43,12 @@ class DirectoryAnewTest {
 
   @Test
   void a_disk_without_room_is_refused_with_both_sizes() throws IOException {
+    long huge = Long.MAX_VALUE / 2;
     DirectoryAnew.requireRoom(anew.resolve("below"), 1);
-    assertThatThrownBy(() -> DirectoryAnew.requireRoom(anew.resolve("below"), Long.MAX_VALUE))
+    assertThatThrownBy(() -> DirectoryAnew.requireRoom(anew.resolve("below"), huge))
         .isInstanceOf(OperatorException.class)
-        .hasMessageContainingAll(Long.MAX_VALUE + " bytes", directory + " has ", "free some space");
+        .hasMessageContainingAll(
+            (huge + OfflineLog.SEGMENT_SIZE) + " bytes", directory + " has ", "free some space");
   }
 
   @Test
