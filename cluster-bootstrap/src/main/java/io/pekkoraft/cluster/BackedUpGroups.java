@@ -172,11 +172,11 @@ public final class BackedUpGroups {
     Path path = LocalDirectory.requireUnambiguous(into);
     DirectoryAnew directory = new DirectoryAnew(path);
     if (!Files.exists(path)) {
-      directory.replace(anew -> write(node, cluster, anew, random));
+      directory.replace(anew -> write(node, cluster, anew, List.of(), random));
       return;
     }
     if (DirectoryAnew.isEmpty(path)) { // it may be a volume
-      write(node, cluster, path, random);
+      write(node, cluster, path, List.of(), random);
       return;
     }
     if (DirectoryAnew.isUnfinished(path)) {
@@ -197,22 +197,26 @@ public final class BackedUpGroups {
     }
     try {
       directory.requireMovable();
-      directory.replace(anew -> write(node, cluster, anew, random));
+      List<GroupIdentity> replaced = FormedGroups.in(path);
+      directory.replace(anew -> write(node, cluster, anew, replaced, random));
     } finally {
       present.close();
     }
   }
 
-  private void write(NodeId node, String cluster, Path into, LongSupplier random)
+  private void write(
+      NodeId node, String cluster, Path into, List<GroupIdentity> replaced, LongSupplier random)
       throws IOException {
     String ofBackups = groups.values().iterator().next().header().group().cluster();
     String name = cluster.isEmpty() ? ofBackups : Names.check("cluster name", cluster);
     DirectoryAnew.requireRoom(
         into, groups.values().stream().mapToLong(backup -> backup.header().length()).sum());
-    DirectoryAnew.write(into, name, node, random, (data, log) -> writeGroups(data, log, random));
+    DirectoryAnew.write(
+        into, name, node, random, (data, log) -> writeGroups(data, log, replaced, random));
   }
 
-  private void writeGroups(DataDirectory data, OfflineLog log, LongSupplier random)
+  private void writeGroups(
+      DataDirectory data, OfflineLog log, List<GroupIdentity> replaced, LongSupplier random)
       throws IOException {
     for (Backup backup : groups.values()) {
       GroupIdentity before = backup.header().group();
@@ -221,12 +225,20 @@ public final class BackedUpGroups {
       GroupAnew.write(
           directory,
           log,
-          new GroupIdentity(data.owner().cluster(), before.group(), before.incarnation())
+          newest(
+                  new GroupIdentity(data.owner().cluster(), before.group(), before.incarnation()),
+                  replaced)
               .startedAnew(random.getAsLong()),
           "",
           state,
           GroupAnew.termAfter(backup.header().last().term()));
     }
+  }
+
+  /** A group may have been started anew since its backup: that one has to give way too. */
+  private static GroupIdentity newest(GroupIdentity backedUp, List<GroupIdentity> replaced) {
+    return replaced.stream()
+        .reduce(backedUp, (one, other) -> one.isReplacedBy(other) ? other : one);
   }
 
   private static NodeState state(GroupDirectory directory, Backup backup) throws IOException {

@@ -2,8 +2,6 @@ package io.pekkoraft.cluster;
 
 import io.pekkoraft.cluster.address.Incarnation;
 import io.pekkoraft.cluster.formation.FormationActor;
-import io.pekkoraft.cluster.formation.FormationEvent;
-import io.pekkoraft.cluster.formation.FormationSerializer;
 import io.pekkoraft.cluster.formation.Proposal;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
@@ -155,31 +153,16 @@ final class Survivor implements AutoCloseable {
   private static Founded founded(String id, LogInspection log) throws IOException {
     LogOwner owner = LogOwner.of(id);
     NodeId node = NodeId.of(owner.node());
-    FormationSerializer serializer = new FormationSerializer();
-    List<Object> events = new ArrayList<>();
     for (String formation : FormationActor.persistenceIdsBeside(id)) {
-      log.replay(
-          formation, 0, one -> events.add(serializer.fromBinary(one.payload(), one.manifest())));
-    }
-    for (Object event : events) {
-      Proposal proposal = proposal(event);
-      if (proposal != null) {
-        return new Founded(proposal.group(), node, UNKNOWN, proposal.configuration());
+      List<Proposal> proposals = FormedGroups.proposals(log, formation);
+      if (!proposals.isEmpty()) {
+        Proposal first = proposals.get(0);
+        return new Founded(first.group(), node, UNKNOWN, first.configuration());
       }
     }
     GroupIdentity any = new GroupIdentity(owner.cluster(), JournalSettings.groupOf(id), UNKNOWN);
     return new Founded(
         any, node, UNKNOWN, new Configuration(List.of(new Member(node, UNKNOWN, ""))));
-  }
-
-  private static @Nullable Proposal proposal(Object event) {
-    if (event instanceof FormationEvent.Promised promised) {
-      return promised.proposal();
-    }
-    if (event instanceof FormationEvent.Formed formed) {
-      return formed.proposal();
-    }
-    return event instanceof FormationEvent.Joins joins ? joins.proposal() : null;
   }
 
   /** Also if the file that says it is damaged: each log in it says it, too. */

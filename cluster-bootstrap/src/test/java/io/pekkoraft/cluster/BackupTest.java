@@ -10,6 +10,7 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.bootstrap.Page;
 import io.pekkoraft.bootstrap.local.RestoreTool;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import java.io.ByteArrayOutputStream;
@@ -292,6 +293,29 @@ class BackupTest {
     Path odd = Files.createDirectory(directory.resolve("odd.backup"));
     assertThat(restore(0, directory, "--into", directory.resolve("b"), "--id", "b"))
         .contains("passed over: " + odd + " is a directory");
+  }
+
+  @Test
+  void a_restore_takes_the_place_of_a_group_that_was_started_anew_since_the_backup()
+      throws Exception {
+    BackedUpGroups backup = BackedUpGroups.of(List.of(backup()), why -> {});
+    Path into = directory.resolve("a");
+    backup.restore(NodeId.of("a"), "", into, true, () -> 1000);
+    GroupIdentity between = FormedGroups.in(into).get(0);
+    backup.restore(NodeId.of("a"), "", into, true, () -> 1);
+    assertThat(FormedGroups.in(into)).isNotEmpty().allMatch(between::isReplacedBy);
+  }
+
+  @Test
+  void a_ruined_directory_is_replaced_all_the_same() throws Exception {
+    Path file = backup();
+    Path into = directory.resolve("a");
+    for (Path ofLog : files(into.resolve("journal"))) {
+      Files.writeString(ofLog, "ruined");
+    }
+    restore(0, file, "--into", into, "--id", "a", "--replace");
+    Files.move(into.resolve("journal"), directory.resolve("gone"));
+    restore(0, file, "--into", into, "--id", "a", "--replace");
   }
 
   @Test

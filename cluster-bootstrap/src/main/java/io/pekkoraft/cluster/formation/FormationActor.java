@@ -123,6 +123,11 @@ public final class FormationActor
         + FORMATION;
   }
 
+  /** Whether it is one that {@link #persistenceId} makes. */
+  public static boolean isPersistenceId(String id) {
+    return id.startsWith("pekko-raft|") && id.endsWith(FORMATION);
+  }
+
   /** Those that the member with this log can have used: if it has come back, and if not. */
   public static List<String> persistenceIdsBeside(String log) {
     return List.of(log + FORMATION, log.replaceFirst("#.*", "") + FORMATION);
