@@ -17,7 +17,7 @@ class DownloadTest {
   @Test
   void a_connection_that_breaks_is_no_fault_of_the_file_and_leaves_none() throws IOException {
     HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/backup",
         exchange -> {
