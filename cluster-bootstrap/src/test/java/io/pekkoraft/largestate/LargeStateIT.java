@@ -43,8 +43,8 @@ class LargeStateIT {
   private static final int REHEARSED_MIB = 64;
   private static final Duration WARM_UP = Duration.ofMillis(30L * MIB);
 
-  /** About as long as catching up: a disk that stalls now and then does so in both. */
-  private static final Duration QUIET = WARM_UP.multipliedBy(3);
+  /** Long enough for a disk that stalls now and then; it ends before a snapshot is due. */
+  private static final Duration QUIET = Duration.ofMillis(65L * MIB);
 
   /** A bare flush that takes longer shows that the disk, or the machine, stood still for all. */
   private static final Duration STALL = Duration.ofMillis(40);
@@ -147,9 +147,18 @@ class LargeStateIT {
     int rest = (int) Math.max(0, MIB - expected.content().length() / Blocks.BLOCK);
     group.add(rest);
     expected.addBlocks(rest);
+    settle(group);
+  }
+
+  /**
+   * No snapshot falls due in the phase that follows. All founders would write theirs at once, and
+   * here to one disk: the phase that happens to have them would measure that.
+   */
+  private static void settle(LargeGroup group) throws Exception {
+    group.write(false);
     snapshots(group);
     group.write(true);
-    Board.elapse(WARM_UP); // for the compilers
+    Board.elapse(WARM_UP); // for the compilers, and the disk
   }
 
   private static Times quiet(LargeGroup group, StateKind kind) throws Exception {
@@ -168,6 +177,7 @@ class LargeStateIT {
     try (LargeGroup group = new LargeGroup(directory, ofNewcomer, kind, "256m")) {
       warmUp(group);
       Times quiet = quiet(group, kind);
+      settle(group);
       group.newcomer.start();
       group.write(true); // answered when its JVM has started
       Phase phase = new Phase(kind + ", catching up");
