@@ -29,9 +29,10 @@ import org.junit.jupiter.api.io.TempDirFactory;
  * {@link BareFlushes} and {@link OtherWork}, which show a disk or a machine that is not its own.
  *
  * <p>It needs the machine for itself, and runs only with {@code -Draft.state.mib=N}, 256 or more.
- * The disk needs 25 times that. {@code -Draft.state.other_disk=DIRECTORY} gives the newcomer a disk
- * of its own, as it would have, with room for 10 times that. {@code -Draft.state.cold=true} leaves
- * out the {@linkplain #rehearse rehearsal}.
+ * The disk, {@code -Draft.state.disk=DIRECTORY}, needs 18 times that. {@code
+ * -Draft.state.other_disk=DIRECTORY} gives the newcomer a disk of its own, as it would have, with
+ * room for 10 times that. {@code -Draft.state.cold=true} leaves out the {@linkplain #rehearse
+ * rehearsal}.
  */
 @Tag("sweep")
 @Tag("processes")
@@ -71,20 +72,31 @@ class LargeStateIT {
 
   private final ExpectedState expected = new ExpectedState();
 
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  @TempDir(factory = FoundersDisk.class, cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
   @TempDir(factory = OtherDisk.class)
   Path ofNewcomer;
 
+  static final class FoundersDisk implements TempDirFactory {
+    @Override
+    public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test)
+        throws IOException {
+      return directoryOn("raft.state.disk", "founders");
+    }
+  }
+
   static final class OtherDisk implements TempDirFactory {
     @Override
     public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test)
         throws IOException {
-      String usual = System.getProperty("java.io.tmpdir");
-      return Files.createTempDirectory(
-          Path.of(System.getProperty("raft.state.other_disk", usual)), "newcomer");
+      return directoryOn("raft.state.other_disk", "newcomer");
     }
+  }
+
+  private static Path directoryOn(String property, String name) throws IOException {
+    String usual = System.getProperty("java.io.tmpdir");
+    return Files.createTempDirectory(Path.of(System.getProperty(property, usual)), name);
   }
 
   @Test
