@@ -29,9 +29,9 @@ import org.junit.jupiter.api.io.TempDirFactory;
  * {@link BareFlushes} and {@link OtherWork}, which show a disk or a machine that is not its own.
  *
  * <p>It needs the machine for itself, and runs only with {@code -Draft.state.mib=N}, 256 or more.
- * The disk, {@code -Draft.state.disk=DIRECTORY}, needs 18 times that. {@code
- * -Draft.state.other_disk=DIRECTORY} gives the newcomer a disk of its own, as it would have, with
- * room for 10 times that. {@code -Draft.state.cold=true} leaves out the {@linkplain #rehearse
+ * The disk, {@code -Draft.state.disk=DIRECTORY}, needs 25 times that, or 15 without the newcomer.
+ * {@code -Draft.state.other_disk=DIRECTORY} gives the newcomer a disk of its own, as it would have,
+ * with room for 10 times that. {@code -Draft.state.cold=true} leaves out the {@linkplain #rehearse
  * rehearsal}.
  */
 @Tag("sweep")
