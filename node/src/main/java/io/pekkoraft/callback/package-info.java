@@ -1,0 +1,10 @@
+/**
+ * Protects members from the application's code. {@link io.pekkoraft.callback.UserCode} contains
+ * what that code throws.
+ */
+@InternalApi
+@NullMarked
+package io.pekkoraft.callback;
+
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.NullMarked;
