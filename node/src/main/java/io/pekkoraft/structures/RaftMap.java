@@ -215,72 +215,7 @@ public final class RaftMap<V> {
    * @throws IllegalArgumentException if no key can begin so, or no revision is {@code after}
    */
   public Runnable watch(String keyPrefix, long after, Watcher<V> watcher) {
-    var unused = Layout.query(new Query(Query.Kind.EVENTS, prefix + keyPrefix, "", after));
-    Watching watching = new Watching(prefix + keyPrefix, after, watcher);
-    Following following = new Following(watching::look);
-    watching.end = following::end;
-    structures.follow(following, prefix + keyPrefix);
-    return following::end;
-  }
-
-  private final class Watching {
-    private final String watched;
-    private final Watcher<V> watcher;
-    private volatile long after;
-    private volatile Runnable end = () -> {};
-
-    Watching(String watched, long after, Watcher<V> watcher) {
-      this.watched = watched;
-      this.after = after;
-      this.watcher = watcher;
-    }
-
-    CompletionStage<Boolean> look() {
-      Query query = new Query(Query.Kind.EVENTS, watched, "", after);
-      return structures
-          .look(query, 0)
-          .thenCompose(
-              result ->
-                  isBefore(result)
-                      ? structures
-                          .look(query, ReadConsistency.linearizable())
-                          .thenCompose(this::newest)
-                      : seen(result));
-    }
-
-    /** The member that answered is behind; or the group has begun anew since, with less. */
-    private boolean isBefore(TypedOutcome<Answer> result) {
-      return result instanceof TypedOutcome.Answered<Answer> done && done.index() < after;
-    }
-
-    private CompletionStage<Boolean> newest(TypedOutcome<Answer> result) {
-      return isBefore(result) ? forgotten() : seen(result);
-    }
-
-    private CompletionStage<Boolean> seen(TypedOutcome<Answer> result) {
-      return result instanceof TypedOutcome.Answered<Answer> done
-          ? seen(done.answer())
-          : CompletableFuture.completedFuture(true);
-    }
-
-    private CompletionStage<Boolean> seen(Answer answer) {
-      if (answer.status() == Status.FORGOTTEN) {
-        return forgotten();
-      }
-      boolean hasMore = answer.numbers().get(0) > 0;
-      after = answer.numbers().get(1);
-      if (answer.items().isEmpty()) {
-        return CompletableFuture.completedFuture(hasMore);
-      }
-      List<RaftEntry<V>> changes = answer.items().stream().map(RaftMap.this::entry).toList();
-      return watcher.changed(changes, after).thenApply(dealtWith -> hasMore);
-    }
-
-    private CompletionStage<Boolean> forgotten() {
-      end.run();
-      watcher.forgotten();
-      return CompletableFuture.completedFuture(false);
-    }
+    return new Watch<>(structures, prefix + keyPrefix, after, this::entry, watcher).begin();
   }
 
   private RaftEntry<V> entry(Item item) {

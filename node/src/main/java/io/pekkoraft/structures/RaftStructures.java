@@ -29,11 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 @DoNotInherit
 public final class RaftStructures implements AutoCloseable {
-  /** How often a process without a member asks whether anything has changed, if it waits. */
-  private static final Duration POLL = Duration.ofMillis(200);
-
-  private static final Duration LOOK = Duration.ofSeconds(5);
-
   /** Before it is asked again where there was no leader. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -45,12 +40,10 @@ public final class RaftStructures implements AutoCloseable {
   private final TimeAndChance time;
   private final RaftClient client;
   private final Duration timeToLive;
-  private final Changes changes;
-  private final boolean isHere;
+  private final ChangeFeed feed;
   private final String owner;
   private final AtomicLong owners = new AtomicLong();
   private @Nullable Life life;
-  private boolean isPolling;
   private boolean isClosed;
 
   private RaftStructures(
@@ -62,8 +55,7 @@ public final class RaftStructures implements AutoCloseable {
     this.time = TimeAndChance.of(system);
     this.client = client;
     this.timeToLive = Gate.bounded(timeToLive);
-    this.changes = here == null ? new Changes() : here.changes();
-    this.isHere = here != null;
+    this.feed = new ChangeFeed(this, here);
     this.owner = system.address().toString();
   }
 
@@ -242,7 +234,7 @@ public final class RaftStructures implements AutoCloseable {
   }
 
   /** Completed with false, and earlier, if the actor system ends. */
-  private CompletionStage<Boolean> pause(Duration duration) {
+  CompletionStage<Boolean> pause(Duration duration) {
     long fromNanos = time.monotonicNanos();
     CompletableFuture<Boolean> passed = new CompletableFuture<>();
     complete(passed, duration, () -> true);
@@ -310,62 +302,18 @@ public final class RaftStructures implements AutoCloseable {
 
   // --- waiting for changes
 
-  /** Lets it look at once, and whenever something that begins so may have changed. */
+  /** See {@link ChangeFeed#follow}. */
   void follow(Following one, String prefix) {
-    one.begin(changes, prefix);
-    synchronized (this) {
-      if (isHere || isPolling) {
-        return;
-      }
-      isPolling = true;
-    }
-    poll();
+    feed.follow(one, prefix);
   }
 
-  /**
-   * Reads what is known to have changed.
-   *
-   * @return if it is not {@code Answered}, after a pause; never, if the actor system has ended
-   */
+  /** See {@link ChangeFeed#look(Query, long)}. */
   CompletionStage<TypedOutcome<Answer>> look(Query query, long notBefore) {
-    return look(query, ReadConsistency.notBefore(Math.max(notBefore, changes.index())));
+    return feed.look(query, notBefore);
   }
 
-  /** As {@link #look(Query, long)}. */
-  CompletionStage<TypedOutcome<Answer>> look(Query query, ReadConsistency consistency) {
-    return ask(query, consistency, LOOK)
-        .thenCompose(
-            result -> {
-              if (result instanceof TypedOutcome.Answered) {
-                return CompletableFuture.completedFuture(result);
-              }
-              return pause(POLL)
-                  .thenCompose(
-                      passed ->
-                          passed
-                              ? CompletableFuture.completedFuture(result)
-                              : new CompletableFuture<>());
-            });
-  }
-
-  /** One small read for all who wait in this process. */
-  private void poll() {
-    synchronized (this) {
-      if (!changes.isAwaited()) {
-        isPolling = false;
-        return;
-      }
-    }
-    var unused =
-        ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.local(), LOOK)
-            .thenAccept(
-                result -> {
-                  if (result instanceof TypedOutcome.Answered<Answer> done
-                      && done.answer().numbers().get(0) > changes.index()) {
-                    changes.tellAll(done.answer().numbers().get(0));
-                  }
-                  schedule(POLL, this::poll);
-                });
+  ChangeFeed feed() {
+    return feed;
   }
 
   void schedule(Duration after, Runnable task) {
