@@ -59,13 +59,18 @@ final class NamedTests {
     }
   }
 
+  private static String packageAbove(String test) {
+    if (test.startsWith(ROOT)) {
+      return "";
+    }
+    return test.matches("(node|testkit)\\..*") ? ROOT : PERSISTENCE;
+  }
+
   private static @Nullable String ofTest(ClassLoader loader, String test)
       throws ClassNotFoundException {
     int hash = test.indexOf('#');
     String method = test.substring(hash + 1);
-    Class<?> type =
-        loader.loadClass(
-            (test.matches("(node|testkit)\\..*") ? ROOT : PERSISTENCE) + test.substring(0, hash));
+    Class<?> type = loader.loadClass(packageAbove(test) + test.substring(0, hash));
     List<MethodSelector> selected =
         Arrays.stream(type.getDeclaredMethods())
             .filter(candidate -> candidate.getName().equals(method))

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  * @param breaks the invariants that it violates, in prose
  * @param trial which runs must notice it
  * @param tests those that must notice it, if they are named: {@code package.Class#method}, below
- *     the package of the persistence module unless it begins with {@code node} or {@code testkit};
- *     or {@code folder/name.scenario}
+ *     the package of the persistence module unless it begins with {@code node}, {@code testkit} or
+ *     {@code io.pekkoraft}; or {@code folder/name.scenario}
  * @param edits by production file, below the root of the sources
  */
 record Mutant(
