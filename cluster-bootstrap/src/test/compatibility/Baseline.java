@@ -4,15 +4,11 @@ import static org.objectweb.asm.Opcodes.ACC_PROTECTED;
 import static org.objectweb.asm.Opcodes.ACC_PUBLIC;
 import static org.objectweb.asm.Opcodes.ACC_SYNTHETIC;
 import static org.objectweb.asm.Opcodes.ACONST_NULL;
-import static org.objectweb.asm.Opcodes.ASM9;
 import static org.objectweb.asm.Opcodes.ATHROW;
 
 import java.io.IOException;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,149 +18,115 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.FieldVisitor;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.RecordComponentVisitor;
 import org.objectweb.asm.Type;
-import org.objectweb.asm.commons.ClassRemapper;
-import org.objectweb.asm.commons.Remapper;
+import org.objectweb.asm.tree.AnnotationNode;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.InnerClassNode;
+import org.objectweb.asm.tree.InsnNode;
+import org.objectweb.asm.tree.MethodNode;
 
 /**
- * Writes the baselines: of each module a jar with the types that {@code offered-types.txt} names
- * and those that their public signatures reach, without code, and without what a program cannot
- * use. For a release that is built, with ASM (asm, asm-tree, asm-commons) in a directory:
+ * Writes the API baselines of a release: for each module, a jar with the signatures of all public
+ * types and members that are not internal. A type is internal if it is marked {@code InternalApi},
+ * or if its package is and the type itself has no other mark.
+ *
+ * <p>Build the release in the directory RELEASE, put ASM (asm and asm-tree) into {@code asm/}, and
+ * run:
  *
  * <pre>{@code
- * java -cp 'asm/*' Baseline.java RELEASE .
+ * java -cp 'asm/*' Baseline.java RELEASE COMMIT
  * }</pre>
+ *
+ * <p>The older baselines of {@code de3b604} have the types that {@code offered-types.txt} lists.
  */
 final class Baseline {
   private static final List<String> MODULES =
       List.of("persistence", "node", "testkit", "cluster-bootstrap");
 
   public static void main(String[] arguments) throws IOException {
-    Path project = Path.of(arguments[0]);
-    Path target = Path.of(arguments[1]);
-    Map<String, Path> classes = new TreeMap<>();
+    Path target = Files.createDirectories(Path.of(arguments[1]));
     for (String module : MODULES) {
-      Path root = project.resolve(module).resolve("target/classes");
-      try (Stream<Path> files = Files.walk(root, FileVisitOption.FOLLOW_LINKS)) {
-        files
-            .filter(file -> file.toString().endsWith(".class"))
-            .forEach(
-                file -> classes.put(root.relativize(file).toString().replace(".class", ""), file));
-      }
-    }
-    Map<String, byte[]> offered = new TreeMap<>();
-    Set<String> names = new TreeSet<>();
-    Deque<String> open = new ArrayDeque<>();
-    for (String line : Files.readAllLines(target.resolve("offered-types.txt"))) {
-      String type = line.strip().replace('.', '/');
-      if (type.startsWith("-")) {
-        String left = type.substring(1);
-        classes.keySet().removeIf(name -> name.equals(left) || name.startsWith(left + "$"));
-      } else if (type.startsWith("=")) {
-        names.add(type.substring(1));
-        open.add(type.substring(1));
-      } else if (!type.isEmpty() && !type.startsWith("#")) {
-        open.add(type);
-      }
-    }
-    while (!open.isEmpty()) {
-      String name = open.remove();
-      if (classes.containsKey(name) && !offered.containsKey(name)) {
-        Set<String> reached = new TreeSet<>();
-        offered.put(
-            name, signatures(Files.readAllBytes(classes.get(name)), names.contains(name), reached));
-        if (!names.contains(name)) {
-          open.addAll(reached);
-        }
-      }
-    }
-    for (String module : MODULES) {
-      try (JarOutputStream jar =
-          new JarOutputStream(
-              Files.newOutputStream(target.resolve("pekko-raft-" + module + ".jar")))) {
-        for (Map.Entry<String, byte[]> type : offered.entrySet()) {
-          if (classes.get(type.getKey()).startsWith(project.resolve(module))) {
-            JarEntry entry = new JarEntry(type.getKey() + ".class");
-            entry.setTime(0);
-            jar.putNextEntry(entry);
-            jar.write(type.getValue());
+      Map<String, ClassNode> classes = read(Path.of(arguments[0], module, "target/classes"));
+      Path file = target.resolve("pekko-raft-" + module + ".jar");
+      try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file))) {
+        Set<String> names = new TreeSet<>();
+        for (ClassNode type : classes.values()) {
+          if (isOffered(type, classes)) {
+            add(type, classes, names);
           }
+        }
+        for (String name : names) {
+          JarEntry entry = new JarEntry(name + ".class");
+          entry.setTime(0);
+          jar.putNextEntry(entry);
+          jar.write(signatures(classes.get(name)));
         }
       }
     }
   }
 
-  /** The class without code and without members that no other package sees. */
-  private static byte[] signatures(byte[] type, boolean nameOnly, Set<String> reached) {
-    Remapper names =
-        new Remapper(ASM9) {
-          @Override
-          public String map(String name) {
-            reached.add(name);
-            return name;
-          }
-        };
+  /** Adds its package-private superclasses too, because users call their public methods. */
+  private static void add(ClassNode type, Map<String, ClassNode> classes, Set<String> names) {
+    names.add(type.name);
+    ClassNode parent = classes.get(type.superName);
+    if (parent != null && (parent.access & ACC_PUBLIC) == 0) {
+      add(parent, classes, names);
+    }
+  }
+
+  private static Map<String, ClassNode> read(Path root) throws IOException {
+    Map<String, ClassNode> classes = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
+        ClassNode type = new ClassNode();
+        new ClassReader(Files.readAllBytes(file))
+            .accept(type, ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG);
+        classes.put(type.name, type);
+      }
+    }
+    return classes;
+  }
+
+  private static boolean isOffered(ClassNode type, Map<String, ClassNode> classes) {
+    for (InnerClassNode nested : type.innerClasses) {
+      if (nested.name.equals(type.name)) {
+        return nested.outerName != null
+            && isVisible(nested.access, type.invisibleAnnotations)
+            && isOffered(classes.get(nested.outerName), classes);
+      }
+    }
+    return isVisible(type.access, type.invisibleAnnotations)
+        && (has(type.invisibleAnnotations, "DoNotInherit")
+            || has(type.invisibleAnnotations, "ApiMayChange"));
+  }
+
+  private static boolean isVisible(int access, List<AnnotationNode> marks) {
+    return (access & (ACC_PUBLIC | ACC_PROTECTED)) != 0
+        && (access & ACC_SYNTHETIC) == 0
+        && !has(marks, "InternalApi");
+  }
+
+  private static boolean has(List<AnnotationNode> marks, String name) {
+    return marks != null && marks.stream().anyMatch(mark -> mark.desc.endsWith("/" + name + ";"));
+  }
+
+  /** The class without its code, and without the members that users cannot call. */
+  private static byte[] signatures(ClassNode type) {
+    type.fields.removeIf(field -> !isVisible(field.access, field.invisibleAnnotations));
+    type.methods.removeIf(method -> !isVisible(method.access, method.invisibleAnnotations));
+    type.nestMembers = null;
+    for (MethodNode method : type.methods) {
+      if ((method.access & (ACC_ABSTRACT | ACC_NATIVE)) == 0) {
+        // A class can be loaded only if its methods have code.
+        method.instructions.add(new InsnNode(ACONST_NULL));
+        method.instructions.add(new InsnNode(ATHROW));
+        method.maxStack = 1;
+        method.maxLocals = Type.getArgumentsAndReturnSizes(method.desc) >> 2;
+      }
+    }
     ClassWriter writer = new ClassWriter(0);
-    ClassVisitor visible =
-        new ClassVisitor(ASM9, new ClassRemapper(writer, names)) {
-          @Override
-          public void visit(
-              int version, int access, String name, String generic, String above, String[] all) {
-            super.visit(version, access, name, generic, above, nameOnly ? new String[0] : all);
-          }
-
-          private boolean isVisible(int access) {
-            return !nameOnly
-                && (access & (ACC_PUBLIC | ACC_PROTECTED)) != 0
-                && (access & ACC_SYNTHETIC) == 0;
-          }
-
-          @Override
-          public RecordComponentVisitor visitRecordComponent(
-              String name, String type, String generic) {
-            return nameOnly ? null : super.visitRecordComponent(name, type, generic);
-          }
-
-          @Override
-          public FieldVisitor visitField(
-              int access, String name, String type, String generic, Object value) {
-            return isVisible(access) ? super.visitField(access, name, type, generic, value) : null;
-          }
-
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String name, String type, String generic, String[] thrown) {
-            if (isVisible(access)) {
-              MethodVisitor method = super.visitMethod(access, name, type, generic, thrown);
-              if ((access & (ACC_ABSTRACT | ACC_NATIVE)) == 0) {
-                // A class is loaded only if its methods have code.
-                method.visitCode();
-                method.visitInsn(ACONST_NULL);
-                method.visitInsn(ATHROW);
-                method.visitMaxs(1, Type.getArgumentsAndReturnSizes(type) >> 2);
-              }
-              return method;
-            }
-            return null;
-          }
-
-          @Override
-          public void visitInnerClass(String name, String outer, String simple, int access) {
-            if (isVisible(access)) {
-              super.visitInnerClass(name, outer, simple, access);
-            }
-          }
-
-          @Override
-          public void visitNestMember(String member) {}
-        };
-    new ClassReader(type)
-        .accept(visible, ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+    type.accept(writer);
     return writer.toByteArray();
   }
 }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
+import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.bootstrap.local.RecoverTool;
+import io.pekkoraft.bootstrap.local.RestoreTool;
 import io.pekkoraft.persistence.tool.LogTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,12 +17,15 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,64 +36,85 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Whoever has written a configuration, a script or a unit file for this library keeps it: {@code
- * src/test/compatibility/offered-settings.conf} lists what they can have used. Its routes are asked
- * for in {@link io.pekkoraft.bootstrap.http.HttpApiTest}.
+ * offered-settings.conf} of each release, in {@code src/test/compatibility}, lists what they can
+ * have used. {@code HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes.
  */
 class OfferedSettingsTest {
   private static final Path ROOT = Path.of("..");
-  private static final Config OFFERED =
-      ConfigFactory.parseFile(
-          ROOT.resolve("cluster-bootstrap/src/test/compatibility/offered-settings.conf").toFile());
+  private static final Config FIRST = read("offered-settings.conf");
 
-  /** Their defaults did harm to whoever kept them. Each key is still there. */
+  /** Has all variables and arguments of the first release too. */
+  private static final Config OFFERED = read("f2333219/offered-settings.conf");
+
+  /** Defaults of the first release that did harm. Each key is still there. */
   private static final Set<String> MENDED =
       Set.of("pekko-raft.persistence.journal.recovery-event-timeout"); // a long opening failed
 
-  /** Limits that allow more than they did. */
+  /** Limits that allow more than they did in the first release. */
   private static final Set<String> RAISED =
       Set.of("pekko-raft.max-command-bytes", "pekko-raft.node.max-value-bytes");
 
   @TempDir Path temporary;
 
+  private static Config read(String file) {
+    return ConfigFactory.parseFile(Path.of("src/test/compatibility", file).toFile());
+  }
+
   @Test
   void each_key_has_the_default_that_it_had() {
     Config packaged = ConfigFactory.defaultReference();
+    assertThat(changed(FIRST, packaged, key -> MENDED.contains(key) || isRaised(key, packaged)))
+        .isEmpty();
+    assertThat(changed(OFFERED, packaged, key -> false)).isEmpty();
+  }
+
+  private static Map<String, String> changed(
+      Config release, Config packaged, Predicate<String> mayChange) {
     Map<String, String> changed = new TreeMap<>();
-    Set<Map.Entry<String, ConfigValue>> keys = OFFERED.withOnlyPath("pekko-raft").entrySet();
+    Set<Map.Entry<String, ConfigValue>> keys = release.withOnlyPath("pekko-raft").entrySet();
     assertThat(keys).hasSizeGreaterThan(60);
     for (Map.Entry<String, ConfigValue> key : keys) {
       Object before = key.getValue().unwrapped();
       Object now = packaged.hasPath(key.getKey()) ? packaged.getAnyRef(key.getKey()) : "no key";
-      boolean may = MENDED.contains(key.getKey()) || isRaised(key.getKey(), packaged);
-      if (!now.equals(before) && (now.equals("no key") || !may)) {
+      if (!now.equals(before) && (now.equals("no key") || !mayChange.test(key.getKey()))) {
         changed.put(key.getKey(), before + " -> " + now);
       }
     }
-    assertThat(changed).isEmpty();
+    return changed;
   }
 
   private static boolean isRaised(String key, Config packaged) {
-    return RAISED.contains(key) && packaged.getBytes(key) > OFFERED.getBytes(key);
+    return RAISED.contains(key) && packaged.getBytes(key) > FIRST.getBytes(key);
   }
 
   @Test
   void each_variable_sets_its_key() {
-    Config variables = OFFERED.getConfig("variables");
+    checkVariables(FIRST, environment -> ConfigurationLoader.load(null, environment).all());
+    checkVariables(OFFERED, Environment::read); // the loader would open the files that these name
+  }
+
+  private static void checkVariables(Config release, Function<Map<String, String>, Config> reader) {
+    Config variables = release.getConfig("variables");
     Map<String, String> environment = new HashMap<>();
     variables
         .root()
         .keySet()
         .forEach(name -> environment.put(name, variables.getString(name + ".given")));
-    Config read = ConfigurationLoader.load(null, environment).all();
+    Config read = reader.apply(environment);
     for (String name : environment.keySet()) {
       String key = variables.getString(name + ".key");
       assertThat(
-              key.endsWith("members")
+              key.endsWith(".members")
                   ? read.getConfigList(key).get(0).getString("host")
                   : read.getString(key))
           .as(name)
-          .isEqualTo(key.endsWith("members") ? "127.0.0.1" : environment.get(name));
+          .isEqualTo(key.endsWith(".members") ? "127.0.0.1" : environment.get(name));
     }
+  }
+
+  @Test
+  void the_variables_without_a_key_are_known() {
+    assertThat(OFFERED.getStringList("other-variables")).allMatch(Environment::isKnown);
   }
 
   @Test
@@ -135,6 +162,39 @@ class OfferedSettingsTest {
             .allMatch(said::contains);
       }
     }
+  }
+
+  @Test
+  void run_node_has_its_flags() throws IOException {
+    String script = Files.readString(ROOT.resolve("bin/run-node"));
+    assertThat(OFFERED.getStringList("run-node")).allMatch(flag -> script.contains(flag + ") "));
+  }
+
+  /** It complains of the missing directory, so it has understood the command line. */
+  @Test
+  void the_raft_tool_takes_its_commands() {
+    String missing = temporary.resolve("missing").toString();
+    for (String line : OFFERED.getStringList("raft")) {
+      String given = line.replace("NEW", temporary.resolve("new").toString());
+      assertThat(raft(given.replace("DIR", missing))).as(line).contains(missing);
+    }
+    for (String option : OFFERED.getStringList("raft-options")) {
+      assertThat(raft("status " + option + " x --not-one-of-its-arguments"))
+          .as(option)
+          .containsPattern("unknown.*--not-one-of-its-arguments");
+    }
+  }
+
+  private static String raft(String line) {
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    String[] words = line.split(" ", -1);
+    String[] rest = Arrays.copyOfRange(words, 1, words.length);
+    switch (words[0]) {
+      case "recover" -> RecoverTool.run(InputStream.nullInputStream(), said, rest);
+      case "restore" -> RestoreTool.run(said, rest);
+      default -> RaftTool.run(Map.of(), said, words);
+    }
+    return said.toString(UTF_8);
   }
 
   @Test

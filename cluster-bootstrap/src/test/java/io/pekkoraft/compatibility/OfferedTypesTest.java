@@ -2,6 +2,7 @@ package io.pekkoraft.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.net.URL;
@@ -15,7 +16,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.jar.JarFile;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A {@code switch} of a user names all constants of an enum, all types that a sealed one permits,
@@ -25,11 +27,9 @@ import org.junit.jupiter.api.Test;
 class OfferedTypesTest {
   private static final Path BASELINES = Path.of("src", "test", "compatibility");
 
-  /** Of these a program awaits or makes single ones; none has a reason to tell all apart. */
+  /** Types of the protocol and of its recordings. Tests name single cases, and never all. */
   private static final Set<String> MAY_GROW =
       Set.of(
-          "io.pekkoraft.api.MembershipOutcome$Refusal",
-          "io.pekkoraft.api.ReadConsistency",
           "io.pekkoraft.log.JournalEvent",
           "io.pekkoraft.log.LogEntry$Kind",
           "io.pekkoraft.message.NodeCommand",
@@ -42,12 +42,15 @@ class OfferedTypesTest {
           "io.pekkoraft.testkit.picture.Recording$Fate",
           "io.pekkoraft.testkit.picture.Recording$Sort");
 
-  @Test
-  void whoever_told_all_cases_apart_still_does() throws Exception {
+  /** The baselines of de3b604 are in the directory itself. */
+  @ParameterizedTest
+  @ValueSource(strings = {".", "f2333219"})
+  void sealed_types_and_enums_have_the_cases_of_the_release(String release) throws Exception {
+    List<Path> jars = jars(BASELINES.resolve(release));
     TreeMap<String, List<String>> before = new TreeMap<>();
     TreeMap<String, List<String>> now = new TreeMap<>();
-    try (URLClassLoader baselines = new Baselines(jars())) {
-      for (String name : names()) {
+    try (URLClassLoader baselines = loader(jars)) {
+      for (String name : names(jars)) {
         List<String> cases = cases(Class.forName(name, false, baselines));
         if (!cases.isEmpty()) {
           before.put(name, cases);
@@ -84,17 +87,17 @@ class OfferedTypesTest {
         : List.of();
   }
 
-  private static List<Path> jars() throws IOException {
+  private static List<Path> jars(Path release) throws IOException {
     List<Path> jars = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(BASELINES, "*.jar")) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(release, "*.jar")) {
       files.forEach(jars::add);
     }
     return jars;
   }
 
-  private static List<String> names() throws IOException {
+  private static List<String> names(List<Path> jars) throws IOException {
     List<String> names = new ArrayList<>();
-    for (Path path : jars()) {
+    for (Path path : jars) {
       try (JarFile jar = new JarFile(path.toFile())) {
         jar.stream()
             .map(entry -> entry.getName().replace(".class", "").replace('/', '.'))
@@ -104,31 +107,15 @@ class OfferedTypesTest {
     return names;
   }
 
-  /** Finds in the baselines what they have, and only else what is there today. */
-  private static final class Baselines extends URLClassLoader {
-    Baselines(List<Path> jars) throws IOException {
-      super(urls(jars), OfferedTypesTest.class.getClassLoader());
+  /** Finds a class in the baselines if they have it, and otherwise in the present build. */
+  private static URLClassLoader loader(List<Path> jars) throws IOException {
+    List<URL> urls = new ArrayList<>();
+    for (Path jar : jars) {
+      urls.add(jar.toUri().toURL());
     }
-
-    private static URL[] urls(List<Path> jars) throws IOException {
-      URL[] urls = new URL[jars.size()];
-      for (int i = 0; i < urls.length; i++) {
-        urls[i] = jars.get(i).toUri().toURL();
-      }
-      return urls;
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+      urls.add(Path.of(entry).toUri().toURL());
     }
-
-    @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      synchronized (getClassLoadingLock(name)) {
-        Class<?> loaded = findLoadedClass(name);
-        if (loaded != null) {
-          return loaded;
-        }
-        return findResource(name.replace('.', '/') + ".class") == null
-            ? super.loadClass(name, resolve)
-            : findClass(name);
-      }
-    }
+    return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 }

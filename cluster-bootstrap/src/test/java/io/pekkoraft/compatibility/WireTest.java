@@ -48,11 +48,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Processes of two versions understand each other. {@code src/test/compatibility/wire-VERSION.txt}
- * has an example of all that they say, as that version writes it; {@code
- * -Draft.wire.record=VERSION} writes it. What may change is in {@code docs/format.md}.
+ * has an example of all that they say, as the version under development writes it; {@code
+ * -Draft.wire.record=VERSION} writes it. A release has a copy, {@code COMMIT/wire.txt}, that never
+ * changes. What may change is in {@code docs/format.md}.
  */
 class WireTest {
   private static final Path FILES = Path.of("src", "test", "compatibility");
+  private static final List<String> RELEASES = List.of("f2333219");
   private static final String PREFIX = "wire-";
   private static final String SUFFIX = ".txt";
   private static final HexFormat HEX = HexFormat.of();
@@ -97,26 +99,30 @@ class WireTest {
   }
 
   @Test
-  void what_is_said_today_is_what_the_newest_release_says() throws IOException {
+  void what_is_said_today_is_recorded() throws IOException {
     String recorded = System.getProperty("raft.wire.record");
     if (recorded != null) {
       List<String> lines = new ArrayList<>();
       examples().forEach((example, said) -> lines.add(example + " = " + HEX.formatHex(said)));
       Files.write(FILES.resolve(PREFIX + recorded + SUFFIX), lines);
     }
-    Version newest = releases().lastKey();
+    Version newest = versions().lastKey();
 
     Map<String, String> today = new TreeMap<>();
     examples().forEach((example, said) -> today.put(example, HEX.formatHex(said)));
     assertThat(today)
-        .as("-Draft.wire.record=%s writes it anew, unless that is released: docs/format.md", newest)
-        .isEqualTo(releases().get(newest));
+        .as("-Draft.wire.record=%s records it; first read 'Side by side' in docs/format.md", newest)
+        .isEqualTo(versions().get(newest));
   }
 
   /** What has come since stands behind it. */
   @Test
   void what_any_release_says_is_read() throws IOException {
-    for (Map<String, String> release : releases().values()) {
+    List<Map<String, String>> all = new ArrayList<>(versions().values());
+    for (String release : RELEASES) {
+      all.add(read(FILES.resolve(release).resolve("wire.txt")));
+    }
+    for (Map<String, String> release : all) {
       release.forEach(
           (example, said) -> {
             byte[] today = again(example, HEX.parseHex(said));
@@ -212,21 +218,25 @@ class WireTest {
     return all;
   }
 
-  /** For each release its examples, in hexadecimal. */
-  private static NavigableMap<Version, Map<String, String>> releases() throws IOException {
-    TreeMap<Version, Map<String, String>> releases = new TreeMap<>();
+  /** For each version its examples, in hexadecimal. */
+  private static NavigableMap<Version, Map<String, String>> versions() throws IOException {
+    TreeMap<Version, Map<String, String>> versions = new TreeMap<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(FILES, PREFIX + "*" + SUFFIX)) {
       for (Path file : files) {
         String name = file.getFileName().toString();
-        Map<String, String> examples = new TreeMap<>();
-        for (String line : Files.readAllLines(file)) {
-          int equals = line.indexOf(" = ");
-          examples.put(line.substring(0, equals), line.substring(equals + 3));
-        }
         String version = name.substring(PREFIX.length(), name.length() - SUFFIX.length());
-        releases.put(Version.parse(version), examples);
+        versions.put(Version.parse(version), read(file));
       }
     }
-    return releases;
+    return versions;
+  }
+
+  private static Map<String, String> read(Path file) throws IOException {
+    Map<String, String> examples = new TreeMap<>();
+    for (String line : Files.readAllLines(file)) {
+      int equals = line.indexOf(" = ");
+      examples.put(line.substring(0, equals), line.substring(equals + 3));
+    }
+    return examples;
   }
 }
