@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The time that the log says it is. A leader alone says so, in the entries that need it: it goes on
  * from the newest time in the log before its own first entry, by its own monotonic clock since it
- * was elected. So log time never goes back, and stands still without a leader. What ends by it ends
- * at the same entry on all members, never earlier than its time to live.
+ * applied that entry. So log time never goes back, and stands still without a leader. What ends by
+ * it ends at the same entry on all members, never earlier than its time to live.
  */
 final class LogClock {
   private final LongSupplier monotonicNanos;
-  private final long electedNanos;
   private final long firstIndex;
   private boolean known;
+  private long knownSinceNanos;
   private long atElectionNanos;
   private long dueNanos = SessionTable.NEVER;
   private @Nullable OwnRequest tick;
@@ -29,7 +29,7 @@ final class LogClock {
    */
   LogClock(LongSupplier monotonicNanos, long firstIndex) {
     this.monotonicNanos = monotonicNanos;
-    this.electedNanos = monotonicNanos.getAsLong();
+    this.knownSinceNanos = monotonicNanos.getAsLong();
     this.firstIndex = firstIndex;
   }
 
@@ -37,6 +37,7 @@ final class LogClock {
   void applied(NodeCommand.Applied applied) {
     if (!known && applied.index() >= firstIndex) {
       known = true;
+      knownSinceNanos = monotonicNanos.getAsLong();
       atElectionNanos = applied.logTimeNanos();
     }
     dueNanos = applied.dueNanos();
@@ -48,7 +49,7 @@ final class LogClock {
   }
 
   private long nowNanos() {
-    return atElectionNanos + (monotonicNanos.getAsLong() - electedNanos);
+    return atElectionNanos + (monotonicNanos.getAsLong() - knownSinceNanos);
   }
 
   /** Refuses what cannot be appended before log time is known: whoever asks by session goes on. */
@@ -70,9 +71,9 @@ final class LogClock {
   }
 
   /**
-   * The payload that is appended for a request. Before log time is known it has gone on by next to
-   * nothing since the newest entry that says it: so a command of no session need not wait, and says
-   * none.
+   * The payload that is appended for a request. Log time stands still until it is known. A command
+   * of no session therefore need not wait: it carries no time, and is applied at the newest time in
+   * the log, which is the time from which this leader will go on.
    */
   byte[] payload(ClientRequest request) {
     return request.kind() == LogEntry.Kind.SESSION

@@ -39,7 +39,7 @@ class LogClockTest {
   }
 
   @Test
-  void it_goes_on_from_where_earlier_leaders_left_it_since_this_one_was_elected() {
+  void it_goes_on_from_where_earlier_leaders_left_it_once_that_is_known() {
     RoleUnderTest leader = caughtUp();
     leader.elapse(300);
     hear(leader);
@@ -49,7 +49,7 @@ class LogClockTest {
     leader.deliver(new NodeCommand.Applied(2, HOUR, Long.MAX_VALUE));
     assertThat(ask(leader).outcomes).isEmpty();
     long first = last(leader).logTimeNanos();
-    assertThat(first).isBetween(HOUR + 300 * MILLI, HOUR + 400 * MILLI);
+    assertThat(first).isEqualTo(HOUR);
 
     accept(leader, B);
     leader.persistAll();
@@ -58,6 +58,26 @@ class LogClockTest {
     hear(leader);
     ask(leader);
     assertThat(last(leader).logTimeNanos()).isEqualTo(first + 500 * MILLI);
+  }
+
+  /** Such a command counts its time to live from the newest log time of earlier leaders. */
+  @Test
+  void it_does_not_jump_over_a_command_that_was_appended_before_it_was_known() {
+    RoleUnderTest leader = caughtUp();
+    for (int i = 0; i < 10; i++) {
+      leader.elapse(400);
+      hear(leader);
+    }
+    byte[] timed = new SessionRequest.Timed(new byte[1]).toBytes();
+    leader.deliver(
+        new NodeCommand.Proposals(
+            List.of(new OutcomeTest.Request(LogEntry.Kind.SESSION, timed, 0))));
+    assertThat(last(leader).logTimeNanos()).isEqualTo(SessionEntry.UNKNOWN);
+
+    leader.deliver(new NodeCommand.Applied(2, HOUR, Long.MAX_VALUE));
+    leader.elapse(100);
+    ask(leader);
+    assertThat(last(leader).logTimeNanos()).isEqualTo(HOUR + 100 * MILLI);
   }
 
   @Test
