@@ -2,7 +2,6 @@ package io.pekkoraft.structures;
 
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.Answer.Status;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +73,7 @@ final class Claims {
     ends.of(session).forEach(by -> release(index, nowNanos, by));
   }
 
-  Answer acquire(long index, long nowNanos, long session, Command.Acquire asked) {
+  Answer acquire(Rules rules, long index, long nowNanos, long session, Command.Acquire asked) {
     boolean ofSession = asked.timeToLiveNanos() == 0;
     if (ofSession && session == 0) {
       return Answer.refused("it has no time to live, and comes by no session");
@@ -83,7 +82,15 @@ final class Claims {
     Lock lock = locks.get(by.name);
     Claim held = lock == null ? null : lock.held.get(by);
     if (held != null) {
-      return renew(nowNanos, by, asked.timeToLiveNanos());
+      return renew(rules, nowNanos, by, asked.timeToLiveNanos());
+    }
+    if (lock != null && lock.permits != asked.permits() && rules.fixesPermits()) {
+      return Answer.refused(
+          "the lock is held with permits=" // not formatted: digits must not depend on the locale
+              + lock.permits
+              + ", and this request has permits="
+              + asked.permits()
+              + ": use the same number for all requests of one name");
     }
     if (count >= StructuresLimits.MAX_CLAIMS) {
       return Answer.refused(
@@ -91,26 +98,41 @@ final class Claims {
     }
     boolean isFree = lock == null || (lock.queue.isEmpty() && lock.held.size() < asked.permits());
     if (!isFree && asked.waitNanos() == 0) {
-      return state(by.name, by.session, by.owner);
+      return state(by, rules.holdersNamed());
     }
     // Also of what is free: it waits for no time, and gets its turn at once.
     Lock entered = lock == null ? new Lock() : lock;
     locks.put(by.name, entered);
     entered.permits = asked.permits();
-    long until = nowNanos + Math.max(1, asked.waitNanos());
-    set(entered.queue, by, new Claim(0, asked.timeToLiveNanos(), until, asked.proposedMicros()));
+    long until = Ends.after(nowNanos, Math.max(1, asked.waitNanos()));
+    long timeToLive = asked.timeToLiveNanos();
+    Claim queued = entered.queue.get(by);
+    if (queued != null) {
+      until = rules.renewed(queued.endNanos, until);
+      timeToLive = rules.renewed(queued.timeToLiveNanos, timeToLive);
+    }
+    set(entered.queue, by, new Claim(0, timeToLive, until, asked.proposedMicros()));
     promote(index, nowNanos, by.name, entered);
-    return state(by.name, by.session, by.owner);
+    return state(by, rules.holdersNamed());
   }
 
-  Answer renew(long nowNanos, Claimant by, long timeToLiveNanos) {
+  Answer renew(Rules rules, long nowNanos, Claimant by, long timeToLiveNanos) {
     Lock lock = locks.get(by.name);
     Claim held = lock == null ? null : lock.held.get(by);
     if (lock != null && held != null) {
-      long end = Ends.after(nowNanos, timeToLiveNanos);
+      long end = rules.renewed(held.endNanos, Ends.after(nowNanos, timeToLiveNanos));
       set(lock.held, by, new Claim(held.token, timeToLiveNanos, end, held.proposedMicros));
     }
-    return state(by.name, by.session, by.owner);
+    return state(by, rules.holdersNamed());
+  }
+
+  /** Releases one grant, and neither a later one nor a place in the queue. */
+  Answer release(long index, long nowNanos, Claimant by, long token) {
+    Lock lock = locks.get(by.name);
+    Claim held = lock == null ? null : lock.held.get(by);
+    return held != null && held.token == token
+        ? release(index, nowNanos, by)
+        : Answer.of(Status.FREE, 0L, by.session, 0L);
   }
 
   /** Of what is held, or waits. */
@@ -160,22 +182,20 @@ final class Claims {
   }
 
   /** How somebody stands with a lock, and who has it. */
-  Answer state(String name, long session, String owner) {
-    Lock lock = locks.get(name);
+  Answer state(Claimant by, int mostHolders) {
+    Lock lock = locks.get(by.name);
     if (lock == null) {
-      return Answer.of(Status.FREE, 0L, session, 0L);
+      return Answer.of(Status.FREE, 0L, by.session, 0L);
     }
-    Claimant by = new Claimant(name, session, owner);
     Claim held = lock.held.get(by);
-    List<Item> holders = new ArrayList<>();
-    for (Map.Entry<Claimant, Claim> one : lock.held.entrySet()) {
-      if (holders.size() < StructuresLimits.MAX_ITEMS) {
-        holders.add(new Item(one.getKey().owner, null, one.getValue().token));
-      }
-    }
+    List<Item> holders =
+        lock.held.entrySet().stream()
+            .limit(mostHolders)
+            .map(one -> new Item(one.getKey().owner, null, one.getValue().token))
+            .toList();
     return new Answer(
         held != null ? Status.HELD : lock.queue.containsKey(by) ? Status.QUEUED : Status.FREE,
-        List.of(held == null ? 0L : held.token, session, (long) lock.queue.size()),
+        List.of(held == null ? 0L : held.token, by.session, (long) lock.queue.size()),
         holders,
         "");
   }

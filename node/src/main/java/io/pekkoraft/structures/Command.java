@@ -39,8 +39,13 @@ public sealed interface Command {
    * Gives a permit back, or leaves the queue.
    *
    * @param ofSession whether it belongs to the session by which this comes
+   * @param token of the grant that is meant, from version 2 on; 0 for whatever the owner has
    */
-  record Release(String name, String owner, boolean ofSession) implements Command {}
+  record Release(String name, String owner, boolean ofSession, long token) implements Command {
+    public Release(String name, String owner, boolean ofSession) {
+      this(name, owner, ofSession, 0);
+    }
+  }
 
   /** What has to be so for an {@link Update} to be done. */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared

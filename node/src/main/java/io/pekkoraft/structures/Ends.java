@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.layout.Limits;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -13,6 +14,9 @@ import java.util.TreeSet;
 final class Ends<T extends Comparable<T>> {
   /** Log time that never comes. */
   static final long NEVER = Long.MAX_VALUE;
+
+  /** The latest log time that can be written: 146 years. */
+  private static final long LATEST = Limits.COUNTER_LIMIT - 1;
 
   private final NavigableMap<Long, NavigableSet<T>> byTime = new TreeMap<>();
   private final NavigableMap<Long, NavigableSet<T>> bySession = new TreeMap<>();
@@ -57,7 +61,8 @@ final class Ends<T extends Comparable<T>> {
     return List.copyOf(bySession.getOrDefault(session, new TreeSet<>()));
   }
 
+  /** The end of a time to live, where 0 means none. A snapshot can hold every end. */
   static long after(long nowNanos, long timeToLiveNanos) {
-    return timeToLiveNanos == 0 ? NEVER : nowNanos + timeToLiveNanos;
+    return timeToLiveNanos == 0 ? NEVER : Math.min(nowNanos + timeToLiveNanos, LATEST);
   }
 }

@@ -68,10 +68,10 @@ final class Entries {
   }
 
   /** Does all of it or nothing. */
-  Answer update(long index, long nowNanos, long session, Command.Update asked) {
+  Answer update(Rules rules, long index, long nowNanos, long session, Command.Update asked) {
     if (!asked.conditions().stream().allMatch(this::holds)) {
-      List<Item> present = asked.conditions().stream().map(Condition::key).map(this::item).toList();
-      return new Answer(Status.NOT_MET, List.of(), present, "");
+      return notMet(
+          asked.conditions(), rules.answersWithValues(asked.conditions().size(), session));
     }
     List<Entry> after = new ArrayList<>();
     long more = 0;
@@ -104,6 +104,20 @@ final class Entries {
               : before == null ? 0L : 1L);
     }
     return new Answer(Status.DONE, numbers, List.of(), "");
+  }
+
+  /** A short command can name a large value a thousand times. */
+  private Answer notMet(List<Condition> conditions, boolean withValues) {
+    List<Item> present = new ArrayList<>();
+    long valueBytes = 0;
+    for (Condition condition : conditions) {
+      Item item = item(condition.key());
+      byte[] value = item.value();
+      valueBytes += value == null ? 0 : value.length;
+      boolean fits = withValues && valueBytes <= StructuresLimits.MAX_UNMET_VALUE_BYTES;
+      present.add(fits ? item : new Item(item.key(), null, item.revision()));
+    }
+    return new Answer(Status.NOT_MET, List.of(), present, "");
   }
 
   private boolean holds(Condition condition) {
@@ -208,8 +222,11 @@ final class Entries {
     return new Item(key, entry == null ? null : entry.value, entry == null ? 0 : entry.revision);
   }
 
+  /** The number of the answer is the session with which the key ends, or 0. */
   Answer entry(String key) {
-    return new Answer(Status.DONE, List.of(), List.of(item(key)), "");
+    Entry entry = entries.get(key);
+    long session = entry == null ? 0 : entry.session;
+    return new Answer(Status.DONE, List.of(session), List.of(item(key)), "");
   }
 
   /**

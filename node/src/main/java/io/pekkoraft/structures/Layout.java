@@ -35,6 +35,7 @@ public final class Layout {
   private static final byte ACQUIRE = 2;
   private static final byte RENEW = 3;
   private static final byte RELEASE = 4;
+  private static final byte RELEASE_GRANT = 5;
   private static final byte QUERY = 16;
   private static final byte ANSWER = 17;
 
@@ -67,10 +68,13 @@ public final class Layout {
             Fields.writeCounter(output, "time to live", renew.timeToLiveNanos());
           } else {
             Release release = (Release) command;
-            output.writeByte(RELEASE);
+            output.writeByte(release.token() == 0 ? RELEASE : RELEASE_GRANT);
             writeName(output, release.name());
             writeName(output, release.owner());
             Fields.writeBoolean(output, release.ofSession());
+            if (release.token() != 0) {
+              Fields.writeCounter(output, "token", release.token());
+            }
           }
         });
   }
@@ -80,10 +84,15 @@ public final class Layout {
    * @throws MalformedBytesException if it is none
    */
   public static Command command(byte[] bytes) {
-    return read("command", bytes, Layout::readCommand);
+    return command(bytes, new Rules(Rules.NEWEST));
   }
 
-  private static Command readCommand(Input input) {
+  /** Refuses a command of later rules in the words of the builds that did not know it. */
+  static Command command(byte[] bytes, Rules rules) {
+    return read("command", bytes, input -> readCommand(input, rules));
+  }
+
+  private static Command readCommand(Input input, Rules rules) {
     byte type = input.readByte();
     return switch (type) {
       case UPDATE -> {
@@ -121,8 +130,22 @@ public final class Layout {
       }
       case RELEASE ->
           new Release(readName(input), readName(input), Fields.readBoolean(input, "session"));
-      default -> throw new MalformedBytesException("no command has the type " + type);
+      case RELEASE_GRANT -> {
+        if (!rules.releasesByToken()) {
+          throw unknownCommand(type);
+        }
+        yield new Release(
+            readName(input),
+            readName(input),
+            Fields.readBoolean(input, "session"),
+            Fields.readCounter(input, "token"));
+      }
+      default -> throw unknownCommand(type);
     };
+  }
+
+  private static MalformedBytesException unknownCommand(byte type) {
+    return new MalformedBytesException("no command has the type " + type);
   }
 
   private static void write(Output output, Condition condition) {

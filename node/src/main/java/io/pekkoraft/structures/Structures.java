@@ -26,6 +26,9 @@ import org.apache.pekko.annotation.InternalApi;
  * it; or let your own state machine have one, and hand on to it the commands and queries that
  * {@link #owns} finds, all timers and ends of sessions, and its part of the snapshot, which ends
  * where it ends.
+ *
+ * <p>A state machine that contains one also decides which of its versions is in force: see {@link
+ * #useVersion}. Without that call it stays at version 1.
  */
 @DoNotInherit
 public final class Structures implements StateMachine {
@@ -40,6 +43,7 @@ public final class Structures implements StateMachine {
   private long changed;
 
   private volatile long bytes;
+  private volatile Rules rules = new Rules(1);
 
   /** Whether a command or a query is for these structures. */
   public static boolean owns(byte[] command) {
@@ -62,6 +66,30 @@ public final class Structures implements StateMachine {
     return bytes;
   }
 
+  /** Whether a release that names its token is understood. May be asked by any thread. */
+  @InternalApi
+  public boolean releasesByToken() {
+    return rules.releasesByToken();
+  }
+
+  @Override
+  public int newestVersion() {
+    return Rules.NEWEST;
+  }
+
+  /**
+   * Version 2 refuses another number of permits while a lock has holders, lets no request shorten a
+   * holding, understands releases that name their token, and keeps answers small.
+   *
+   * <p>A state machine that contains these structures raises its own version by one, say to 5, and
+   * calls {@code structures.useVersion(version >= 5 ? 2 : 1)} from its own {@code useVersion}. It
+   * must not pass on version 2 for a version of its own that was in force with an older library.
+   */
+  @Override
+  public void useVersion(int version) {
+    rules = new Rules(version);
+  }
+
   @Override
   public boolean usesTime() {
     return true;
@@ -77,7 +105,7 @@ public final class Structures implements StateMachine {
   public byte[] apply(CommandContext context, byte[] bytes) {
     Command command;
     try {
-      command = Layout.command(bytes);
+      command = Layout.command(bytes, rules);
     } catch (UnsupportedVersionException newer) {
       throw newer; // a member that guessed at what it means would come to another state
     } catch (MalformedBytesException malformed) {
@@ -89,19 +117,21 @@ public final class Structures implements StateMachine {
   private Answer answer(CommandContext context, Command command) {
     long now = context.time().toNanos();
     if (command instanceof Update update) {
-      return entries.update(context.index(), now, context.session(), update);
+      return entries.update(rules, context.index(), now, context.session(), update);
     }
     if (command instanceof Acquire acquire) {
-      return claims.acquire(context.index(), now, context.session(), acquire);
+      return claims.acquire(rules, context.index(), now, context.session(), acquire);
     }
     if (command instanceof Renew renew) {
       Claimant by = new Claimant(renew.name(), 0, renew.owner());
-      return claims.renew(now, by, renew.timeToLiveNanos());
+      return claims.renew(rules, now, by, renew.timeToLiveNanos());
     }
     Release release = (Release) command;
     long session = release.ofSession() ? context.session() : 0;
-    return claims.release(
-        context.index(), now, new Claimant(release.name(), session, release.owner()));
+    Claimant by = new Claimant(release.name(), session, release.owner());
+    return release.token() == 0
+        ? claims.release(context.index(), now, by)
+        : claims.release(context.index(), now, by, release.token());
   }
 
   @Override
@@ -164,7 +194,10 @@ public final class Structures implements StateMachine {
       case ENTRY -> entries.entry(query.text());
       case ENTRIES -> entries.entries(query.text(), query.after(), changed);
       case EVENTS -> entries.events(query.text(), query.number(), changed);
-      case LOCK -> claims.state(query.text(), query.number(), query.after());
+      case LOCK ->
+          claims.state(
+              new Claimant(query.text(), query.number(), query.after()),
+              StructuresLimits.MAX_ITEMS);
       case CHANGED -> Answer.of(Answer.Status.DONE, changed);
     };
   }

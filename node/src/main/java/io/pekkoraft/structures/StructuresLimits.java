@@ -31,6 +31,15 @@ final class StructuresLimits {
 
   static final int MAX_ANSWER_BYTES = 4 << 20;
 
+  /**
+   * Values in the answer to a failed step. Only version 1 gets this far. Its first release had no
+   * limit, and members compare their answers, so the limit is as high as a small heap allows.
+   */
+  static final int MAX_UNMET_VALUE_BYTES = 16 << 20;
+
+  /** Holders that the answer to a command names, from version 2 on. Sessions keep such answers. */
+  static final int MAX_HOLDERS_NAMED = 10;
+
   private StructuresLimits() {}
 
   /**

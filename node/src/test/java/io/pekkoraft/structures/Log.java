@@ -27,6 +27,14 @@ final class Log implements CommandContext {
   private Duration time = Duration.ZERO;
   private long index;
   private long session;
+  private int version = 1;
+
+  /** Returns this log, with that version of the structures in force. */
+  Log inVersion(int next) {
+    version = next;
+    structures.useVersion(next);
+    return this;
+  }
 
   @Override
   public long index() {
@@ -43,9 +51,10 @@ final class Log implements CommandContext {
     return time;
   }
 
+  /** That of a state machine which contains the structures: it says nothing about theirs. */
   @Override
   public int version() {
-    return 1;
+    return 7;
   }
 
   @Override
@@ -69,9 +78,13 @@ final class Log implements CommandContext {
   }
 
   Answer apply(long bySession, Command command) {
+    return Layout.answer(apply(bySession, Layout.command(command)));
+  }
+
+  byte[] apply(long bySession, byte[] command) {
     index++;
     session = bySession;
-    Answer answer = Layout.answer(structures.apply(this, Layout.command(command)));
+    byte[] answer = structures.apply(this, command);
     session = 0;
     return answer;
   }
@@ -146,6 +159,7 @@ final class Log implements CommandContext {
   void restart() {
     InputStream in = new ByteArrayInputStream(snapshot());
     structures = new Structures();
+    structures.useVersion(version);
     try {
       structures.restore(in);
     } catch (IOException e) {
