@@ -4,6 +4,7 @@ import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.cluster.distant.Answer;
 import io.pekkoraft.cluster.distant.Question;
 import io.pekkoraft.cluster.distant.Questions;
@@ -30,9 +31,11 @@ import org.jspecify.annotations.Nullable;
 @ApiMayChange
 public final class DistantMember {
   private final Questions questions;
+  private final Completions completions;
   private final String process;
 
-  private DistantMember(Questions questions, String process) {
+  private DistantMember(Questions questions, Completions completions, String process) {
+    this.completions = completions;
     this.questions = questions;
     this.process = process;
   }
@@ -46,7 +49,7 @@ public final class DistantMember {
    */
   public static DistantMember at(ActorSystem<?> system, String process) {
     RemotingCheck.check(system);
-    return new DistantMember(Questions.of(system), process);
+    return new DistantMember(Questions.of(system), Completions.of(system), process);
   }
 
   /**
@@ -57,9 +60,7 @@ public final class DistantMember {
    *     UnsupportedOperationException} if the process has another version of pekko-raft
    */
   public CompletionStage<List<String>> groups(Duration timeout) {
-    return questions
-        .ask(process, new Question.Groups(), timeout)
-        .thenApply(answer -> ((Answer.Groups) answer).all());
+    return ask(new Question.Groups(), timeout).thenApply(answer -> ((Answer.Groups) answer).all());
   }
 
   /**
@@ -69,8 +70,7 @@ public final class DistantMember {
    *     has no member there
    */
   public CompletionStage<RaftStatus> status(String group, Duration timeout) {
-    return questions
-        .ask(process, new Question.Status(group), timeout)
+    return ask(new Question.Status(group), timeout)
         .thenApply(
             answer -> {
               if (answer instanceof Answer.Status status) {
@@ -86,8 +86,7 @@ public final class DistantMember {
    * @return fails as {@link #status} does
    */
   public CompletionStage<Explanation> why(String group, Duration timeout) {
-    return questions
-        .ask(process, new Question.Why(group), timeout)
+    return ask(new Question.Why(group), timeout)
         .thenApply(
             answer -> {
               if (answer instanceof Answer.Why why) {
@@ -104,8 +103,7 @@ public final class DistantMember {
    */
   public CompletionStage<MembershipOutcome> changeMembers(
       String group, Configuration expected, Configuration wanted, Duration timeout) {
-    return questions
-        .ask(process, new Question.Change(group, expected, wanted, sooner(timeout)), timeout)
+    return ask(new Question.Change(group, expected, wanted, sooner(timeout)), timeout)
         .handle(
             (answer, failure) -> {
               if (failure == null && answer instanceof Answer.Changed changed) {
@@ -122,8 +120,7 @@ public final class DistantMember {
    */
   public CompletionStage<TransferOutcome> transferLeadership(
       String group, @Nullable NodeId to, Duration timeout) {
-    return questions
-        .ask(process, new Question.Transfer(group, to, sooner(timeout)), timeout)
+    return ask(new Question.Transfer(group, to, sooner(timeout)), timeout)
         .handle(
             (answer, failure) -> {
               if (failure == null && answer instanceof Answer.Transferred transferred) {
@@ -131,6 +128,10 @@ public final class DistantMember {
               }
               return new TransferOutcome.Aborted(late(group, answer, failure));
             });
+  }
+
+  private CompletionStage<Answer> ask(Question question, Duration timeout) {
+    return completions.handOver(questions.ask(process, question, timeout));
   }
 
   /** So that its answer, which may say why it took so long, is here in time. */

@@ -21,6 +21,7 @@ final class UnknownKeys {
       List.of(
           "pekko-raft.dispatcher",
           "pekko-raft.member-dispatcher",
+          "pekko-raft.callback-dispatcher",
           "pekko-raft.listener-dispatcher",
           "pekko-raft.state-machine-dispatcher",
           "pekko-raft.snapshot-dispatcher",

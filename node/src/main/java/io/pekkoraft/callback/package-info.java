@@ -1,6 +1,7 @@
 /**
  * Protects members from the application's code. {@link io.pekkoraft.callback.UserCode} contains
- * what that code throws.
+ * what that code throws, and {@link io.pekkoraft.callback.Completions} runs its callbacks on
+ * threads that may block.
  */
 @InternalApi
 @NullMarked

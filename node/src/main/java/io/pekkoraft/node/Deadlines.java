@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Where that has ended, so has the waiting.
  */
 public final class Deadlines {
+  /** Ends requests in time even while the members' thread is blocked. */
+  public static final String DISPATCHER = "pekko-raft.dispatcher";
+
   /** Far below what Pekko's scheduler can hold. */
   private static final Duration LONGEST = Duration.ofDays(30);
 

@@ -2,6 +2,7 @@ package io.pekkoraft.node;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.callback.Completions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,7 +36,7 @@ final class OrderedStop {
   synchronized CompletionStage<Done> begin(RaftGroup group, Duration timeout) {
     CompletionStage<Done> present = answer;
     if (present == null) {
-      present = Deadlines.fail(system, ended.copy(), timeout);
+      present = Completions.of(system).handOver(Deadlines.fail(system, ended.copy(), timeout));
       answer = present;
       Duration quarter = timeout.dividedBy(4);
       group

@@ -90,7 +90,7 @@ final class Undertaker {
                 EXPIRY_INTERVAL,
                 EXPIRY_INTERVAL,
                 gate::expire,
-                system.dispatchers().lookup(dispatcher));
+                system.dispatchers().lookup(DispatcherSelector.fromConfig(Deadlines.DISPATCHER)));
     actor =
         system.systemActorOf(
             Behaviors.withTimers(this::waiting),

@@ -6,6 +6,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.event.EventStream;
 
@@ -20,9 +22,17 @@ final class Loop {
 
   private final NioEventLoopGroup group =
       new NioEventLoopGroup(1, new DefaultThreadFactory("pekko-raft-loop", true));
+  private final ScheduledExecutorService watching =
+      Executors.newSingleThreadScheduledExecutor(
+          new DefaultThreadFactory("pekko-raft-watchdog", true));
   private int holders;
 
-  private Loop() {}
+  private Loop() {
+    long millis = Watchdog.INTERVAL.toMillis();
+    var unused =
+        watching.scheduleWithFixedDelay(
+            new Watchdog(thread())::check, millis, millis, TimeUnit.MILLISECONDS);
+  }
 
   /** The loop of an actor system; to be given back by {@link #release}. */
   static Loop of(EventStream system) {
@@ -42,6 +52,7 @@ final class Loop {
       holders--;
       if (holders == 0) {
         LOOPS.values().remove(this);
+        watching.shutdown();
         Future<?> unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
       }
     }

@@ -76,6 +76,8 @@ final class FullStackMember {
             0,
             "pekko-raft.persistence.snapshot-store.directory",
             DESCRIPTORS,
+            "pekko-raft.direct-completion", // the checks see each answer at the step that gives it
+            "on",
             "pekko.log-dead-letters",
             "off",
             "pekko.log-dead-letters-during-shutdown",

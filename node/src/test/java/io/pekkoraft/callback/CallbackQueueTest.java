@@ -1,0 +1,82 @@
+package io.pekkoraft.callback;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
+import org.junit.jupiter.api.Test;
+
+/** A task "blocks" here by running other workers, or looking for them, before it returns. */
+final class CallbackQueueTest {
+  private final Queue<Runnable> workers = new ArrayDeque<>();
+  private final List<String> done = new ArrayList<>();
+
+  @Test
+  void a_burst_of_short_tasks_wakes_two_threads() {
+    CallbackQueue queue = new CallbackQueue(workers::add, 100);
+    for (int i = 0; i < 1000; i++) {
+      queue.execute(() -> done.add("short"));
+    }
+    assertThat(workers).hasSize(1);
+    workers.remove().run();
+    assertThat(done).hasSize(1000);
+    assertThat(workers).hasSize(1);
+  }
+
+  @Test
+  void another_worker_runs_the_tasks_behind_one_that_blocks() {
+    CallbackQueue queue = new CallbackQueue(workers::add, 100);
+    queue.execute(
+        () -> {
+          workers.remove().run();
+          queue.execute(() -> done.add("later"));
+          workers.remove().run();
+          done.add("blocked");
+        });
+    queue.execute(() -> done.add("behind"));
+    workers.remove().run();
+    assertThat(done).containsExactly("behind", "later", "blocked");
+  }
+
+  @Test
+  void at_the_limit_tasks_wait_for_a_free_worker_and_none_is_lost() {
+    CallbackQueue queue = new CallbackQueue(workers::add, 1);
+    for (int round = 0; round < 2; round++) {
+      done.clear();
+      queue.execute(
+          () -> {
+            queue.execute(() -> done.add("waited"));
+            done.add("other workers: " + workers.size());
+          });
+      workers.remove().run();
+      assertThat(done).containsExactly("other workers: 0", "waited");
+    }
+  }
+
+  @Test
+  void a_task_that_throws_does_not_end_its_worker() {
+    CallbackQueue queue = new CallbackQueue(workers::add, 1);
+    queue.execute(
+        () -> {
+          throw new AssertionError("of the application");
+        });
+    queue.execute(() -> done.add("next"));
+    workers.remove().run();
+    assertThat(done).containsExactly("next");
+  }
+
+  @Test
+  void without_threads_the_caller_runs_the_task() {
+    CallbackQueue queue =
+        new CallbackQueue(
+            worker -> {
+              throw new RejectedExecutionException();
+            },
+            100);
+    queue.execute(() -> done.add("here"));
+    assertThat(done).containsExactly("here");
+  }
+}
