@@ -1,6 +1,7 @@
 package io.pekkoraft.session;
 
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.client.MemberLookup;
 import io.pekkoraft.coordination.CoordinationTable;
 import io.pekkoraft.coordination.SessionId;
 import io.pekkoraft.log.NodeId;
@@ -38,7 +39,8 @@ public final class Coordination {
    * Starts it; once in an actor system, for each group.
    *
    * @param addresses of the members' actor systems, as they are known at present, as {@code
-   *     pekko://system@host:port}; asked by any thread
+   *     pekko://system@host:port}; asked by any thread. Members that join later are learned from
+   *     these
    * @param hosted null in a client
    * @param begin told the session before it begins; returns earlier lives of this process, under
    *     the same name, that are certainly over
@@ -63,14 +65,16 @@ public final class Coordination {
     LocalSession session =
         new LocalSession(
             id, begin.apply(id), settings, world::monotonicNanos, () -> nudge(actor.get()));
+    MemberLookup members =
+        new MemberLookup(system, settings.group(), () -> addresses.get().values());
     ActorRef<Object> speaking =
         Transport.of(system)
             .start(
-                SessionActor.create(session, settings, () -> addresses.get().values()),
+                SessionActor.create(session, settings, members),
                 settings.sessionName(),
                 DispatcherSelector.fromConfig(DISPATCHER),
                 Reply.class,
-                reply -> addresses.get().containsValue(reply.from()) ? reply.from() : null);
+                reply -> members.addresses().contains(reply.from()) ? reply.from() : null);
     actor.set(speaking);
     return session;
   }

@@ -1,13 +1,13 @@
 package io.pekkoraft.session;
 
+import io.pekkoraft.client.MemberLookup;
 import io.pekkoraft.coordination.Ping;
+import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.transport.Transport;
 import io.pekkoraft.transport.Transport.Recipient;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Speaks for a {@link LocalSession}: pings the leading coordinator every interval, or all of them
- * while it does not know which one leads. At the same path in every process; it hears {@link
- * Reply}s of coordinators, and what it is told here.
+ * while it does not know which one leads. It also asks them who the members are, so that it finds a
+ * leader that joined after this process was configured. At the same path in every process; it hears
+ * {@link Reply}s of coordinators, and what it is told here.
  */
 final class SessionActor extends AbstractBehavior<Object> {
   private static final Logger LOG = LoggerFactory.getLogger(SessionActor.class);
@@ -46,7 +47,7 @@ final class SessionActor extends AbstractBehavior<Object> {
 
   private final LocalSession session;
   private final CoordinationSettings settings;
-  private final Supplier<? extends Collection<String>> addresses;
+  private final MemberLookup members;
   private final TimerScheduler<Object> timers;
   private final TimeAndChance clock;
 
@@ -59,34 +60,32 @@ final class SessionActor extends AbstractBehavior<Object> {
   private @Nullable Recipient coordinator;
   private long answeredNanos;
   private long spokenNanos;
+  private long lookedNanos;
 
   private SessionActor(
       ActorContext<Object> context,
       TimerScheduler<Object> timers,
       LocalSession session,
       CoordinationSettings settings,
-      Supplier<? extends Collection<String>> addresses) {
+      MemberLookup members) {
     super(context);
     this.session = session;
     this.settings = settings;
-    this.addresses = addresses;
+    this.members = members;
     this.timers = timers;
     this.clock = TimeAndChance.of(context.getSystem());
+    this.lookedNanos = clock.monotonicNanos();
+    members.open(context.getSelf());
     timers.startTimerWithFixedDelay(
         Command.TICK, Command.TICK, Duration.ZERO, settings.pingInterval());
   }
 
-  /**
-   * @param addresses of the members' actor systems, as they are known at present
-   */
   static Behavior<Object> create(
-      LocalSession session,
-      CoordinationSettings settings,
-      Supplier<? extends Collection<String>> addresses) {
+      LocalSession session, CoordinationSettings settings, MemberLookup members) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new SessionActor(context, timers, session, settings, addresses)));
+                timers -> new SessionActor(context, timers, session, settings, members)));
   }
 
   @Override
@@ -94,9 +93,11 @@ final class SessionActor extends AbstractBehavior<Object> {
     return newReceiveBuilder()
         .onMessage(Reply.class, this::onReply)
         .onMessage(Command.class, this::onCommand)
+        .onMessage(ClientEnvelope.class, this::onMembers)
         .onSignal(
             PostStop.class,
             stopped -> {
+              members.close();
               tell(session.end());
               return this;
             })
@@ -116,6 +117,7 @@ final class SessionActor extends AbstractBehavior<Object> {
           LOG.info("no coordinator answers; the last one was at {}", leader);
         }
         speak();
+        lookUpMembers();
       }
       case NUDGE -> {
         tell(session.tick());
@@ -160,12 +162,30 @@ final class SessionActor extends AbstractBehavior<Object> {
       known.tell(ping);
       return;
     }
-    for (String address : addresses.get()) {
+    for (String address : members.addresses()) {
       Recipient other = resolve(address);
       if (other != null) {
         other.tell(ping);
       }
     }
+  }
+
+  /** Asks the coordinator once per election timeout, and everybody while there is none. */
+  private void lookUpMembers() {
+    long now = clock.monotonicNanos();
+    if (coordinator == null) {
+      members.addresses().stream()
+          .filter(address -> resolve(address) != null)
+          .forEach(members::ask);
+    } else if (now - lookedNanos >= settings.electionTimeout().toNanos()) {
+      lookedNanos = now;
+      members.ask(leader);
+    }
+  }
+
+  private Behavior<Object> onMembers(ClientEnvelope answer) {
+    members.onAnswer(answer, coordinator == null ? "" : leader);
+    return this;
   }
 
   private @Nullable Recipient resolve(String address) {

@@ -109,6 +109,11 @@ public final class Clients implements Extension {
     return withheld.contains(group) ? null : members.get(group);
   }
 
+  /** The member of a withheld group, which only says who the members are; else null. */
+  @Nullable ServedMember withheldMember(String group) {
+    return withheld.contains(group) ? members.get(group) : null;
+  }
+
   /**
    * From now on a client of this process hears what is said to it.
    *

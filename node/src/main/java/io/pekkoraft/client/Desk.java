@@ -24,6 +24,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,7 +134,11 @@ final class Desk {
     List<Long> unknown =
         look.waiting().stream().filter(id -> !visitor.waiting.contains(id)).toList();
     ServedMember member = clients.member(look.group());
-    if (member == null) {
+    ServedMember withheld = clients.withheldMember(look.group());
+    if (withheld != null) { // it takes no requests, but a MemberLookup needs the addresses
+      withheld.look(
+          view -> say(visitor, new View(0, 0, "", nobody(look.group()), addresses(view), unknown)));
+    } else if (member == null) {
       say(visitor, new View(0, 0, "", nobody(look.group()), List.of(), unknown));
     } else {
       member.look(
@@ -148,6 +153,14 @@ final class Desk {
                       view.members(),
                       unknown)));
     }
+  }
+
+  /** The members, and the leader even if it is not among them. */
+  private static List<String> addresses(View view) {
+    return Stream.concat(view.members().stream(), Stream.of(view.leader()))
+        .filter(address -> !address.isEmpty())
+        .distinct()
+        .toList();
   }
 
   /** On any thread. */

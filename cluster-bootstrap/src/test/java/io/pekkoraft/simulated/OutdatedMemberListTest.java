@@ -1,0 +1,138 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.singleton.RaftSingleton;
+import io.pekkoraft.singleton.RaftSingletonActor;
+import io.pekkoraft.structures.Structures;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * The processes d and e have no member, and list only the founder a. The members b and c join
+ * later.
+ */
+@ExtendWith(QuietLog.class)
+class OutdatedMemberListTest {
+  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final String COORDINATION = "coordination";
+  private static final String SHARED = "shared";
+  private static final String JOINS = "pekko-raft.node.join = true";
+  private static final String CLIENT =
+      listed("a") + "pekko-raft.node { id = \"\", data-dir = \"\" }";
+
+  private final ApplicationCluster cluster =
+      ApplicationTestKit.of(OutdatedMemberListTest::main)
+          .config("include classpath(\"pekko-raft-application.conf\")\npekko.loglevel = OFF")
+          .config("pekko-raft.singleton.require-stop-message = off")
+          .processes(5)
+          .config("a", listed("a"))
+          .config("b", listed("a", "b") + JOINS)
+          .config("c", listed("b", "c") + JOINS)
+          .config("d", CLIENT)
+          .config("e", CLIENT)
+          .start();
+
+  private static void main(ActorSystem<?> system) {
+    if (!system.settings().config().getString("pekko-raft.node.id").isEmpty()) {
+      PekkoRaft.get(system).session();
+      PekkoRaft.get(system).start(SHARED, new Structures());
+    }
+  }
+
+  private static String listed(String... names) {
+    return Stream.of(names)
+        .map("{ id = %1$s, host = %1$s, port = 2551 }"::formatted)
+        .collect(Collectors.joining(", ", "pekko-raft.node.members = [", "]\n"));
+  }
+
+  @BeforeEach
+  void onlyTheFounderRuns() {
+    cluster.crash("b");
+    cluster.crash("c");
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private <T> T answer(String process, Function<ActorSystem<?>, CompletionStage<T>> request) {
+    return cluster.await(
+        "an answer at " + process, LIMIT.plusSeconds(1), cluster.on(process, request));
+  }
+
+  private RaftMember member(String process, String group) {
+    return PekkoRaft.get(cluster.system(process)).group(group).orElseThrow();
+  }
+
+  /** The newcomer joins and is left as the only member; then the old member's process is killed. */
+  private void replace(String group, String old, String newcomer) {
+    cluster.start(newcomer);
+    RaftMember member = member(old, group);
+    MembershipOutcome outcome = null;
+    for (int i = 0; i < 100 && !(outcome instanceof MembershipOutcome.Changed); i++) {
+      cluster.elapse(Duration.ofMillis(100));
+      Configuration present = answer(old, system -> member.status()).configuration();
+      Member joined = present.member(NodeId.of(newcomer));
+      if (joined != null && !present.isJoint()) {
+        Configuration wanted = new Configuration(List.of(joined));
+        outcome = answer(old, system -> member.changeMembers(present, wanted, LIMIT));
+      }
+    }
+    assertThat(outcome).isInstanceOf(MembershipOutcome.Changed.class);
+    cluster.elapse(Duration.ofSeconds(3));
+    cluster.crash(old);
+  }
+
+  @Test
+  void singleton_proxy_and_lease_work_after_all_listed_members_were_replaced() {
+    List<String> received = new ArrayList<>();
+    RaftSingletonActor<String> singleton =
+        RaftSingletonActor.of(
+            token ->
+                Behaviors.receiveMessage(
+                    message -> {
+                      received.add(message);
+                      return Behaviors.same();
+                    }),
+            "reports");
+    cluster.on("d", system -> RaftSingleton.get(system).init(singleton));
+    cluster.elapse(Duration.ofSeconds(3));
+    ActorRef<String> proxy = cluster.on("e", system -> RaftSingleton.get(system).init(singleton));
+    proxy.tell("first");
+    cluster.await("the first message", LIMIT, () -> received.contains("first"));
+
+    replace(COORDINATION, "a", "b");
+    replace(COORDINATION, "b", "c");
+
+    proxy.tell("second");
+    cluster.await("the second message", LIMIT, () -> received.contains("second"));
+    boolean acquired =
+        answer(
+            "e",
+            system -> LeaseProvider.get(system).getLease("l", "pekko-raft.lease", "e").acquire());
+    assertThat(acquired).isTrue();
+  }
+}

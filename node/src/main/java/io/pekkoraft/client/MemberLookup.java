@@ -1,0 +1,80 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.message.ClientEnvelope;
+import io.pekkoraft.message.ClientMessage.Look;
+import io.pekkoraft.message.ClientMessage.View;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Keeps track of where a group's members are, for a process whose configured list may be out of
+ * date. It asks processes that it knows, and they name the leader and the members. Used by one
+ * actor; {@link #addresses} may be called by any thread.
+ */
+public final class MemberLookup {
+  private final String group;
+  private final Supplier<? extends Collection<String>> configured;
+  private final Clients clients;
+  private long number;
+  private volatile Set<String> learned = Set.of();
+
+  /**
+   * @param configured Artery addresses that are never forgotten; called by any thread
+   */
+  public MemberLookup(
+      ActorSystem<?> system, String group, Supplier<? extends Collection<String>> configured) {
+    this.group = group;
+    this.configured = configured;
+    this.clients = Clients.of(system);
+  }
+
+  /** From now on answers are sent to this actor, which passes them to {@link #onAnswer}. */
+  public void open(ActorRef<? super ClientEnvelope> actor) {
+    number = clients.add(actor);
+  }
+
+  public void close() {
+    clients.remove(number);
+  }
+
+  /** The configured addresses and those that members have named, sorted. */
+  public Set<String> addresses() {
+    Set<String> all = new TreeSet<>(learned);
+    all.addAll(configured.get());
+    return Collections.unmodifiableSet(all);
+  }
+
+  /**
+   * Asks a process who the members are.
+   *
+   * @throws IllegalArgumentException if {@code process} is not an address
+   */
+  public void ask(String process) {
+    clients
+        .at(process)
+        .tell(new ClientEnvelope(clients.own(), number, true, new Look(group, List.of())));
+  }
+
+  /**
+   * Any known process can add addresses. Only the leader can take some away, since the list of any
+   * other member may be out of date.
+   *
+   * @param leader address of the process that is known to lead; empty if there is none
+   */
+  public void onAnswer(ClientEnvelope answer, String leader) {
+    if (!(answer.message() instanceof View view)
+        || view.members().isEmpty()
+        || !addresses().contains(answer.process())) {
+      return;
+    }
+    Set<String> next = new TreeSet<>(answer.process().equals(leader) ? Set.of(leader) : learned);
+    next.addAll(view.members());
+    learned = next;
+  }
+}
