@@ -50,7 +50,7 @@ import org.apache.pekko.persistence.SnapshotOffer;
  * <pre>{@code
  * node="java -cp RELEASE/cluster-bootstrap/target/classes:RELEASE/cluster-bootstrap/target/lib/* \
  *   PROJECT/cluster-bootstrap/src/test/compatibility/StoredData.java"
- * $node && $node show && zip -rX RELEASE.zip a b c *.dump token kv stock
+ * $node && $node show && zip -rX nodes.zip a b c *.dump token kv stock
  * }</pre>
  */
 final class StoredData {

@@ -40,9 +40,10 @@ import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotOffer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Data directories of three nodes that were written by earlier releases, and crashed, are opened by
@@ -50,18 +51,19 @@ import org.junit.jupiter.api.io.TempDir;
  * in them.
  */
 class StoredDataTest {
-  private static final Path STORED = Path.of("src", "test", "compatibility", "de3b604.zip");
+  private static final Path STORED = Path.of("src", "test", "compatibility");
+  private static final String FIRST = "de3b604.zip";
+  private static final String SECOND = "f2333219/nodes.zip";
   private static final List<String> IDS = List.of("a", "b", "c");
 
   @TempDir Path temp;
 
-  @BeforeEach
-  void copy() throws IOException {
-    unpack(temp);
+  static void unpack(Path into) throws IOException {
+    unpack(FIRST, into);
   }
 
-  static void unpack(Path into) throws IOException {
-    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(STORED))) {
+  static void unpack(String archive, Path into) throws IOException {
+    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(STORED.resolve(archive)))) {
       for (@Nullable ZipEntry entry = zip.getNextEntry();
           entry != null;
           entry = zip.getNextEntry()) {
@@ -78,8 +80,10 @@ class StoredDataTest {
   /**
    * Terms, votes, members, and the hash of all entries up to each: line by line, as it was said.
    */
-  @Test
-  void every_event_and_snapshot_is_read_as_by_the_release() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {FIRST, SECOND})
+  void every_event_and_snapshot_is_read_as_by_the_release(String archive) throws IOException {
+    unpack(archive, temp);
     for (String id : IDS) {
       ByteArrayOutputStream said = new ByteArrayOutputStream();
       LogTool.run(
@@ -101,8 +105,10 @@ class StoredDataTest {
     return dump.lines().map(line -> ConfigFactory.parseString(line).root().unwrapped()).toList();
   }
 
-  @Test
-  void an_application_that_is_built_anew_goes_on_where_it_was() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {FIRST, SECOND})
+  void an_application_that_is_built_anew_goes_on_where_it_was(String archive) throws Exception {
+    unpack(archive, temp);
     Map<String, KeyValueStore> keys = new TreeMap<>();
     Map<String, KeyValueStore> stock = new TreeMap<>();
     AtomicLong token = new AtomicLong();
@@ -144,6 +150,7 @@ class StoredDataTest {
   /** The application's own persistent actor is there, too. */
   @Test
   void the_last_member_starts_its_groups_anew() throws Exception {
+    unpack(temp);
     try (LostMajority lost = LostMajorityTest.look(temp.resolve("a"))) {
       lost.startAnewInPlace(new Random(1)::nextLong);
     }
@@ -164,6 +171,7 @@ class StoredDataTest {
 
   @Test
   void the_members_of_its_groups_change() throws Exception {
+    unpack(temp);
     String settings = "pekko-raft.node.cluster = stored\n";
     try (Systems systems = new Systems(temp, "a", "b", "c", "d")) {
       List<RaftGroup> groups = new ArrayList<>();

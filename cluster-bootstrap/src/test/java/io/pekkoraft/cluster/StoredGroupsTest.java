@@ -1,0 +1,177 @@
+package io.pekkoraft.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Codec;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.bootstrap.local.RestoreTool;
+import io.pekkoraft.compatibility.Orders;
+import io.pekkoraft.structures.RaftEntry;
+import io.pekkoraft.structures.RaftMap;
+import io.pekkoraft.structures.RaftStructures;
+import io.pekkoraft.structures.Structures;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The present build opens data directories and backups that release f2333219 wrote, with sessions,
+ * timers, effects, structures and a changed membership. {@code
+ * src/test/compatibility/StoredGroups.java} made them, and shows what they hold.
+ */
+class StoredGroupsTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  /** Everything was written twice: before d took its snapshot, and after. */
+  private static final List<String> NAMES = List.of("early", "late");
+
+  private final Set<String> effects = ConcurrentHashMap.newKeySet();
+
+  @TempDir Path temp;
+
+  private record Node(RaftGroup group, RaftStructures shared, RaftGroup orders, Orders state) {}
+
+  @BeforeEach
+  void unpack() throws IOException {
+    StoredDataTest.unpack("f2333219/groups.zip", temp);
+  }
+
+  @Test
+  void each_member_has_everything_whether_it_was_in_a_snapshot_or_in_the_log() throws IOException {
+    try (Systems systems = new Systems(temp, "a", "b", "c", "d")) {
+      List<Node> nodes = List.of(start(systems, "a"), start(systems, "b"), start(systems, "d"));
+      for (Node node : nodes) {
+        checkState(node);
+        checkWhatLastingSessionsHold(node.shared());
+        for (RaftGroup group : List.of(node.group(), node.orders())) {
+          assertThat(get(group.status()).configuration().voters())
+              .extracting(member -> member.id().value())
+              .containsExactly("a", "b", "d");
+        }
+      }
+      checkThatTheGroupsGoOn(nodes.get(1));
+    }
+  }
+
+  @Test
+  void a_group_that_is_restored_from_the_backups_has_everything() throws IOException {
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    String backups = temp.resolve("backups").toString();
+    int code = RestoreTool.run(said, backups, "--into", temp.resolve("e").toString(), "--id", "e");
+    assertThat(code).as(said.toString(UTF_8)).isZero();
+    try (Systems systems = new Systems(temp, "e")) {
+      Node node = start(systems, "e");
+      checkState(node);
+      checkThatTheGroupsGoOn(node);
+    }
+  }
+
+  private Node start(Systems systems, String id) {
+    ActorSystem<Void> system = systems.start(id, "pekko-raft.node.cluster = stored");
+    Structures here = new Structures();
+    Orders orders = new Orders(effect -> CompletableFuture.completedFuture(effects.add(effect)));
+    RaftGroup shared = PekkoRaft.get(system).start("shared", here);
+    return new Node(
+        shared,
+        RaftStructures.of(system, shared, here, Duration.ofMinutes(1)),
+        PekkoRaft.get(system).start("orders", orders),
+        orders);
+  }
+
+  private void checkState(Node node) throws IOException {
+    List<String> stored = Files.readAllLines(temp.resolve("orders"));
+    Systems.await("the orders are applied", () -> node.state().lines().size() >= stored.size());
+    assertThat(node.state().lines()).startsWith(stored.toArray(String[]::new));
+
+    Map<String, String> expected = new TreeMap<>(Map.of("Größe", "for a day"));
+    for (int i = 0; i < 10; i++) {
+      expected.put("key " + i, "value " + i);
+    }
+    expected.remove("key 7");
+    for (String name : NAMES) {
+      RaftMap<String> map = node.shared().map(name, Codec.text());
+      Map<String, String> found = new TreeMap<>();
+      for (RaftEntry<String> entry : answer(() -> map.entries("", "", TIMEOUT)).entries()) {
+        found.put(entry.key(), String.valueOf(entry.value()));
+        assertThat(answer(() -> map.get(entry.key(), ReadConsistency.local(), TIMEOUT)))
+            .isEqualTo(entry);
+      }
+      assertThat(found).isEqualTo(expected);
+      assertThat(answer(() -> node.shared().counter(name).get(TIMEOUT))).isEqualTo(42);
+    }
+  }
+
+  private static void checkWhatLastingSessionsHold(RaftStructures shared) {
+    for (String name : NAMES) {
+      assertThat(answer(() -> shared.lock(name).owners(TIMEOUT))).hasSize(1);
+      assertThat(answer(() -> shared.semaphore(name + " permits", 3).owners(TIMEOUT))).hasSize(2);
+      assertThat(answer(() -> shared.map("services", Codec.text()).get(name, TIMEOUT)).value())
+          .isEqualTo("registered");
+    }
+  }
+
+  private void checkThatTheGroupsGoOn(Node node) throws IOException {
+    List<String> stored = Files.readAllLines(temp.resolve("orders"));
+    for (String name : NAMES) {
+      assertThat(stored).as("the answer that was stored").contains(once(node, name));
+    }
+    assertThat(once(node, "new")).endsWith("version 2");
+    Systems.await("the pending effects are carried out", () -> effects.containsAll(NAMES));
+    Systems.await("the timer fires", () -> node.state().lines().contains("fired brief"));
+    assertThat(node.state().lines()).doesNotContain("fired early", "fired late");
+
+    String session = stored.get(stored.size() - 2).replaceAll(".*, session (\\d+),.*", "$1");
+    Systems.await("the session ends", () -> node.state().lines().contains("ended " + session));
+    assertThat(answer(() -> node.shared().lock("brief").acquire(TIMEOUT)).token())
+        .isGreaterThan(Long.parseLong(Files.readString(temp.resolve("token"))));
+    RaftMap<String> services = node.shared().map("services", Codec.text());
+    assertThat(answer(() -> services.get("brief", TIMEOUT)).value()).isNull();
+  }
+
+  private static String once(Node node, String key) {
+    byte[] command = ("once " + key).getBytes(UTF_8);
+    Outcome outcome =
+        repeat(
+            () -> node.orders().proposeOnce(key, Duration.ofDays(1), command, TIMEOUT),
+            Outcome.Committed.class);
+    return new String(((Outcome.Committed) outcome).result(), UTF_8);
+  }
+
+  private static <T> T answer(Supplier<CompletionStage<TypedOutcome<T>>> request) {
+    return repeat(request, TypedOutcome.Answered.class).answer();
+  }
+
+  /** Repeats a request until it has the wanted outcome, as there may be no leader yet. */
+  private static <T> T repeat(Supplier<CompletionStage<T>> request, Class<?> wanted) {
+    CompletableFuture<T> found = new CompletableFuture<>();
+    Systems.await(
+        "a request is " + wanted.getSimpleName(),
+        () -> {
+          T outcome = get(request.get());
+          return wanted.isInstance(outcome) && found.complete(outcome);
+        });
+    return found.join();
+  }
+
+  private static <T> T get(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+}
