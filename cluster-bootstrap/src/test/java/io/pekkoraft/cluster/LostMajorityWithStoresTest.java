@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
@@ -203,6 +204,94 @@ class LostMajorityWithStoresTest {
         lost.startAnewInPlace(new Random(1)::nextLong);
       }
       count(start(systems, "b", ""), 23, 23);
+    }
+  }
+
+  /** Starts a process with an empty data directory, and the store that it had before. */
+  private RaftGroup join(Systems systems, String id) throws IOException {
+    Files.move(systems.data(id), Files.createTempDirectory(directory, id).resolve("kept"));
+    return start(systems, id, "pekko-raft.node.join = true");
+  }
+
+  private byte @Nullable [] placeOf(String id) {
+    return Objects.requireNonNull(stores.get(id)).place;
+  }
+
+  @Test
+  void a_joiner_whose_store_has_more_than_the_recovered_group_stops_and_leaves_it_untouched()
+      throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b", "c")) {
+      RaftGroup a = start(systems, "a", "");
+      RaftGroup b = start(systems, "b", "");
+      start(systems, "c", "");
+      count(a, 1, 5);
+      commit(a, systems.data("a"));
+      systems.kill("a");
+      count(b, 6, 25);
+      commit(b, systems.data("b"));
+      List.of("c", "b").forEach(systems::kill);
+      byte[] onlyCopy = placeOf("b");
+      try (LostMajority lost = look(systems.data("a"))) {
+        lost.startAnewInPlace(new Random(1)::nextLong);
+      }
+      a = start(systems, "a", "");
+      count(a, 6, 6);
+
+      RaftGroup joiner = join(systems, "b");
+      Systems.await(
+          "b stops or is ready",
+          () -> status(joiner).stopped() != null || RaftHealth.of(status(joiner)).ready());
+      assertThat(RaftHealth.of(status(joiner)).ready()).isFalse();
+      assertThat(status(joiner).reason()).contains("store was written by", "with an empty store");
+      assertThat(joiner.snapshot(TIMEOUT).toCompletableFuture()).failsWithin(TIMEOUT);
+
+      // A snapshot that is beyond the store does not replace it either.
+      Systems.awaitVoter(a, "b");
+      count(a, 7, 40);
+      commit(a, systems.data("a"));
+      systems.kill("b");
+      RaftGroup again = start(systems, "b", "pekko-raft.node.join = true");
+      Systems.await("b stops again", () -> status(again).stopped() != null);
+      assertThat(placeOf("b")).isSameAs(onlyCopy);
+
+      systems.kill("b");
+      stores.remove("b");
+      count(start(systems, "b", "pekko-raft.node.join = true"), 41, 41);
+    }
+  }
+
+  @Test
+  void a_joiner_goes_on_with_a_store_that_the_recovered_log_proves() throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b")) {
+      RaftGroup a = start(systems, "a", "");
+      RaftGroup b = start(systems, "b", "");
+      count(b, 1, 5);
+      commit(b, systems.data("b"));
+      count(a, 6, 8);
+      List.of("b", "a").forEach(systems::kill);
+      try (LostMajority lost = look(systems.data("a"))) {
+        lost.startAnewInPlace(new Random(1)::nextLong);
+      }
+      count(start(systems, "a", ""), 9, 9);
+      count(join(systems, "b"), 10, 10);
+    }
+  }
+
+  @Test
+  void a_group_that_is_formed_again_on_an_empty_disk_leaves_the_old_store_untouched()
+      throws IOException {
+    try (Systems systems = new Systems(directory, "a")) {
+      RaftGroup a = start(systems, "a", "");
+      count(a, 1, 5);
+      commit(a, systems.data("a"));
+      systems.kill("a");
+      byte[] onlyCopy = placeOf("a");
+      Files.move(systems.data("a"), directory.resolve("lost"));
+
+      RaftGroup second = start(systems, "a", "");
+      Systems.await("it stops", () -> status(second).stopped() != null);
+      assertThat(status(second).reason()).contains("store was written by", "bin/raft recover");
+      assertThat(placeOf("a")).isSameAs(onlyCopy);
     }
   }
 }

@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The store belongs to one member of one group. It may be lost, or be an older copy: then the
  * member gets the state from the others.
+ *
+ * <p>After a recovery, a restore or a second formation of the group, a store from before is used
+ * only if the new log contains the store's last entry. Otherwise the member stops applying and
+ * leaves the store untouched, since it may hold the only copy of later writes. Move it aside, and
+ * start the member with an empty store.
  */
 @ApiMayChange
 public interface DurableState {

@@ -261,7 +261,7 @@ public final class Applier {
   /** Before the first entry, if there is no snapshot. */
   private @Nullable NodeCommand open(DurableState of, List<LogEntry> entries) {
     try {
-      goBack(of);
+      goBack(of, 0, ChainHash.EMPTY);
       return null;
     } catch (IOException | RuntimeException | Error e) {
       stopped = "the state machine's store cannot be used: " + e;
@@ -269,15 +269,21 @@ public final class Applier {
     }
   }
 
-  /** The state is that of the last commit now. */
-  private StatePlace goBack(DurableState of) throws IOException {
+  /**
+   * The state is that of the last commit now. A store of another incarnation of the group is
+   * accepted only if it stands exactly at the given entry of the committed log.
+   */
+  private StatePlace goBack(DurableState of, long index, long hash) throws IOException {
     byte[] place = of.rollback();
     StatePlace found = place == null ? StatePlace.before(group) : StatePlace.read(place);
-    if (!found.group().equals(group) && !found.group().isReplacedBy(group)) {
+    if (!found.group().hasSameNames(group)) {
       throw new IOException(
           "the state machine's store belongs to the group %s, not to %s: give each member of each"
                   .formatted(found.group(), group)
               + " group a store of its own, or empty this one");
+    }
+    if (!found.group().equals(group) && (found.index() != index || found.hash() != hash)) {
+      throw new UnprovenStoreException(found.group(), found.index(), found.hash());
     }
     UnknownVersionException.check(found.own().version(), machine);
     machine.useVersion(found.own().version());
@@ -336,12 +342,14 @@ public final class Applier {
   private NodeCommand restore(DurableState from, SnapshotDescriptor snapshot) {
     long index = snapshot.index();
     try {
-      StatePlace found = goBack(from);
+      StatePlace found = goBack(from, index, snapshot.chainHash());
       if (found.reaches(index, snapshot.chainHash())) {
         appliedIndex = index;
         appliedHash = snapshot.chainHash();
         stopped = null;
-        return applied(NO_RESULTS);
+        // A proven store is marked as this group's now: the proof may be cut from the log later.
+        NodeCommand marked = found.group().equals(group) ? null : commit(from);
+        return marked instanceof NodeCommand.StateMachineFailed ? marked : applied(NO_RESULTS);
       }
       if (!snapshot.hasState()) {
         return failed(
@@ -402,10 +410,6 @@ public final class Applier {
   private Outcome answer(byte[] query) {
     if (stopped != null) {
       return new Outcome.MemberFailed(stopped);
-    }
-    if (stored != null && appliedIndex < stored.index() && !stored.group().equals(group)) {
-      return new Outcome.MemberFailed(
-          "the group that this one replaces may have had another state");
     }
     try {
       return new Outcome.Committed(stateIndex(), machine.query(query));

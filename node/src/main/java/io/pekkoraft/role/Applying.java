@@ -78,8 +78,11 @@ public final class Applying {
   /** In force, as far as the state machine is. */
   private int version = 1;
 
-  /** No other state lets this member go on, but only a newer state machine. */
-  private boolean isTooOld;
+  /** No state of another member helps: it takes a newer state machine, or another store. */
+  private boolean needsOperator;
+
+  /** Set while nothing is handed over because the log may yet prove the state machine's store. */
+  private @Nullable UnprovenStoreException unproven;
 
   Applying(NodeContext node, NodePorts ports) {
     this.node = node;
@@ -108,7 +111,7 @@ public final class Applying {
    * the log is full of what it has not applied.
    */
   long awaitsStateAt() {
-    if (awaitsStateAt > 0 || stopped == null || stopped.index() <= base || isTooOld) {
+    if (awaitsStateAt > 0 || stopped == null || stopped.index() <= base || needsOperator) {
       return awaitsStateAt;
     }
     boolean isDue = node.monotonicNanos() - threwNanos >= pauseNanos(threw);
@@ -160,7 +163,7 @@ public final class Applying {
     List<LogEntry> skips = skips();
     boolean mayBeSkipped =
         !skips.isEmpty() && skips.get(skips.size() - 1).index() > node.state().commitIndex();
-    return mayBeSkipped || (stopped != null && !isTooOld);
+    return mayBeSkipped || unproven != null || (stopped != null && !needsOperator);
   }
 
   // --- states
@@ -173,7 +176,8 @@ public final class Applying {
     aheadBytes = 0;
     refused = index;
     awaitsStateAt = 0;
-    isTooOld = false;
+    needsOperator = false;
+    unproven = null;
     goesOnNanos = node.monotonicNanos();
     if (stopped != null) {
       stopped = null;
@@ -231,9 +235,14 @@ public final class Applying {
     if (index < base) {
       return;
     }
+    if (cause instanceof UnprovenStoreException store) {
+      unproven = store;
+      advance();
+      return;
+    }
     threwNanos = node.monotonicNanos();
     threw = threwNanos - goesOnNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
-    isTooOld = cause instanceof UnknownVersionException;
+    needsOperator = cause instanceof UnknownVersionException;
     boolean isLost = cause instanceof StateLostException;
     if (isLost && index == base) {
       awaitsStateAt = Math.max(1, index);
@@ -243,7 +252,7 @@ public final class Applying {
         new StoppedApplying(
             index,
             node.state().log().hashAt(index),
-            isTooOld ? String.valueOf(cause.getMessage()) : how + cause,
+            needsOperator ? String.valueOf(cause.getMessage()) : how + cause,
             advice(isLost, index)),
         cause);
     node.snapshots().stopped(Math.max(0, index - 1));
@@ -251,7 +260,7 @@ public final class Applying {
   }
 
   private String advice(boolean isLost, long index) {
-    if (isTooOld) {
+    if (needsOperator) {
       return "start this member with a state machine that does; the others go on";
     }
     if (isLost) {
@@ -283,6 +292,24 @@ public final class Applying {
     }
   }
 
+  /** Goes on from the store if the log proves it, and stops if it never will. */
+  private void judge(UnprovenStoreException store, NodeState state) {
+    SnapshotDescriptor proof = store.proof(state, base);
+    if (proof != null) {
+      ports.restore(proof);
+      restored(proof.index());
+    } else if (!store.mayBeProvenLater(state)) {
+      unproven = null;
+      needsOperator = true;
+      long index = Math.max(1, base);
+      stop(
+          new StoppedApplying(
+              index, state.log().hashAt(index), store.reason(state), UnprovenStoreException.ADVICE),
+          store);
+      node.snapshots().stopped(index - 1);
+    }
+  }
+
   private void stop(StoppedApplying why, @Nullable Throwable cause) {
     stopped = why;
     node.observer().stoppedApplying(why, cause);
@@ -303,6 +330,12 @@ public final class Applying {
   /** Hands over what is committed and may be applied now. */
   void advance() {
     NodeState state = node.state();
+    if (unproven != null) {
+      judge(unproven, state);
+    }
+    if (unproven != null) {
+      return;
+    }
     ApplyRule.Verdict verdict = decide(state);
     if (verdict.anew()) {
       if (stopped == null && answered < handed) {

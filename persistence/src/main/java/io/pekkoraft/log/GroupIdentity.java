@@ -34,11 +34,16 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
     return new GroupIdentity(cluster, group, incarnation + (growth << UPPER));
   }
 
+  /** Returns whether both have the same cluster name and group name, in any incarnation. */
+  @InternalApi
+  public boolean hasSameNames(GroupIdentity other) {
+    return cluster.equals(other.cluster) && group.equals(other.group);
+  }
+
   /** Whether the other one took the place of this one; the upper half may have run over. */
   @InternalApi
   public boolean isReplacedBy(GroupIdentity other) {
-    return cluster.equals(other.cluster)
-        && group.equals(other.group)
+    return hasSameNames(other)
         && (int) incarnation == (int) other.incarnation
         && (int) (other.incarnation >>> UPPER) - (int) (incarnation >>> UPPER) > 0;
   }
