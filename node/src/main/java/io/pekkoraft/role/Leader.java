@@ -308,6 +308,7 @@ public final class Leader extends Role {
 
   @Override
   Role onDurable() {
+    replication.sendToWitnesses();
     return commit();
   }
 

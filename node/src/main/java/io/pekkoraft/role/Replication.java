@@ -186,8 +186,8 @@ final class Replication {
     runs.clear();
   }
 
-  /** What a full member has got, they may have now. */
-  private void sendToWitnesses() {
+  /** Called when a full member, which may be this leader, has more of the log on disk. */
+  void sendToWitnesses() {
     for (int i = 0; i < followers.size(); i++) {
       if (followers.get(i).isWitness()) {
         send(followers.get(i));
@@ -196,8 +196,9 @@ final class Replication {
   }
 
   /**
-   * Up to where this follower may have the log now. A witness is not ahead of the other voters that
-   * keep up: if this leader is lost, one of them has to win its vote.
+   * Up to where this follower may have the log now. A witness votes for nobody whose log is shorter
+   * than its own, so it gets only what is on the disk of every full voter that keeps up, this
+   * leader included, and never what is on the disk of none.
    */
   private long mayHave(Progress progress) {
     long last = node.state().log().lastIndex();
@@ -206,15 +207,17 @@ final class Replication {
     }
     long now = node.monotonicNanos();
     long patience = node.settings().electionTimeoutNanos();
-    long may = last;
+    long storedByOne = node.durableIndex();
+    long storedByAll = node.health().canVoteInTime() ? node.durableIndex() : last;
     for (Progress other : followers) {
-      if (!other.isWitness()
-          && node.state().configuration().isVoter(other.follower)
-          && other.keepsUp(now, last, patience)) {
-        may = Math.min(may, other.matchIndex());
+      if (!other.isWitness() && node.state().configuration().isVoter(other.follower)) {
+        storedByOne = Math.max(storedByOne, durableMatch(other.follower));
+        if (other.keepsUp(now, last, patience)) {
+          storedByAll = Math.min(storedByAll, other.matchIndex());
+        }
       }
     }
-    return may;
+    return Math.min(storedByOne, storedByAll);
   }
 
   private void send(Progress progress) {

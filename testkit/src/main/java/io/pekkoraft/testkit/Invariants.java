@@ -50,6 +50,7 @@ final class Invariants {
   private final ReadChecks reads;
   private final SessionChecks sessions = new SessionChecks(this);
   private final TimerChecks timers;
+  private final WitnessChecks witnesses = new WitnessChecks(this);
   private final EffectChecks effects = new EffectChecks(this);
   private final VersionChecks versions;
   private final List<Observer> observers = new ArrayList<>();
@@ -288,6 +289,7 @@ final class Invariants {
     leaderships.leaves(node, envelope);
     elections.leaves(node, envelope);
     acknowledgements.leaves(node, message);
+    witnesses.leaves(node, envelope);
     bounds.leaves(node, envelope);
     commits.leaves(node, envelope);
     conduct.leaves(node, envelope);

@@ -78,6 +78,36 @@ class WitnessGroupTest {
   }
 
   @Test
+  void a_leader_that_is_killed_before_its_flush_is_elected_again_without_the_other_full_member() {
+    String leader = cluster.awaitLeader();
+    cluster.commit(leader);
+    cluster.crash(other(leader));
+    cluster.elapse(3_000);
+    cluster.holdWrites(leader);
+    cluster.propose(leader);
+    cluster.elapse(2_000);
+
+    cluster.crash(leader, false);
+    cluster.start(leader);
+
+    cluster.commit(cluster.awaitLeaderAmong(List.of(leader)));
+  }
+
+  @Test
+  void the_full_follower_and_the_witness_commit_while_the_disk_of_the_leader_hangs() {
+    String leader = cluster.awaitLeader();
+    cluster.commit(leader);
+    cluster.holdWrites(leader);
+    long before = cluster.status(leader).commitIndex();
+    cluster.propose(leader);
+
+    cluster.elapse(500);
+    assertThat(cluster.status("c").commitIndex()).isEqualTo(before);
+    cluster.elapse(1_000);
+    assertThat(cluster.status("c").commitIndex()).isGreaterThan(before);
+  }
+
+  @Test
   void it_joins_by_a_snapshot_without_a_state_and_cuts_its_log() {
     Cluster two = Cluster.of(2, SMALL_LOG, 1);
     String leader = two.awaitLeader();
