@@ -44,10 +44,17 @@ final class MembershipChange {
     final long endNanos;
     boolean triedToGiveAway;
 
+    /** {@link MembershipRule#isBegun} has been true at some time. */
+    boolean isBegun;
+
+    /** When it last waited for something other than a majority. */
+    long majorityNanos;
+
     Asked(ClientRequest request, long nowNanos, long ranNanos) {
       this.request = request;
       this.members = WantedMembers.ofBytes(request.command());
       this.sinceNanos = nowNanos;
+      this.majorityNanos = nowNanos;
       this.sinceRanNanos = ranNanos;
       this.endNanos = nowNanos + members.patienceNanos();
     }
@@ -104,10 +111,20 @@ final class MembershipChange {
         other.request.complete(new Outcome.Indeterminate("the change is still under way"));
         next.sinceNanos = other.sinceNanos;
         next.sinceRanNanos = other.sinceRanNanos;
+        next.majorityNanos = other.majorityNanos;
+        next.isBegun = other.isBegun;
       }
     }
     if (request.mayTakeEffect()) {
       asked.add(next);
+      noteBegun();
+    }
+  }
+
+  private void noteBegun() {
+    Configuration present = node.state().configuration();
+    for (Asked one : asked) {
+      one.isBegun |= MembershipRule.isBegun(present, one.members.expected(), one.members.wanted());
     }
   }
 
@@ -151,7 +168,7 @@ final class MembershipChange {
             state.configuration(),
             wanted,
             this::isCaughtUp,
-            this::answers,
+            this::stores,
             member -> Namesake.RUNS);
     if (verdict instanceof MembershipRule.Append step) {
       put(step.next());
@@ -172,8 +189,11 @@ final class MembershipChange {
             members.expected(),
             members.wanted(),
             this::isCaughtUp,
-            this::answers,
+            this::stores,
             member -> namesake(present, member));
+    if (!(verdict instanceof MembershipRule.Wait wait && wait.why() == Refusal.NO_LIVE_MAJORITY)) {
+      present.majorityNanos = node.monotonicNanos();
+    }
     if (verdict instanceof MembershipRule.Append step) {
       boolean givesAway = givesAway(present);
       if (!givesAway) {
@@ -186,12 +206,12 @@ final class MembershipChange {
       if (over) {
         String lacking =
             wait.why() == Refusal.NOT_CAUGHT_UP ? version.lacking(members.wanted()) : "";
-        refuse(present.request, wait.why(), wait.explanation() + lacking);
+        refuse(present, wait.why(), wait.explanation() + lacking);
       }
       return over;
     }
     if (verdict instanceof MembershipRule.Refuse refusal) {
-      refuse(present.request, refusal.why(), refusal.explanation());
+      refuse(present, refusal.why(), refusal.explanation());
     } else {
       NodeState state = node.state();
       present.request.complete(
@@ -200,17 +220,21 @@ final class MembershipChange {
     return true;
   }
 
-  /** A new leader waits an election timeout for those who have not answered it yet. */
+  /** Members are given an election timeout to answer, and to store what they were sent. */
   private boolean isOver(Asked present, MembershipRule.Wait wait) {
     long now = node.monotonicNanos();
     boolean silent =
         wait.why() == Refusal.NO_LIVE_MAJORITY
-            && now - present.sinceNanos >= node.settings().electionTimeoutNanos();
+            && now - present.majorityNanos >= node.settings().electionTimeoutNanos();
     return silent || now - present.endNanos >= 0;
   }
 
-  private static void refuse(ClientRequest request, Refusal why, String explanation) {
-    request.complete(MembershipAnswer.refused(why, explanation));
+  /** A refusal promises that the voters are as before, so a change that has begun gets none. */
+  private static void refuse(Asked present, Refusal why, String explanation) {
+    present.request.complete(
+        present.isBegun
+            ? new Outcome.Indeterminate("the change has begun, and is not finished: " + explanation)
+            : MembershipAnswer.refused(why, explanation));
   }
 
   private void put(Configuration next) {
@@ -220,6 +244,7 @@ final class MembershipChange {
       }
     }
     append.accept(next);
+    noteBegun();
     beginRound();
   }
 
@@ -240,16 +265,26 @@ final class MembershipChange {
     roundNanos = node.monotonicNanos();
   }
 
-  private boolean isCaughtUp(NodeId newcomer) {
+  /** The end of the log, as it was at most an election timeout ago. */
+  private long roundIndex() {
     if (node.monotonicNanos() - roundNanos >= node.settings().electionTimeoutNanos()) {
       beginRound();
     }
+    return roundIndex;
+  }
+
+  /** A member whose disk hangs still answers heartbeats, but no commit can count on it. */
+  private boolean stores(NodeId member) {
+    return replication.durableMatch(member) >= roundIndex() && answers(member);
+  }
+
+  private boolean isCaughtUp(NodeId newcomer) {
     Progress progress = replication.progress(newcomer);
     Member member = node.state().configuration().member(newcomer);
     return progress != null
         && member != null
         && version.canApply(member)
-        && progress.matchIndex() >= roundIndex
+        && progress.matchIndex() >= roundIndex()
         && answers(newcomer)
         && attendance.steadyNanos(newcomer) >= node.settings().autopilot().promoteAfter().toNanos();
   }

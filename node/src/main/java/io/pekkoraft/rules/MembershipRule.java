@@ -67,9 +67,23 @@ public final class MembershipRule {
   }
 
   /**
+   * Whether the log has a step of this change that takes effect even if nobody asks again: the last
+   * one, the joint one before it, or the removal of a voter that is to be replaced. Such a change
+   * cannot be refused any more.
+   */
+  public static boolean isBegun(
+      Configuration present, Configuration expected, Configuration wanted) {
+    Configuration room = expected.makingRoomFor(wanted);
+    boolean hasMadeRoom =
+        room.voters().size() < expected.voters().size()
+            && (present.settled().isSameAs(room) || present.isSameAs(room.admitting(wanted)));
+    return hasMadeRoom || present.settled().isSameAs(wanted);
+  }
+
+  /**
    * @param expected the members from which the change is to start
    * @param caughtUp whether this member answers, and its log is as good as complete
-   * @param answers whether this member answers
+   * @param answers whether this member answers, and stores the entries that it is sent
    * @param namesake asked about a member that is to be replaced by another one of its name
    */
   public static Verdict decide(
@@ -156,7 +170,7 @@ public final class MembershipRule {
     if (!next.isMajority(id -> !present.isVoter(id) || answers.test(id))) {
       return new Wait(
           Refusal.NO_LIVE_MAJORITY,
-          "no majority would be left: of the members, these do not answer: "
+          "no majority would be left: of the members, these do not answer or do not store the log: "
               + present.members().stream().map(Member::id).filter(answers.negate()).toList());
     }
     Configuration admitted = present.admitting(wanted);

@@ -9,8 +9,10 @@ import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.state.NodeState;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Who the members are, and how they change: I24, I25. */
 final class MembersChecks {
@@ -20,9 +22,19 @@ final class MembersChecks {
   /** What leaders have appended, by its place, and may yet be committed. */
   private final Map<LogPosition, Configuration> appended = new HashMap<>();
 
+  /** The changes that wait for an answer, each with the member that was asked. */
+  private final Map<MembersOperation, SimulatedNode> open = new HashMap<>();
+
+  /** Those of them whose members that member has appended as the leader. */
+  private final Set<MembersOperation> begun = new HashSet<>();
+
   MembersChecks(Simulation simulation, Invariants invariants) {
     this.simulation = simulation;
     this.invariants = invariants;
+  }
+
+  void asked(SimulatedNode node, MembersOperation change) {
+    open.put(change, node);
   }
 
   /**
@@ -35,6 +47,14 @@ final class MembersChecks {
     NodeState state = leader.state();
     simulation.counters().add(Counters.Kind.MEMBERS_STEP);
     appended.put(state.configurationPosition(), state.configuration());
+    open.forEach(
+        (change, asked) -> {
+          if (asked == leader
+              && change.isUnderWay()
+              && state.configuration().settled().isSameAs(change.members().wanted())) {
+            begun.add(change);
+          }
+        });
     invariants.conduct().admitted(leader, before, state.configuration());
     invariants.autopilot().appended(leader, before, state.configuration());
     invariants.check(
@@ -88,7 +108,12 @@ final class MembersChecks {
   }
 
   /** Whoever asked for a change was told how it ended. */
-  void ended(WantedMembers asked, MembershipOutcome outcome) {
+  void ended(MembersOperation change, MembershipOutcome outcome) {
+    WantedMembers asked = change.members();
+    open.remove(change);
+    if (begun.remove(change) && outcome instanceof MembershipOutcome.Refused) {
+      throw invariants.violation("I24 a change that is refused was not appended", "" + change);
+    }
     if (outcome instanceof MembershipOutcome.Changed changed) {
       simulation.counters().add(Counters.Kind.MEMBERS_CHANGED);
       Configuration there = invariants.commits().membersAt(invariants.commits().index());

@@ -22,6 +22,10 @@ public final class MembersOperation extends OperatorRequest {
     this.members = members;
   }
 
+  WantedMembers members() {
+    return members;
+  }
+
   /** Null while it is under way. */
   public @Nullable MembershipOutcome outcome() {
     Outcome known = answer();
@@ -42,7 +46,7 @@ public final class MembersOperation extends OperatorRequest {
   void answered(Outcome outcome) {
     MembershipOutcome read = MembershipAnswer.read(outcome);
     simulation.noteWorld("the change of members ends: " + read);
-    simulation.schedule(0, () -> simulation.invariants().members().ended(members, read));
+    simulation.schedule(0, () -> simulation.invariants().members().ended(this, read));
     then.accept(read);
   }
 

@@ -25,6 +25,11 @@ abstract class OperatorRequest implements ClientRequest {
     return answer;
   }
 
+  /** Whether a member has begun to work on it, and has not answered yet. */
+  final boolean isUnderWay() {
+    return mayTakeEffect && answer == null;
+  }
+
   final void deadline() {
     complete(
         mayTakeEffect

@@ -579,6 +579,7 @@ public final class Simulation {
     WantedMembers members = new WantedMembers(expected, wanted, patience.toNanos());
     invariants.autopilot().asked(members);
     MembersOperation operation = new MembersOperation(this, members);
+    invariants.members().asked(node, operation);
     noteWorld("an operator asks " + node.id() + " for " + wanted);
     if (node.isRunning()) {
       scheduleAt(
