@@ -35,6 +35,7 @@ final class OwnDisk {
   private boolean begun;
   private boolean announced;
   private boolean outlives;
+  private long askedNanos;
   private boolean older;
   private long olderSinceNanos;
 
@@ -99,6 +100,19 @@ final class OwnDisk {
     node.send(peer, new PeerMessage.OtherLife(node.state().term()));
   }
 
+  /**
+   * The leader asks for the number of this start. A first start has none, and is asked only after
+   * another process was heard under its name. It takes one now, or it would never count again.
+   */
+  void askedByLeader(NodeId leader) {
+    long now = node.monotonicNanos();
+    boolean waitsForAnswer = outlives && now - askedNanos < node.settings().electionTimeoutNanos();
+    if (fresh && startOnDisk() == 0 && !waitsForAnswer) {
+      askedNanos = now;
+      outlives(leader);
+    }
+  }
+
   private void claim(long known) {
     if (known > startOnDisk() || startOnDisk() == 0) {
       start = LossRule.nextStart(known, node.identity().life());
@@ -106,7 +120,7 @@ final class OwnDisk {
       node.record(
           new RaftEvent.StartKnown(
               new MemberStart(node.self(), node.identity().incarnation(), start)));
-    } else {
+    } else if (known < startOnDisk()) { // or two such members would answer each other for ever
       node.remind(node.sender());
     }
   }

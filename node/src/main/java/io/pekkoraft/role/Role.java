@@ -388,6 +388,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand>
   public final Role onOtherLife(OtherLife notice) {
     node.remind(node.sender());
     node.greetUnanswered();
+    if (node.sender().equals(leader())) {
+      node.ownDisk().askedByLeader(node.sender());
+    }
     return this;
   }
 

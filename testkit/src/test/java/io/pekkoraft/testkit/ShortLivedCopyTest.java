@@ -1,0 +1,36 @@
+package io.pekkoraft.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A copy of a member that has never restarted runs for a moment, and is heard in its place. */
+class ShortLivedCopyTest {
+  private final Cluster cluster = Cluster.of(3);
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 30, 300, 3000})
+  void the_member_is_counted_again_without_a_restart_and_keeps_its_disk(int copyRunsMillis) {
+    String leader = cluster.awaitLeader();
+    cluster.commit(leader);
+    cluster.awaitConverged();
+    String name = cluster.others(leader).get(0);
+    SimulatedNode copy = cluster.simulation().network().copies().copy(cluster.node(name));
+    copy.start();
+    cluster.elapse(copyRunsMillis);
+    copy.crash();
+    cluster.elapse(30_000);
+
+    cluster.crash(cluster.others(leader).get(1));
+    Operation write = cluster.propose(leader);
+    cluster.elapse(2_000);
+    assertThat(write.outcome()).isInstanceOf(Outcome.Committed.class);
+
+    cluster.restart(name);
+    cluster.elapse(10_000);
+    assertThat(cluster.node(name).knowsItsLoss()).isFalse();
+    cluster.commit(cluster.awaitLeader());
+  }
+}
