@@ -8,8 +8,10 @@ import io.pekkoraft.rules.AutopilotRule.Decision;
 import io.pekkoraft.rules.AutopilotRule.HandOver;
 import io.pekkoraft.rules.AutopilotRule.Seen;
 import io.pekkoraft.rules.AutopilotSettings;
+import io.pekkoraft.rules.VoterCountRule;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,11 @@ final class Autopilot {
   private @Nullable NodeId gaveAway;
   private String obstacle = "";
   private String done = "";
+
+  /** How many members vote, and since when by {@link Attendance#ranNanos}. */
+  private int voters;
+
+  private long votersSinceNanos;
 
   /** How often, and when last. */
   private record HandedOver(int times, long atNanos) {}
@@ -38,6 +45,7 @@ final class Autopilot {
    */
   void leads(@Nullable NodeId handedOverBy) {
     gaveAway = handedOverBy;
+    voters = 0;
     long kept = AutopilotRule.longestWait(node.settings().autopilot()).toNanos();
     long now = node.monotonicNanos();
     handedOver.values().removeIf(before -> now - before.atNanos() >= kept);
@@ -65,9 +73,7 @@ final class Autopilot {
     if (settings.equals(AutopilotSettings.OFF)) {
       return;
     }
-    Decision decision =
-        AutopilotRule.decide(
-            settings, node.self(), node.state().configuration(), id -> seen(attendance, id));
+    Decision decision = decide(settings, attendance);
     if (decision instanceof Change wanted && change.test(wanted.wanted())) {
       did(decision);
     } else if (decision instanceof HandOver next && handOver.test(next.to())) {
@@ -78,6 +84,24 @@ final class Autopilot {
       obstacle = decision.reason();
       say(decision);
     }
+  }
+
+  /** A member that is gone comes first, then the number of voters, then the preferred leader. */
+  private Decision decide(AutopilotSettings settings, Attendance attendance) {
+    Configuration members = node.state().configuration();
+    if (members.voters().size() != voters) {
+      voters = members.voters().size();
+      votersSinceNanos = attendance.ranNanos();
+    }
+    Function<NodeId, Seen> seen = id -> seen(attendance, id);
+    Decision decision = AutopilotRule.decide(settings, node.self(), members, seen);
+    if (decision instanceof Change) {
+      return decision;
+    }
+    Decision count =
+        VoterCountRule.decide(
+            settings, node.self(), members, seen, attendance.ranNanos() - votersSinceNanos);
+    return count instanceof Change || decision.reason().isEmpty() ? count : decision;
   }
 
   private Seen seen(Attendance attendance, NodeId member) {

@@ -6,6 +6,7 @@ import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,13 +149,19 @@ public final class AutopilotRule {
   /** The learner that has been steady for longest; a witness only in the place of another one. */
   private static @Nullable Member standby(
       AutopilotSettings settings, Configuration members, Member gone, Function<NodeId, Seen> seen) {
+    return standbys(settings, members, seen)
+        .filter(learner -> !learner.witness() || gone.witness())
+        .max(Comparator.comparingLong(learner -> seen.apply(learner.id()).steadyNanos()))
+        .orElse(null);
+  }
+
+  /** The learners that may be made voters now. */
+  static Stream<Member> standbys(
+      AutopilotSettings settings, Configuration members, Function<NodeId, Seen> seen) {
     long leastNanos = Math.max(1, settings.promoteAfter().toNanos());
     return members.learners().stream()
         .filter(learner -> !learner.onlyLearns())
-        .filter(learner -> !learner.witness() || gone.witness())
-        .filter(learner -> seen.apply(learner.id()).steadyNanos() >= leastNanos)
-        .max(Comparator.comparingLong(learner -> seen.apply(learner.id()).steadyNanos()))
-        .orElse(null);
+        .filter(learner -> seen.apply(learner.id()).steadyNanos() >= leastNanos);
   }
 
   // --- who is preferred

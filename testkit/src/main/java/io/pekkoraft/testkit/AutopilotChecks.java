@@ -44,6 +44,9 @@ final class AutopilotChecks {
 
   private final Map<Member, Admitted> admitted = new HashMap<>();
 
+  /** When each leader last changed the number of voters. */
+  private final Map<SimulatedNode, Admitted> resized = new HashMap<>();
+
   private final Map<SimulatedNode, Map<NodeId, HandedOver>> handedOver = new HashMap<>();
 
   AutopilotChecks(Simulation simulation, Invariants invariants) {
@@ -99,6 +102,13 @@ final class AutopilotChecks {
       }
     }
     Change change = decided.remove(leader);
+    Admitted counted = resized.getOrDefault(leader, new Admitted(0, 0));
+    long ledNanos = invariants.elections().ledNanos(leader);
+    long sameCountNanos =
+        ledNanos - (counted.term() == leader.state().term() ? counted.nanos() : 0);
+    if (before.voters().size() != now.voters().size()) {
+      resized.put(leader, new Admitted(leader.state().term(), ledNanos));
+    }
     if (before.isJoint() || asked.stream().anyMatch(wanted -> isStep(before, wanted, now))) {
       return;
     }
@@ -109,7 +119,13 @@ final class AutopilotChecks {
         () -> before + " -> " + now);
     if (change != null) {
       simulation.counters().add(Counters.Kind.AUTOPILOT_CHANGE);
-      String fault = faultOf(leader, before, change.wanted());
+      boolean resizes =
+          before.members().size() == change.wanted().members().size()
+              && before.voters().size() != change.wanted().voters().size();
+      String fault =
+          resizes
+              ? faultOfResizing(leader, before, change.wanted(), sameCountNanos)
+              : faultOf(leader, before, change.wanted());
       invariants.check(
           fault.isEmpty(),
           "I36 a leader replaces or removes only who is gone, and as many vote as are wanted",
@@ -149,6 +165,24 @@ final class AutopilotChecks {
     if (wanted.voters().size() < least) {
       return "fewer vote than " + least;
     }
+    return faultOfVoters(leader, before, wanted);
+  }
+
+  /** A standby is promoted, or a voter demoted, because of the number of voters alone. */
+  private String faultOfResizing(
+      SimulatedNode leader, Configuration before, Configuration wanted, long sameCountNanos) {
+    AutopilotSettings settings = leader.settings().autopilot();
+    Duration after = settings.replaceAfter();
+    if (after == null || sameCountNanos * TOLERANCE < after.toNanos()) {
+      return "the number of voters has been the same for " + sameCountNanos / 1_000_000 + " ms";
+    }
+    int step = wanted.voters().size() - before.voters().size();
+    return step == Integer.signum(settings.voters() - before.voters().size())
+        ? faultOfVoters(leader, before, wanted)
+        : "this is no single step towards " + settings.voters() + " voters";
+  }
+
+  private String faultOfVoters(SimulatedNode leader, Configuration before, Configuration wanted) {
     for (Member voter : wanted.voters()) {
       if (!before.isVoter(voter.id()) && !answers(leader, voter.id())) {
         return voter.id() + " is to vote, and does not answer";

@@ -2,6 +2,7 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
+import io.pekkoraft.rules.AutopilotSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,10 +78,11 @@ final class SwarmMembers {
     wishes.removeIf(wish -> simulation.nowNanos() - wish.atNanos() > LATEST_NANOS);
     List<Configuration> all = new ArrayList<>(simulation.invariants().members().possible());
     wishes.forEach(wish -> all.add(wish.members()));
-    if (simulation.settings().autopilot().removeAfter() != null) {
+    AutopilotSettings autopilot = simulation.settings().autopilot();
+    if (autopilot.removeAfter() != null || autopilot.replaceAfter() != null) {
       for (Configuration members : List.copyOf(all)) {
         for (Member voter : members.settled().voters()) {
-          if (members.hasVoters(simulation.settings().autopilot().voters() + 1)) {
+          if (members.hasVoters(autopilot.voters() + 1)) {
             all.add(members.settled().without(voter.id()));
           }
         }

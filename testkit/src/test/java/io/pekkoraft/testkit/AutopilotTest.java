@@ -86,6 +86,45 @@ class AutopilotTest {
   }
 
   @Test
+  void a_standby_votes_when_too_few_have_voted_for_as_long_as_a_member_may_be_gone() {
+    Cluster cluster = cluster(replacing());
+    String leader = awaitStandby(cluster);
+    String staying = cluster.others(leader, "d").get(0);
+    cluster.awaitChanged(cluster.changeMembers(leader, List.of(leader, staying), List.of("d")));
+    cluster.elapse(GONE - 1_000);
+    assertThat(cluster.configuration().voters()).hasSize(2);
+    assertThat(cluster.status(leader).autopilot()).contains("2 vote and 3 are wanted");
+    cluster.elapse(3_000);
+    assertThat(cluster.configuration().isVoter(NodeId.of("d"))).isTrue();
+  }
+
+  @Test
+  void a_voter_becomes_a_standby_when_too_many_have_voted_for_as_long() {
+    Cluster cluster = cluster(replacing());
+    String leader = awaitStandby(cluster);
+    cluster.awaitChanged(cluster.changeMembers(leader, "a", "b", "c", "d"));
+    cluster.elapse(GONE / 2);
+    String silent = cluster.others(leader).get(0);
+    cluster.crash(silent);
+    cluster.elapse(GONE / 2 - 1_000);
+    assertThat(cluster.configuration().voters()).hasSize(4);
+    cluster.elapse(3_000);
+    assertThat(cluster.configuration().voters()).hasSize(3);
+    assertThat(cluster.configuration().learners())
+        .extracting(member -> member.id().value())
+        .containsExactly(silent);
+  }
+
+  @Test
+  void the_number_of_voters_is_left_alone_without_replace_after() {
+    Cluster cluster = cluster(removing());
+    String leader = awaitStandby(cluster);
+    cluster.awaitChanged(cluster.changeMembers(leader, "a", "b", "c", "d"));
+    cluster.elapse(3 * GONE);
+    assertThat(cluster.configuration().voters()).hasSize(4);
+  }
+
+  @Test
   void a_short_absence_changes_nothing() {
     Cluster cluster = cluster(replacing());
     String leader = awaitStandby(cluster);

@@ -1,0 +1,83 @@
+package io.pekkoraft.rules;
+
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.rules.AutopilotRule.Change;
+import io.pekkoraft.rules.AutopilotRule.Decision;
+import io.pekkoraft.rules.AutopilotRule.Leave;
+import io.pekkoraft.rules.AutopilotRule.Seen;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Steers the number of voters towards {@link AutopilotSettings#voters}, one member at a time: a
+ * standby is promoted, or a voter becomes a standby.
+ *
+ * <p>The number must have been wrong for {@link AutopilotSettings#replaceAfter} first. It is wrong
+ * for a while whenever a member is readmitted or an operator replaces one, and those changes end at
+ * the right number by themselves.
+ */
+public final class VoterCountRule {
+  private VoterCountRule() {}
+
+  /**
+   * @param self the leader, which is never demoted
+   * @param seen asked only about other members
+   * @param unchangedNanos for how long this leader has seen the present number of voters
+   */
+  public static Decision decide(
+      AutopilotSettings settings,
+      NodeId self,
+      Configuration members,
+      Function<NodeId, Seen> seen,
+      long unchangedNanos) {
+    Duration after = settings.replaceAfter();
+    int voters = members.voters().size();
+    if (after == null || members.isJoint() || voters == settings.voters()) {
+      return new Leave("");
+    }
+    boolean tooFew = voters < settings.voters();
+    Optional<Member> chosen =
+        tooFew ? toPromote(settings, members, seen) : toDemote(settings, self, members, seen);
+    if (chosen.isEmpty()) {
+      return new Leave("");
+    }
+    Member member = chosen.get();
+    String reason =
+        "%d vote and %d are wanted: %s"
+            .formatted(
+                voters,
+                settings.voters(),
+                member.id() + (tooFew ? ", a standby, becomes a voter" : " becomes a standby"));
+    if (unchangedNanos < after.toNanos()) {
+      return new Leave(reason + " if that lasts for replace-after");
+    }
+    return new Change(tooFew ? members.withVoter(member) : members.withLearner(member), reason);
+  }
+
+  /** A full member before a witness, then the one that has been steady for longest. */
+  private static Optional<Member> toPromote(
+      AutopilotSettings settings, Configuration members, Function<NodeId, Seen> seen) {
+    return AutopilotRule.standbys(settings, members, seen)
+        .filter(standby -> members.withVoter(standby).tooManyWitnesses().isEmpty())
+        .max(
+            Comparator.comparing((Member standby) -> !standby.witness())
+                .thenComparingLong(standby -> seen.apply(standby.id()).steadyNanos()));
+  }
+
+  /** The voter that the group misses least: a silent one, a witness, or the least steady one. */
+  private static Optional<Member> toDemote(
+      AutopilotSettings settings, NodeId self, Configuration members, Function<NodeId, Seen> seen) {
+    return members.voters().stream()
+        .filter(voter -> !voter.id().equals(self))
+        .filter(voter -> members.withLearner(voter).tooManyWitnesses().isEmpty())
+        .min(
+            Comparator.comparing((Member voter) -> seen.apply(voter.id()).answers())
+                .thenComparing(voter -> !voter.witness())
+                .thenComparing(voter -> settings.preferredLeaders().contains(voter.id()))
+                .thenComparingLong(voter -> seen.apply(voter.id()).steadyNanos()));
+  }
+}
