@@ -1,12 +1,14 @@
 package io.pekkoraft.bootstrap.http;
 
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.bootstrap.http.StructureCalls.Said;
+import io.pekkoraft.layout.Limits;
 import io.pekkoraft.structures.Answer;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.Answer.Status;
 import io.pekkoraft.structures.Changes;
 import io.pekkoraft.structures.Command;
-import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.Query;
 import io.pekkoraft.structures.Structures;
 import java.time.Duration;
@@ -20,6 +22,10 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 
 /** Locks and semaphores. */
 final class LockRoute {
+  private static final Outcome STILL_QUEUED =
+      new Outcome.Indeterminate(
+          "the owner may still be in the queue, or be granted the lock: ask again, or release it");
+
   private final Structures structures;
   private final StructureCalls calls;
   private final Duration timeout;
@@ -43,11 +49,8 @@ final class LockRoute {
           (answer, index) -> HttpApi.json(Json.render(owners(answer))));
     }
     if (asked.is("DELETE")) {
-      asked.allow(List.of("owner"));
-      return calls.update(
-          asked,
-          new Command.Release(name, asked.owner(), false),
-          (answer, index) -> HttpResponse.create().withStatus(StatusCodes.NO_CONTENT));
+      asked.allow(List.of("owner", "token"));
+      return asked.has("token") ? releaseGrant(asked, name) : release(asked, name, 0);
     }
     if (!asked.is("POST")) {
       return StructureCalls.now(Problem.methodNotAllowed("GET, HEAD, POST, DELETE"));
@@ -61,7 +64,6 @@ final class LockRoute {
     Duration most = timeout.multipliedBy(3).dividedBy(4);
     Duration wait = asked.duration("wait");
     wait = wait.compareTo(most) < 0 ? wait : most;
-    long untilNanos = System.nanoTime() + wait.toNanos();
     Command.Acquire acquire =
         new Command.Acquire(
             name,
@@ -70,59 +72,116 @@ final class LockRoute {
             timeToLive.toNanos(),
             wait.toNanos(),
             TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+    return waiting.await(() -> new Acquisition(asked, acquire).begin());
+  }
+
+  /**
+   * @param token 0 for whatever the owner has
+   */
+  private CompletionStage<HttpResponse> release(StructureRequest asked, String name, long token) {
+    return calls.update(
+        asked,
+        new Command.Release(name, asked.owner(), false, token),
+        (answer, index) ->
+            token == 0 || answer.status() == Status.DONE ? released() : notHeld(token));
+  }
+
+  private CompletionStage<HttpResponse> releaseGrant(StructureRequest asked, String name) {
+    long token = asked.number("token");
+    if (token < 1 || token >= Limits.COUNTER_LIMIT) {
+      throw new IllegalArgumentException("?token= takes the token that the lock was granted with");
+    }
+    if (structures.releasesByToken()) {
+      return release(asked, name, token);
+    }
+    // Some member does not know that command yet. Looking first at least catches a request that
+    // was delayed on its way to this node.
+    Query state = new Query(Query.Kind.LOCK, name, asked.owner(), 0);
     return waiting.await(
         () ->
             calls
-                .ask(asked, acquire)
+                .ask(asked, state, ReadConsistency.linearizable())
                 .thenCompose(
-                    said ->
-                        said instanceof StructureCalls.Said.Answered answered
-                            ? turn(asked, acquire, answered, untilNanos)
-                            : StructureCalls.now(((StructureCalls.Said.Refused) said).why())));
+                    said -> {
+                      if (!(said instanceof Said.Answered answered)) {
+                        return StructureCalls.now(((Said.Refused) said).why());
+                      }
+                      return answered.answer().numbers().get(0) == token
+                          ? release(asked, name, 0)
+                          : StructureCalls.now(notHeld(token));
+                    }));
   }
 
-  /** Waits in the queue, and looks again when anything happens to the lock. */
-  private CompletionStage<HttpResponse> turn(
-      StructureRequest asked,
-      Command.Acquire acquire,
-      StructureCalls.Said.Answered said,
-      long untilNanos) {
-    if (said.answer().status() == Status.HELD) {
-      return StructureCalls.now(StructureCalls.json("token", said.answer().numbers().get(0)));
+  private static HttpResponse released() {
+    return HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
+  }
+
+  private static HttpResponse notHeld(long token) {
+    return Problem.notMet(
+        "this owner does not hold the lock with the token "
+            + token
+            + ": it was released or has expired");
+  }
+
+  /**
+   * A request for a permit. Its place in the queue expires by log time, and the request is answered
+   * with what the log decides. It never withdraws: a withdrawal could arrive late, and take away
+   * what another request of the same owner was granted.
+   */
+  private final class Acquisition {
+    private final StructureRequest asked;
+    private final Command.Acquire acquire;
+    private final long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
+
+    Acquisition(StructureRequest asked, Command.Acquire acquire) {
+      this.asked = asked;
+      this.acquire = acquire;
     }
-    long leftNanos = untilNanos - System.nanoTime();
-    if (said.answer().status() != Status.QUEUED || leftNanos <= 0) {
-      if (said.answer().status() == Status.QUEUED) {
-        var unused =
-            asked
-                .group()
-                .propose(
-                    Layout.command(new Command.Release(acquire.name(), acquire.owner(), false)),
-                    timeout);
+
+    CompletionStage<HttpResponse> begin() {
+      return calls.ask(asked, acquire).thenCompose(this::said);
+    }
+
+    private CompletionStage<HttpResponse> said(Said said) {
+      if (!(said instanceof Said.Answered answered)) {
+        return StructureCalls.now(((Said.Refused) said).why());
       }
-      return StructureCalls.now(
-          Problem.held(
-              "others have it: " + said.answer().items().stream().map(Item::key).toList()));
+      if (answered.answer().status() != Status.QUEUED || acquire.waitNanos() == 0) {
+        return StructureCalls.now(verdict(answered.answer()));
+      }
+      look(answered.index());
+      return response.completeOnTimeout(
+          Problem.of(STILL_QUEUED), deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
-    CompletableFuture<Boolean> change = structures.changes().next(Changes.lock(acquire.name()));
-    Query state = new Query(Query.Kind.LOCK, acquire.name(), acquire.owner(), 0);
-    ReadConsistency consistency = ReadConsistency.notBefore(said.index());
-    return calls
-        .ask(asked, state, consistency)
-        .thenCompose(
-            looked -> {
-              if (!(looked instanceof StructureCalls.Said.Answered answered)) {
-                change.cancel(false);
-                return StructureCalls.now(((StructureCalls.Said.Refused) looked).why());
-              }
-              if (answered.answer().status() != Status.QUEUED) {
-                change.cancel(false);
-                return turn(asked, acquire, answered, untilNanos);
-              }
-              return change
-                  .completeOnTimeout(false, leftNanos, TimeUnit.NANOSECONDS)
-                  .thenCompose(changed -> turn(asked, acquire, answered, untilNanos));
-            });
+
+    /** Looks at the queue now, and again whenever anything happens to the lock. */
+    private void look(long notBefore) {
+      if (response.isDone()) {
+        return;
+      }
+      CompletableFuture<Boolean> change = structures.changes().next(Changes.lock(acquire.name()));
+      var unused = response.whenComplete((any, failure) -> change.cancel(false));
+      Query state = new Query(Query.Kind.LOCK, acquire.name(), acquire.owner(), 0);
+      calls
+          .ask(asked, state, ReadConsistency.notBefore(notBefore))
+          .thenAccept(
+              said -> {
+                if (!(said instanceof Said.Answered answered)) {
+                  response.complete(Problem.of(STILL_QUEUED));
+                } else if (answered.answer().status() != Status.QUEUED) {
+                  response.complete(verdict(answered.answer()));
+                } else {
+                  var unusedToo = change.thenRun(() -> look(answered.index()));
+                }
+              });
+    }
+  }
+
+  private static HttpResponse verdict(Answer answer) {
+    return answer.status() == Status.HELD
+        ? StructureCalls.json("token", answer.numbers().get(0))
+        : Problem.held("others have it: " + answer.items().stream().map(Item::key).toList());
   }
 
   private static Map<String, Object> owners(Answer answer) {

@@ -19,7 +19,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  *       ?after=REVISION}
  *   <li>{@code GET}, {@code POST /counters/NAME?add=}
  *   <li>{@code GET}, {@code POST}, {@code DELETE /locks/NAME?owner=}; {@code POST} with {@code
- *       ttl=}, {@code wait=}, {@code permits=}
+ *       ttl=}, {@code wait=}, {@code permits=}; {@code DELETE} with {@code token=}
  * </ul>
  */
 final class StructuresRoute {

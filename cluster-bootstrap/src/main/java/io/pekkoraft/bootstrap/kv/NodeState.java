@@ -29,6 +29,17 @@ public final class NodeState implements StateMachine {
     return structures;
   }
 
+  /** Version 2 is version 2 of the structures; the store has not changed. */
+  @Override
+  public int newestVersion() {
+    return 2;
+  }
+
+  @Override
+  public void useVersion(int version) {
+    structures.useVersion(version);
+  }
+
   @Override
   public boolean usesTime() {
     return structures.usesTime();

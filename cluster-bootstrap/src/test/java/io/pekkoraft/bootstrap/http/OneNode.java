@@ -61,9 +61,10 @@ final class OneNode implements ServedNode, RaftGroup {
   volatile @Nullable Duration age = Duration.ZERO;
   volatile @Nullable MembershipOutcome refusedMembers;
   volatile byte[] backup = {};
+  private Duration logTime = Duration.ZERO;
 
   @Override
-  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+  public synchronized CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
     offered = timeout;
     if (silent) {
       return new CompletableFuture<>();
@@ -77,11 +78,11 @@ final class OneNode implements ServedNode, RaftGroup {
     }
     index++;
     return CompletableFuture.completedFuture(
-        new Outcome.Committed(index, state.apply(new Now(index), command)));
+        new Outcome.Committed(index, state.apply(new Now(index, logTime), command)));
   }
 
   @Override
-  public CompletionStage<ReadOutcome> read(
+  public synchronized CompletionStage<ReadOutcome> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
     offered = timeout;
     asked = consistency;
@@ -94,8 +95,15 @@ final class OneNode implements ServedNode, RaftGroup {
             : new ReadOutcome.Answered(index, state.query(query)));
   }
 
-  /** No time passes, and no session ends. */
-  private record Now(long index) implements CommandContext {
+  /** Lets log time go on, with an entry that says so. */
+  synchronized void elapse(Duration more) {
+    logTime = logTime.plus(more);
+    index++;
+    state.timer(new Now(index, logTime), "pekko-raft.structures");
+  }
+
+  /** No session ends. */
+  private record Now(long index, Duration time) implements CommandContext {
     @Override
     public int version() {
       return 1;
@@ -104,11 +112,6 @@ final class OneNode implements ServedNode, RaftGroup {
     @Override
     public long term() {
       return 1;
-    }
-
-    @Override
-    public Duration time() {
-      return Duration.ZERO;
     }
 
     @Override
