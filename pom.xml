@@ -105,9 +105,10 @@
     </errorprone.test.options>
     <!-- On two cores: some tests wait, for elections, disks and processes, while others compute. -->
     <test.forks>3</test.forks>
-    <!-- JUnit's tags: "sweep" is what looks at many random or damaged cases for long. See the profile sweeps. -->
+    <!-- JUnit's tags put tests into the later tiers, the profiles ci and extended: see CONTRIBUTING.md. -->
     <test.groups/>
-    <test.excludedGroups>sweep</test.excludedGroups>
+    <test.excludedGroups>sweep,slow,extended</test.excludedGroups>
+    <it.excludedGroups>${test.excludedGroups}</it.excludedGroups>
     <test.heap>-Xmx1g -XX:+UseSerialGC</test.heap>
     <!-- Most tests are over before more optimized code has paid for itself: they take half of the CPU time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
@@ -379,7 +380,7 @@
             <forkCount>${test.forks}</forkCount>
             <argLine>${test.heap} ${test.compiler} ${test.patience} ${test.farewell} -Dfile.encoding=UTF-8 ${test.jdk.options}</argLine>
             <groups>${test.groups}</groups>
-            <excludedGroups>${test.excludedGroups}</excludedGroups>
+            <excludedGroups>${it.excludedGroups}</excludedGroups>
             <includes>
               <include>**/*IT.java</include>
             </includes>
@@ -723,10 +724,32 @@
       </properties>
     </profile>
     <profile>
-      <!-- The long searches alone, after mvn verify: what that has checked of the code is not checked again. -->
+      <!-- The second tier, which .ci/run runs after mvn verify: sweeps, mutants and slow tests. -->
+      <id>ci</id>
+      <properties>
+        <test.groups>sweep,slow</test.groups>
+        <test.compiler/>
+        <test.excludedGroups>extended</test.excludedGroups>
+        <japicmp.skip>true</japicmp.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The third tier: tests that assert wall-clock times, take long, or depend on the machine. -->
+      <id>extended</id>
+      <properties>
+        <test.groups>extended</test.groups>
+        <test.compiler/>
+        <test.excludedGroups/>
+        <japicmp.skip>true</japicmp.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The second and third tier without the mutants. -->
       <id>sweeps</id>
       <properties>
-        <test.groups>sweep</test.groups>
+        <test.groups>sweep,slow,extended</test.groups>
         <test.compiler/>
         <test.excludedGroups>mutants</test.excludedGroups>
         <japicmp.skip>true</japicmp.skip>
@@ -758,6 +781,18 @@
       </properties>
     </profile>
     <profile>
+      <!-- So does an integration test that is named. -->
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
       <!-- Only a javac of 22 or later tells NullAway the type annotations of class files; JDK 17 gets the plain mode. -->
       <id>nullness-of-generics</id>
       <activation>
@@ -783,6 +818,7 @@
       <properties>
         <test>None</test>
         <it.test>NetworkCutsIT</it.test>
+        <it.excludedGroups/>
         <raft.cuts.seconds>5,20,60,120</raft.cuts.seconds>
       </properties>
       <build>

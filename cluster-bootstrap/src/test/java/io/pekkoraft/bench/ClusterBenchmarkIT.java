@@ -9,8 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 class ClusterBenchmarkIT {
   @TempDir Path temp;
 

@@ -21,10 +21,12 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader speaks to a member that starts again before that one's actor is there. */
+@Tag("slow")
 class EarlyMessageTest {
   private static final Duration MANY_COMPRESSION_TABLES = Duration.ofSeconds(2);
 

@@ -20,12 +20,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/raft} and an application that embeds groups, and serves no HTTP. */
+@Tag("slow")
 class DistantToolTest {
   /** As by default: it takes Pekko's warnings to find a system by its port. */
   private static final String USUAL = "pekko.loglevel = WARNING\n";

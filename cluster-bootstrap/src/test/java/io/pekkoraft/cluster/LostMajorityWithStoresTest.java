@@ -24,10 +24,12 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group loses its majority whose states are in stores of their own, and in no snapshot file. */
+@Tag("slow")
 class LostMajorityWithStoresTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

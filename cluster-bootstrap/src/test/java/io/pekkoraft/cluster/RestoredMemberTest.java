@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Somebody puts a backup of a member's data directory back, and starts the member on it. */
+@Tag("slow")
 class RestoredMemberTest {
   /** Only the leader that the lost part was acknowledged to notices: it has to stay. */
   private static final String ONE_LEADER =

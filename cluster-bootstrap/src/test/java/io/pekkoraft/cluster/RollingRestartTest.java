@@ -19,10 +19,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes are shut down in order and started again, one after the other, under load. */
+@Tag("slow")
 class RollingRestartTest {
   private static final Duration DEADLINE = Duration.ofMinutes(1);
   private static final List<String> IDS = List.of("a", "b", "c");

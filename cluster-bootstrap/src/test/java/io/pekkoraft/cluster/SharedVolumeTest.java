@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * pod with {@code runAsUser} and {@code fsGroup}. Only root can become the users that this needs.
  */
 @EnabledIf("canBecomeAnotherUser")
+@Tag("extended")
 class SharedVolumeTest {
   private static final int GROUP = 2000;
 

@@ -27,6 +27,7 @@ import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,7 @@ class StatusPageTest {
   }
 
   @Test
+  @Tag("extended")
   void a_browser_shows_it() throws IOException, InterruptedException {
     Optional<Path> browser =
         Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))

@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members whose Artery uses TLS: what they say beside it is protected by the same keys. */
+@Tag("slow")
 class TlsTest {
   private static final String[] TRUSTED = {"a", "b", "c", "shop", "elsewhere"};
 

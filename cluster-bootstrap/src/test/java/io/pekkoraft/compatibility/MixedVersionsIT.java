@@ -31,8 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Draft.versions.older=CLASSPATH} takes another build for the oldest, such as {@code
  * target/classes:target/lib/*} of an older commit.
  */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 class MixedVersionsIT {
   private static final long SECONDS = Long.getLong("raft.versions.seconds", 0);
   private static final String OLDER = System.getProperty("raft.versions.older", "");

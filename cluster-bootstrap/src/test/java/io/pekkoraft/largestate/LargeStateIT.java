@@ -34,8 +34,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
  * with room for 10 times that. {@code -Draft.state.cold=true} leaves out the {@linkplain #rehearse
  * rehearsal}.
  */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 @Timeout(value = 1, unit = TimeUnit.HOURS) // as large as one asks for
 @EnabledIfSystemProperty(named = "raft.state.mib", matches = "\\d+")
 class LargeStateIT {

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and with a tenth of them. It needs the machine for itself. The times leave out the start of the
  * JVM and of Pekko.
  */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 @EnabledIfSystemProperty(named = "raft.state.keys", matches = "\\d+")
 class ManyKeysIT {
   private static final int KEYS = Integer.getInteger("raft.state.keys", 0);

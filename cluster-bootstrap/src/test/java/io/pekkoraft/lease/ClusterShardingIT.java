@@ -11,10 +11,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pekko's own Cluster Sharding with {@code use-lease}, a lease for each shard, unchanged. */
+@Tag("slow")
 class ClusterShardingIT {
   private static final EntityTypeKey<String> KEY = EntityTypeKey.create(String.class, "thing");
   private static final String ENTITY = "an entity";

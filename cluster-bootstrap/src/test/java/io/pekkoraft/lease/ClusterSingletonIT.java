@@ -14,10 +14,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pekko's own Cluster Singleton with {@code use-lease}, unchanged. */
+@Tag("slow")
 class ClusterSingletonIT {
   private static final String SINGLETON = "the-one";
   private static final String LEASE = "stock-singleton-pekko://stock/system/singletonManager";

@@ -3,10 +3,12 @@ package io.pekkoraft.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pekko's own Split Brain Resolver with {@code lease-majority}, unchanged, in a real partition. */
+@Tag("slow")
 class LeaseMajorityIT {
   private static final String LEASE_MAJORITY =
       """

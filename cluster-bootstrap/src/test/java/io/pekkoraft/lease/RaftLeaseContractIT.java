@@ -9,9 +9,11 @@ import java.util.Set;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of leases, on a group of three members in three systems that talk over Artery. */
+@Tag("extended")
 class RaftLeaseContractIT extends LeaseContract {
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(3);
   private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(2);

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * As {@link MembersIT}: a member that comes back without its disk or with a damaged one, and more
  * members than before.
  */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 class LostDiskIT {
   private static final List<String> IDS = List.of("a", "b", "c", "d", "e");
   private static final int FOUNDERS = 3;

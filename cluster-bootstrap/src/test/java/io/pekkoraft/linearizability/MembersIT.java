@@ -22,8 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * twenty, and clients that keep asking: while all members are replaced, is what they were told
  * linearizable, and how long did they wait?
  */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 class MembersIT {
   private static final List<String> IDS = List.of("a", "b", "c", "d", "e", "f");
   private static final int FOUNDERS = 3;

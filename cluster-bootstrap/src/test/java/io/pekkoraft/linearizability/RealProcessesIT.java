@@ -29,8 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Draft.processes.additions=N} until so many requests that must take effect once were answered.
  * Networks are cut where this process may make network namespaces, as root may.
  */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 class RealProcessesIT {
   private static final int SECONDS = Integer.getInteger("raft.processes.seconds", 30);
   private static final long SEED = Long.getLong("raft.processes.seed", 1);

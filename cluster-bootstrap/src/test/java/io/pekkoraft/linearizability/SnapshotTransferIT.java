@@ -23,8 +23,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members as processes of their own: a new one fetches a snapshot of some size. */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 class SnapshotTransferIT {
   private static final List<String> IDS = List.of("a", "b", "c", "d");
   private static final int FOUNDERS = 3;

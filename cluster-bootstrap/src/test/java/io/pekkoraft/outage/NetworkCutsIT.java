@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Draft.cuts.seconds=20,60} for cuts of those lengths, {@code -Draft.cuts=LINK,ALL} for those
  * only, {@code -Draft.cuts.rounds=N} for N of each.
  */
+@Tag("extended")
 class NetworkCutsIT {
   private static final List<String> IDS = List.of("a", "b", "c");
   private static final List<Integer> ALL = List.of(0, 1, 2);

@@ -15,12 +15,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Three members with real journals over Artery: who may act under a name, and who is next. */
+@Tag("slow")
 class CoordinationTest {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinationTest.class);
   private static final Duration LONG = Duration.ofSeconds(30);

@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random cuts, delays, pauses and restarts; then the network is whole, and every process reaches
  * every other one within two election timeouts, by one connection for each kind of traffic.
  */
+@Tag("sweep")
 class LaneSwarmTest {
   private static final int FIRST = Integer.getInteger("raft.seed.first", 1);
   private static final int SEEDS = Integer.getInteger("raft.lane.seeds", 300);

@@ -2,8 +2,10 @@ package io.pekkoraft.persistence;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** The same contract when Pekko answers the requests to write, as it does for other journals. */
+@Tag("slow")
 class JournalContractByPekkosRepliesTest extends JournalContractTest {
   @Override
   Map<String, Object> more() {

@@ -44,6 +44,7 @@ class FaultSwarmTest {
   private static final double NANOS_PER_HOUR = 3.6e12;
 
   @Test
+  @Tag("sweep")
   void some_random_faults_break_no_invariant_and_the_group_recovers() throws InterruptedException {
     new SeedRuns(FIRST, SOME, 0).run();
   }

@@ -2,9 +2,11 @@ package io.pekkoraft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Those runs of {@link FaultSwarm} that have clients with sessions. */
+@Tag("sweep")
 class SessionSwarmTest {
   private static final int RUNS = Integer.getInteger("raft.session.runs", 4);
 

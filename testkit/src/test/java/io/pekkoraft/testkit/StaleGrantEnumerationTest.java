@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * of the present round that come before the first word of the leader count (thesis 9.6). Each order
  * is a run of its own, held against a model of a few lines.
  */
+@Tag("sweep")
 class StaleGrantEnumerationTest {
   private static final String LEADER = "a";
   private static final String ASKER = "b";

@@ -22,10 +22,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.Materializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/raft} and {@code bin/load} at a node whose certificate names 127.0.0.1. */
+@Tag("slow")
 class ToolsOverHttpsTest {
   private static final String AUTHORITIES = "PEKKO_RAFT_TOOL_AUTHORITIES";
   private static final String CERTIFICATE = "PEKKO_RAFT_TOOL_CERTIFICATE";

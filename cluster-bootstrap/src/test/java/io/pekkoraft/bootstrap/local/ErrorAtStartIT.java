@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code RunningNode} ends the actor system, {@code Main} exits with the code. Either alone is
  * enough, so this fails only when both of them let the error pass.
  */
+@Tag("slow")
 class ErrorAtStartIT {
   private static final int UNEXPECTED = 1;
 

@@ -22,8 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A Kubernetes API server takes the file of the manual, every field of it. {@code
  * -Draft.kubernetes=DIR} says where {@code etcd}, {@code kube-apiserver} and {@code kubectl} are.
  */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 @EnabledIfSystemProperty(named = "raft.kubernetes", matches = ".+")
 class KubernetesIT {
   private static final Path PROGRAMS = Path.of(System.getProperty("raft.kubernetes", ""));

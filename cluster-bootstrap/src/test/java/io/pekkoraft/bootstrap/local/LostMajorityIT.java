@@ -8,8 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of four disks are lost, and somebody does what the manual says, word by word. */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 class LostMajorityIT {
   private static final String ANEW = "Start anew";
 

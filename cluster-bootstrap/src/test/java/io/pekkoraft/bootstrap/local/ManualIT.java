@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whoever types what the manual says gets what it promises. */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 class ManualIT {
   private static final String MEMBERS = "docs/operations/members.md";
   private static final String BACKUP = "docs/operations/backup.md";

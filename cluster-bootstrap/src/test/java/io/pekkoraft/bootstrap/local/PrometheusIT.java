@@ -30,8 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A Prometheus server answers all that the dashboard of the manual asks, and knows its alerts.
  * {@code -Draft.prometheus=DIR} says where {@code prometheus} and {@code promtool} are.
  */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 @EnabledIfSystemProperty(named = "raft.prometheus", matches = ".+")
 class PrometheusIT {
   private static final Path PROGRAMS = Path.of(System.getProperty("raft.prometheus", ""));

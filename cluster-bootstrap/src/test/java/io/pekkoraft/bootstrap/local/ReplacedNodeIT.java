@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/run-cluster} runs those that are members now, not those that it began with. */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 class ReplacedNodeIT {
   @TempDir Path data;
 

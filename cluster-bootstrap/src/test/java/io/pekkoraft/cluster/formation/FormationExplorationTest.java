@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every way in which three nodes can form a group, with crashes between any two steps. */
 class FormationExplorationTest {
 
   @Test
+  @Tag("sweep")
   void from_every_reachable_state_all_nodes_end_in_one_and_the_same_group() {
     int visited =
         explore(

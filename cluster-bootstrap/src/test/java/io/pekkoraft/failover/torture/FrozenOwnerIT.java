@@ -31,8 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * until the other one has them, and goes on writing when it is woken: a round for each lock. {@code
  * -Draft.locks.rounds=N} for so many.
  */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 class FrozenOwnerIT {
   private static final int ROUNDS = Integer.getInteger("raft.locks.rounds", 8);
   private static final int LOCKS = 4;

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A few rounds of {@link TortureSingleton}; with cut networks only where that is allowed. */
-@Tag("sweep")
-@Tag("processes")
+@Tag("extended")
 class TortureIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

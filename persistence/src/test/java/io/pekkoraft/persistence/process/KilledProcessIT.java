@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kill -9} under load, again and again; more with {@code -Draft.kills=200}. */
-@Tag("sweep")
+@Tag("slow")
 class KilledProcessIT {
   private static final int KILLS = Integer.getInteger("raft.kills", 5);
 

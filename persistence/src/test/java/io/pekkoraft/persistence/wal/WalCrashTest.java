@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Random work with a power loss before any flush, in which any sectors that were not flushed may be
  * lost. What was confirmed is there afterwards; what was not is there whole or not at all.
  */
+@Tag("sweep")
 class WalCrashTest {
   private static final int STEPS = 800;
   private static final List<String> IDS = List.of("a", "b", "quiet", "large");

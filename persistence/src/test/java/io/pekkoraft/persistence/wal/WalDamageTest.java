@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Damage of what was acknowledged is named and refused, never cut off. */
@@ -81,6 +82,7 @@ class WalDamageTest {
   }
 
   @Test
+  @Tag("sweep")
   void with_any_bit_flipped_an_id_is_served_whole_or_refused() {
     Map<String, byte[]> files = someLog(false);
     int end = end(file(files, SEGMENT));
@@ -95,6 +97,7 @@ class WalDamageTest {
   }
 
   @Test
+  @Tag("sweep")
   void a_flipped_bit_behind_the_end_harms_nothing() {
     Map<String, byte[]> files = someLog(false);
     int end = end(file(files, SEGMENT));
@@ -205,6 +208,7 @@ class WalDamageTest {
   }
 
   @Test
+  @Tag("sweep")
   void mutated_files_never_yield_an_event_that_was_not_written() {
     LogFixture log = new LogFixture();
     Map<String, List<String>> written = new HashMap<>();

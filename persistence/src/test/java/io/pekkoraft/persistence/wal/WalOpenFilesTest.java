@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever fails, and whenever: a store that is closed, or could not be opened, holds no file. */
+@Tag("sweep")
 class WalOpenFilesTest {
   private static final int WRITES = 40;
   private static final String TEXT = "x".repeat(900);

@@ -49,6 +49,7 @@ class SharedSwarmTest {
   }
 
   @Test
+  @Tag("sweep")
   void a_seed_gives_the_same_run_every_time() {
     assertThat(run(FIRST)).isEqualTo(run(FIRST));
   }

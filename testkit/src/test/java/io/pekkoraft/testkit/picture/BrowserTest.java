@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page in a real browser; skipped where no Chromium is installed. */
+@Tag("extended")
 class BrowserTest {
   private static final String STEP = "document.querySelector('#now .when').textContent";
   private static final String WHAT = "document.querySelector('#now .what').textContent";

@@ -3,12 +3,14 @@ package io.pekkoraft.testkit.real;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * On pekko-persistence-jdbc with H2, which shows the interface, not durability: docs/storage.md.
  */
+@Tag("slow")
 class H2StoresTest {
   @TempDir Path temp;
 

@@ -27,10 +27,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real members: Artery TCP, the write-ahead journal, real flushes. */
+@Tag("slow")
 class RealClusterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration LONG = Duration.ofMinutes(1);
