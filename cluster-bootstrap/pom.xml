@@ -71,6 +71,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-serialization-jackson_${scala.binary.version}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Brought by applications that measure with it. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>

@@ -7,6 +7,8 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.callback.Completions;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.cluster.formation.Formation;
 import io.pekkoraft.cluster.formation.FormationListener;
 import io.pekkoraft.cluster.formation.Identity;
@@ -335,9 +337,12 @@ final class LocalMember extends MemberRequests {
             () -> stopping || group != started,
             () -> founded(present),
             why -> fail(OperatorException.failed(TAKES_NO_PART + why)));
-      } catch (RuntimeException e) {
+      } catch (Throwable e) {
+        UserCode.rethrowIfFatal(e); // the state machine is asked for its version here
         LOG.debug("cannot start the group's member", e);
-        takeNoPartBecause("the node cannot start: " + e.getMessage());
+        takeNoPartBecause(
+            "the node cannot start: "
+                + (e instanceof RuntimeException && e.getMessage() != null ? e.getMessage() : e));
       }
     }
 
@@ -575,16 +580,12 @@ final class LocalMember extends MemberRequests {
     }
   }
 
-  /** Tells the application, which is not to stop whoever tells it by throwing. */
+  /** Tells the application, on a thread where it may block or throw. */
   private void fail(OperatorException why) {
     if (stopping || !toldOfFailure.compareAndSet(false, true)) {
       return;
     }
     LOG.error("{}: {}", identity().group(), why.getMessage());
-    try {
-      onFailure.accept(why);
-    } catch (RuntimeException e) {
-      LOG.error("{}: the application's onFailure threw", identity().group(), e);
-    }
+    Completions.of(here.system()).executor().execute(() -> onFailure.accept(why));
   }
 }

@@ -1,5 +1,7 @@
 package io.pekkoraft.lease;
 
+import io.pekkoraft.callback.Completions;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.coordination.CoordinationLimits;
 import io.pekkoraft.node.Deadlines;
 import io.pekkoraft.node.TimeAndChance;
@@ -10,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -33,7 +36,7 @@ import scala.concurrent.ExecutionContextExecutor;
  *
  * <p>Safe to use from any thread; nothing blocks. Operations of one lease run one after another, in
  * the order they were asked for, and each ends within the operation timeout of its own call.
- * Callbacks and stages are run on Pekko's internal dispatcher.
+ * Callbacks run on {@code pekko-raft.callback-dispatcher}, and may block.
  */
 @ApiMayChange
 public final class RaftLease extends Lease {
@@ -44,6 +47,7 @@ public final class RaftLease extends Lease {
   private final HeldLeases heldLeases;
   private final ExtendedActorSystem system;
   private final ExecutionContextExecutor executor;
+  private final Executor callbacks;
   private final TimeAndChance clock;
   private final String name;
   private final Duration timeToLive;
@@ -81,6 +85,7 @@ public final class RaftLease extends Lease {
     this.system = system;
     heldLeases = HeldLeases.of(system);
     executor = system.dispatchers().internalDispatcher();
+    callbacks = Completions.of(Adapter.toTyped(system)).executor();
     clock = TimeAndChance.of(Adapter.toTyped(system));
     name = LeaseNames.inGroup(settings.leaseName());
     timeToLive = settings.timeoutSettings().getHeartbeatTimeout();
@@ -137,7 +142,7 @@ public final class RaftLease extends Lease {
       acquisition = new Acquisition(leaseLost, acquireCalls, clock.monotonicNanos() + timeoutNanos);
     }
     inOrder(acquisition.result, () -> start(acquisition));
-    return acquisition.result.minimalCompletionStage();
+    return forCaller(acquisition.result, acquisition::granted);
   }
 
   /**
@@ -157,7 +162,27 @@ public final class RaftLease extends Lease {
       resign();
     }
     inOrder(result, () -> release(deadline, calls, result));
-    return result.minimalCompletionStage();
+    return forCaller(result, () -> {});
+  }
+
+  /**
+   * The caller's stage, completed off the dispatcher that renews leases.
+   *
+   * @param afterTrue run when the caller has been told true
+   */
+  private CompletionStage<Boolean> forCaller(CompletionStage<Boolean> result, Runnable afterTrue) {
+    CompletableFuture<Boolean> told = new CompletableFuture<>();
+    var unused =
+        result.whenCompleteAsync(
+            (value, failure) -> {
+              if (failure != null) {
+                told.completeExceptionally(failure);
+              } else if (told.complete(value) && value) {
+                afterTrue.run();
+              }
+            },
+            callbacks);
+    return told.minimalCompletionStage();
   }
 
   private synchronized void inOrder(
@@ -304,7 +329,7 @@ public final class RaftLease extends Lease {
         lost.cause = cause;
       }
     }
-    executor.execute(lost::tell);
+    callbacks.execute(lost::tell);
   }
 
   /** What is held, or was asked for up to now, is not wanted any more, and so cannot be lost. */
@@ -414,6 +439,9 @@ public final class RaftLease extends Lease {
 
     private void succeed() {
       result.complete(true);
+    }
+
+    private void granted() {
       synchronized (RaftLease.this) {
         succeeded = true;
       }
@@ -431,11 +459,9 @@ public final class RaftLease extends Lease {
       if (listener == null) {
         return;
       }
-      try {
-        listener.accept(Optional.of(failures.lost(lost)));
-      } catch (RuntimeException e) {
-        LOG.error("who was told that lease {} is lost failed", name, e);
-      }
+      UserCode.run(
+          () -> listener.accept(Optional.of(failures.lost(lost))),
+          e -> LOG.error("the callback for the loss of lease {} threw", name, e));
     }
 
     private @Nullable String toTell() {

@@ -1,5 +1,6 @@
 package io.pekkoraft.session;
 
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.client.MemberLookup;
 import io.pekkoraft.coordination.Ping;
 import io.pekkoraft.message.ClientEnvelope;
@@ -199,11 +200,7 @@ final class SessionActor extends AbstractBehavior<Object> {
 
   private static void tell(List<Runnable> users) {
     for (Runnable user : users) {
-      try {
-        user.run();
-      } catch (RuntimeException e) {
-        LOG.error("who was told of a change of what this process holds failed", e);
-      }
+      UserCode.run(user, e -> LOG.error("a callback of the coordination session threw", e));
     }
   }
 }

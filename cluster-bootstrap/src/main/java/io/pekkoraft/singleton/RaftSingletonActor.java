@@ -1,5 +1,6 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.callback.UserCode;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.ActorPaths;
@@ -98,8 +99,20 @@ public final class RaftSingletonActor<M> {
     return settings;
   }
 
-  /** The factory is the application's code: it runs as part of the instance's start. */
+  /**
+   * The factory is the application's code: it runs as part of the instance's start. Its errors are
+   * wrapped, because Pekko ends the process at some of them, such as a missing class.
+   */
   Behavior<M> behavior(long token) {
-    return Behaviors.setup(context -> factory.apply(new FencingToken(token)));
+    return Behaviors.setup(
+        context ->
+            UserCode.call(
+                () -> factory.apply(new FencingToken(token)),
+                thrown -> {
+                  throw thrown instanceof RuntimeException unchecked
+                      ? unchecked
+                      : new IllegalStateException(
+                          "the factory of the singleton '" + name + "' threw", thrown);
+                }));
   }
 }

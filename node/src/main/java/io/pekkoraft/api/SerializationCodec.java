@@ -4,7 +4,10 @@ import com.esotericsoftware.kryo.kryo5.io.Input;
 import com.esotericsoftware.kryo.kryo5.io.Output;
 import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.Limits;
+import java.io.NotSerializableException;
+import java.lang.reflect.Modifier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.serialization.DisabledJavaSerializer;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
@@ -20,6 +23,26 @@ final class SerializationCodec<T> implements Codec<T> {
   SerializationCodec(ActorSystem<?> system, Class<T> type) {
     this.serialization = SerializationExtension.get(system);
     this.type = type;
+    if (isConcrete() && !isBound()) {
+      throw new IllegalArgumentException(
+          ("%s has no serializer. Bind it, or an interface that it implements, in"
+                  + " pekko.actor.serialization-bindings; if only its subclasses are used, give the"
+                  + " interface that they are bound by.")
+              .formatted(type.getName()));
+    }
+  }
+
+  private boolean isConcrete() {
+    return !Modifier.isAbstract(type.getModifiers()) && type != Object.class && type != Void.class;
+  }
+
+  private boolean isBound() {
+    try {
+      return serialization.bindings().exists(binding -> type.isAssignableFrom(binding._1()))
+          || !(serialization.serializerFor(type) instanceof DisabledJavaSerializer);
+    } catch (NotSerializableException unbound) {
+      return false;
+    }
   }
 
   @Override
@@ -29,7 +52,7 @@ final class SerializationCodec<T> implements Codec<T> {
     output.writeInt(serializer.identifier());
     Fields.writeText(
         output, MANIFEST, Serializers.manifestFor(serializer, value), Limits.MAX_REASON_BYTES);
-    output.writeBytes(serializer.toBinary(value));
+    output.writeBytes(serialization.serialize(value).get());
     return output.toBytes();
   }
 
@@ -44,7 +67,10 @@ final class SerializationCodec<T> implements Codec<T> {
             .get();
     if (!type.isInstance(value)) {
       throw new IllegalArgumentException(
-          "expected a " + type.getName() + ", found a " + value.getClass().getName());
+          "expected a "
+              + type.getName()
+              + ", found "
+              + (value == null ? "null" : "a " + value.getClass().getName()));
     }
     return type.cast(value);
   }

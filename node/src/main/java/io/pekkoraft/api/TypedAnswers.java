@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.callback.UserCode;
 import java.util.Arrays;
 
 /**
@@ -26,7 +27,8 @@ final class TypedAnswers {
       try {
         return new TypedOutcome.Answered<>(
             done.index(), answers.fromBytes(Arrays.copyOfRange(result, 1, result.length)));
-      } catch (RuntimeException e) {
+      } catch (Throwable e) {
+        UserCode.rethrowIfFatal(e);
         return doneWithout(done.index(), "its answer cannot be read: " + e);
       }
     }

@@ -1,6 +1,8 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.callback.UserCode;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -54,8 +56,9 @@ public final class TypedRaftClient<C, Q, A> {
       C command, Function<byte[], CompletionStage<Outcome>> propose) {
     byte[] bytes;
     try {
-      bytes = codecs.commands().toBytes(command);
-    } catch (RuntimeException e) {
+      bytes = Objects.requireNonNull(codecs.commands().toBytes(command), "the codec returned null");
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
       return rejected("the command cannot be written: " + e);
     }
     return propose
@@ -72,8 +75,9 @@ public final class TypedRaftClient<C, Q, A> {
       Q query, ReadConsistency consistency, Duration timeout) {
     byte[] bytes;
     try {
-      bytes = codecs.queries().toBytes(query);
-    } catch (RuntimeException e) {
+      bytes = Objects.requireNonNull(codecs.queries().toBytes(query), "the codec returned null");
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
       return rejected("the query cannot be written: " + e);
     }
     return client.read(bytes, consistency, timeout).thenApply(this::read);
@@ -87,7 +91,8 @@ public final class TypedRaftClient<C, Q, A> {
     try {
       return new TypedOutcome.Answered<>(
           answered.index(), codecs.answers().fromBytes(answered.answer()));
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
       return new TypedOutcome.Unanswered<>(new Outcome.Rejected("the answer cannot be read: " + e));
     }
   }

@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.callback.UserCode;
 import java.util.Objects;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.slf4j.Logger;
@@ -11,6 +12,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A command that cannot be read changes nothing, on any member, and whoever proposed it is told
  * so. So all members have to read the same commands: upgrade them before a client sends new ones.
+ * An error that depends on the process, such as a missing class or a stack overflow, stops applying
+ * instead, as if {@link #onCommand} had thrown it. If an answer cannot be written, the command is
+ * done all the same, and its caller is told that.
  */
 @ApiMayChange
 public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
@@ -39,14 +43,17 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
     C read;
     try {
       read = codecs.commands().fromBytes(command);
-    } catch (RuntimeException e) {
+    } catch (VirtualMachineError | LinkageError ofThisProcess) {
+      throw ofThisProcess; // other members may read it: to go on without it would be to diverge
+    } catch (Throwable e) {
       LOG.warn("the command at index {} cannot be read: {}", context.index(), e.toString());
       return TypedAnswers.UNREADABLE.clone();
     }
     A answer = onCommand(context, read);
     try {
       return TypedAnswers.of(codecs.answers().toBytes(answer));
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
       LOG.warn("the answer at index {} cannot be written: {}", context.index(), e.toString());
       return TypedAnswers.UNWRITABLE.clone();
     }

@@ -8,6 +8,7 @@ import io.pekkoraft.api.GroupEvent.MemberFailed;
 import io.pekkoraft.api.GroupEvent.MembersChanged;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeObserver;
@@ -123,7 +124,8 @@ public final class Listeners implements NodeObserver {
       for (GroupEvent event = next(this); event != null; event = next(this)) {
         try {
           listener.accept(event);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
+          UserCode.rethrowIfFatal(e);
           LOG.error("a listener threw when it was told {}", event, e);
         }
       }

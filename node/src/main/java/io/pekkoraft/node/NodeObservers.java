@@ -4,6 +4,7 @@ import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.callback.Guarded;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Who hears, beside the log, what the members in an actor system decide: for metrics and tests. An
- * application listens to {@link io.pekkoraft.api.RaftGroup#subscribe}.
+ * application listens to {@link io.pekkoraft.api.RaftGroup#subscribe}. Observers are called by the
+ * members' thread and must not block; what they throw is logged.
  *
  * <pre>{@code
  * ActorSystem.create(guardian, name, BootstrapSetup.create(config).and(new NodeObservers((group, self) -> mine)));
@@ -56,12 +58,17 @@ public final class NodeObservers extends Setup {
     NodeObserver all = starter;
     Optional<NodeObservers> others = system.settings().setup().get(NodeObservers.class);
     if (others.isPresent()) {
-      all = new Both(all, others.get().observers.apply(group, self));
+      all = new Both(all, guarded(others.get().observers, group, self));
     }
     for (BiFunction<GroupIdentity, NodeId, NodeObserver> later : Added.ID.apply(system).all) {
-      all = new Both(all, later.apply(group, self));
+      all = new Both(all, guarded(later, group, self));
     }
     return all;
+  }
+
+  private static NodeObserver guarded(
+      BiFunction<GroupIdentity, NodeId, NodeObserver> factory, GroupIdentity group, NodeId self) {
+    return Guarded.of(NodeObserver.class, () -> factory.apply(group, self), new NodeObserver() {});
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.pekkoraft.node;
 
+import io.pekkoraft.callback.Guarded;
 import io.pekkoraft.message.RequestTracer;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -35,6 +36,9 @@ public final class RequestTracers implements Extension {
    * @param member empty for a client without one
    */
   public static RequestTracer of(ActorSystem<?> system, String group, String member) {
-    return ID.apply(system).tracers.apply(group, member);
+    return Guarded.of(
+        RequestTracer.class,
+        () -> ID.apply(system).tracers.apply(group, member),
+        RequestTracer.NONE);
   }
 }

@@ -5,6 +5,7 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
@@ -22,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -303,7 +305,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
   private static void endIfFatal(@Nullable NodeCommand report) {
     if (report instanceof NodeCommand.StateMachineFailed failed
-        && Applier.isFatal(failed.cause())) {
+        && UserCode.isFatal(failed.cause())) {
       throw (Error) failed.cause();
     }
   }
@@ -342,7 +344,9 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
     @Override
     public CompletionStage<?> carryOut(Effect effect) {
-      CompletionStage<?> done = stateMachine.carryOut(effect);
+      CompletionStage<?> done =
+          UserCode.<CompletionStage<?>>call(
+              () -> stateMachine.carryOut(effect), CompletableFuture::failedFuture);
       return done.whenComplete(
           (result, failure) -> {
             if (failure != null) {

@@ -1,5 +1,6 @@
 package io.pekkoraft.node;
 
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.Applier;
 import java.util.ArrayDeque;
@@ -102,7 +103,7 @@ final class StateMachinePort {
       node.tell(report);
     }
     if (report instanceof NodeCommand.StateMachineFailed failed
-        && Applier.isFatal(failed.cause())) {
+        && UserCode.isFatal(failed.cause())) {
       tell(new StateMachineActor.Die((Error) failed.cause()));
     }
   }

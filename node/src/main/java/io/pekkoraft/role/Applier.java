@@ -5,6 +5,7 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.GroupIdentity;
@@ -24,6 +25,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The state machine's side of {@link NodePorts}: applies what it is handed, in order, and answers
@@ -32,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * state machine; each method returns what the node is to be told.
  */
 public final class Applier {
+  private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
   /** The state machine, and who looks on. */
   public interface Machine {
@@ -177,7 +181,7 @@ public final class Applier {
 
   /** Errors that the whole process cannot survive, as a lack of memory. */
   public static boolean isFatal(Throwable cause) {
-    return cause instanceof VirtualMachineError && !(cause instanceof StackOverflowError);
+    return UserCode.isFatal(cause);
   }
 
   /**
@@ -224,14 +228,20 @@ public final class Applier {
           } else {
             result = own.applyCommand(entry, machine);
           }
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
           stopped = "the state machine failed at this entry, " + entry.index() + ": " + e;
           failure = new NodeCommand.StateMachineFailed(entry.index(), e);
         }
       }
       if (stopped == null) {
         appliedIndex = entry.index();
-        results[i] = hash(result);
+        try {
+          results[i] = hash(result);
+        } catch (Throwable e) {
+          UserCode.rethrowIfFatal(e);
+          LOG.warn("hashOfState threw, so the members' states are not compared this time", e);
+          hasResults = false;
+        }
         appliedHash = entry.hash();
         machine.applied(entry, result);
       }
@@ -263,7 +273,7 @@ public final class Applier {
     try {
       goBack(of, 0, ChainHash.EMPTY);
       return null;
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (Throwable e) {
       stopped = "the state machine's store cannot be used: " + e;
       return new NodeCommand.StateMachineFailed(entries.get(0).index(), e);
     }
@@ -358,7 +368,7 @@ public final class Applier {
                 "its store ends at entry %d, and the log begins after %d"
                     .formatted(found.index(), index)));
       }
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (Throwable e) {
       return failed(index, e);
     }
     NodeCommand report = restoreFile(snapshot);
@@ -415,10 +425,8 @@ public final class Applier {
       return new Outcome.Committed(stateIndex(), machine.query(query));
     } catch (UnsupportedOperationException e) {
       return new Outcome.Rejected(String.valueOf(e.getMessage()));
-    } catch (RuntimeException | Error e) {
-      if (isFatal(e)) {
-        throw e;
-      }
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
       return new Outcome.Rejected("the state machine threw at this read: " + e);
     }
   }
@@ -530,7 +538,7 @@ public final class Applier {
       appliedIndex = index;
       stopped = null;
       return applied(NO_RESULTS);
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (Throwable e) {
       return failed(index, e);
     }
   }

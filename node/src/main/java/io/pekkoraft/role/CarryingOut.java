@@ -76,7 +76,7 @@ final class CarryingOut {
               .apply(effect)
               .whenComplete(
                   (result, failure) -> attempt.phase = failure == null ? Phase.DONE : Phase.FAILED);
-    } catch (RuntimeException failed) {
+    } catch (Exception failed) {
       attempt.phase = Phase.FAILED;
     }
   }

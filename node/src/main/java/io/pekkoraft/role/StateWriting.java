@@ -1,6 +1,7 @@
 package io.pekkoraft.role;
 
 import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.role.Applier.Content;
@@ -11,12 +12,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the state of an {@link Applier}: beside later commands if the state machine captures it,
  * otherwise at once. Called between two commands.
  */
 final class StateWriting {
+  private static final Logger LOG = LoggerFactory.getLogger(StateWriting.class);
 
   /** What the application's code does when its state is written. */
   interface Step<T> {
@@ -69,13 +73,17 @@ final class StateWriting {
       writeAtOnce(own, out);
       return out.toByteArray();
     } catch (IOException e) {
+      LOG.warn(
+          "The state machine cannot write its empty state. If a command is skipped before the first"
+              + " snapshot, this process has to be restarted.",
+          e);
       return null;
     }
   }
 
   /** By another thread: touches nothing that commands change. */
   private NodeCommand writeBeside(long index, @Nullable Content ownThen, CapturedState captured) {
-    try (captured) {
+    try {
       return written(
           index,
           out ->
@@ -85,6 +93,7 @@ final class StateWriting {
                     return out;
                   }));
     } finally {
+      UserCode.run(captured::close, e -> LOG.warn("CapturedState.close threw", e));
       writesBeside.set(false);
     }
   }
@@ -125,10 +134,10 @@ final class StateWriting {
   static <T> @Nullable T guarded(Step<T> step) throws IOException {
     try {
       return step.run();
-    } catch (RuntimeException | Error e) {
-      if (Applier.isFatal(e)) {
-        throw e;
-      }
+    } catch (IOException e) {
+      throw e;
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
       throw new IOException("the state machine cannot write its state: " + e, e);
     }
   }

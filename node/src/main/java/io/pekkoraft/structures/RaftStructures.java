@@ -6,6 +6,7 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.node.Deadlines;
 import io.pekkoraft.node.Gate;
 import io.pekkoraft.node.TimeAndChance;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * process holds is free for others when it is closed, or not heard of for its time to live.
  *
  * <p>Each request takes effect once at most, and ends by its deadline, never with an exception.
- * Safe to use from any thread; what depends on a stage must not block the thread that completes it.
+ * Safe to use from any thread; callbacks of its stages may block, as those of a {@link RaftClient}
+ * may.
  */
 @DoNotInherit
 public final class RaftStructures implements AutoCloseable {
@@ -257,7 +259,8 @@ public final class RaftStructures implements AutoCloseable {
     if (outcome instanceof TypedOutcome.Answered<T> answered) {
       try {
         return new TypedOutcome.Answered<>(answered.index(), change.apply(answered.answer()));
-      } catch (RuntimeException unreadable) {
+      } catch (Throwable unreadable) {
+        UserCode.rethrowIfFatal(unreadable);
         return new TypedOutcome.Unanswered<>(
             new Outcome.Rejected("the answer cannot be read: " + unreadable));
       }

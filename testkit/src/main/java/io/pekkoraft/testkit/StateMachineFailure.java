@@ -33,7 +33,7 @@ final class StateMachineFailure extends RuntimeException {
     T result;
     try {
       result = call.run();
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (Exception | Error e) {
       throw new StateMachineFailure(method + " threw " + where.get() + ": " + e, e);
     }
     if (result == null) {
