@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -169,14 +170,21 @@ public final class BackedUpGroups {
    */
   public void restore(NodeId node, String cluster, Path into, boolean replaces, LongSupplier random)
       throws IOException {
+    restore(node, cluster, into, replaces, random, GroupAnew.now());
+  }
+
+  /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
+  public void restore(
+      NodeId node, String cluster, Path into, boolean replaces, LongSupplier random, Instant time)
+      throws IOException {
     Path path = LocalDirectory.requireUnambiguous(into);
     DirectoryAnew directory = new DirectoryAnew(path);
     if (!Files.exists(path)) {
-      directory.replace(anew -> write(node, cluster, anew, List.of(), random));
+      directory.replace(anew -> write(node, cluster, anew, List.of(), random, time));
       return;
     }
     if (DirectoryAnew.isEmpty(path)) { // it may be a volume
-      write(node, cluster, path, List.of(), random);
+      write(node, cluster, path, List.of(), random, time);
       return;
     }
     if (DirectoryAnew.isUnfinished(path)) {
@@ -198,47 +206,55 @@ public final class BackedUpGroups {
     try {
       directory.requireMovable();
       List<GroupIdentity> replaced = FormedGroups.in(path);
-      directory.replace(anew -> write(node, cluster, anew, replaced, random));
+      directory.replace(anew -> write(node, cluster, anew, replaced, random, time));
     } finally {
       present.close();
     }
   }
 
   private void write(
-      NodeId node, String cluster, Path into, List<GroupIdentity> replaced, LongSupplier random)
+      NodeId node,
+      String cluster,
+      Path into,
+      List<GroupIdentity> replaced,
+      LongSupplier random,
+      Instant time)
       throws IOException {
     String ofBackups = groups.values().iterator().next().header().group().cluster();
     String name = cluster.isEmpty() ? ofBackups : Names.check("cluster name", cluster);
     DirectoryAnew.requireRoom(
         into, groups.values().stream().mapToLong(backup -> backup.header().length()).sum());
     DirectoryAnew.write(
-        into, name, node, random, (data, log) -> writeGroups(data, log, replaced, random));
+        into, name, node, random, (data, log) -> writeGroups(data, log, replaced, time));
   }
 
   private void writeGroups(
-      DataDirectory data, OfflineLog log, List<GroupIdentity> replaced, LongSupplier random)
+      DataDirectory data, OfflineLog log, List<GroupIdentity> replaced, Instant time)
       throws IOException {
     for (Backup backup : groups.values()) {
       GroupIdentity before = backup.header().group();
       GroupDirectory directory = data.group(before.group());
       NodeState state = state(directory, backup);
-      GroupAnew.write(
-          directory,
-          log,
-          newest(
-                  new GroupIdentity(data.owner().cluster(), before.group(), before.incarnation()),
-                  replaced)
-              .startedAnew(random.getAsLong()),
-          "",
-          state,
-          GroupAnew.termAfter(backup.header().last().term()));
+      long term = GroupAnew.termAfter(backup.header().last().term());
+      GroupIdentity anew =
+          GroupAnew.identity(
+              new GroupIdentity(data.owner().cluster(), before.group(), before.incarnation()),
+              term,
+              time);
+      GroupAnew.write(directory, log, above(anew, replaced, time), state, term);
     }
   }
 
-  /** A group may have been started anew since its backup: that one has to give way too. */
-  private static GroupIdentity newest(GroupIdentity backedUp, List<GroupIdentity> replaced) {
+  /** The groups of the replaced directory have to give way even if the clock was set back. */
+  private static GroupIdentity above(
+      GroupIdentity anew, List<GroupIdentity> replaced, Instant time) {
     return replaced.stream()
-        .reduce(backedUp, (one, other) -> one.isReplacedBy(other) ? other : one);
+        .reduce(
+            anew,
+            (one, other) ->
+                one.equals(other) || one.isReplacedBy(other)
+                    ? other.startedAnew(time, false)
+                    : one);
   }
 
   private static NodeState state(GroupDirectory directory, Backup backup) throws IOException {

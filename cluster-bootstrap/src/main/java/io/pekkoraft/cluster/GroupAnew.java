@@ -21,7 +21,9 @@ import io.pekkoraft.persistence.wal.OfflineLog;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftLog;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A group that takes the place of an earlier one, with one member, which has yet to start. */
 final class GroupAnew {
@@ -34,7 +36,24 @@ final class GroupAnew {
   private static final int BATCH_ENTRIES = 10_000;
   private static final int BATCH_BYTES = 1 << 20;
 
+  private static final AtomicLong LAST_SECOND = new AtomicLong();
+
   private GroupAnew() {}
+
+  /** Returns the time of day. Two beginnings that one process makes never get the same second. */
+  static Instant now() {
+    long second = Instant.now().getEpochSecond();
+    return Instant.ofEpochSecond(LAST_SECOND.updateAndGet(last -> Math.max(last + 1, second)));
+  }
+
+  /**
+   * Returns the identity of the group that replaces {@code before}.
+   *
+   * @param term the first term of the new group, from {@link #termAfter}
+   */
+  static GroupIdentity identity(GroupIdentity before, long term, Instant time) {
+    return before.startedAnew(time, term == TERMS);
+  }
 
   /** Above all that a member of the earlier group can reach that was at {@code newest}. */
   static long termAfter(long newest) {
@@ -45,21 +64,16 @@ final class GroupAnew {
    * Writes what its only member starts from.
    *
    * @param directory of the group, new but for the file of the snapshot
-   * @param address of the member; empty if it is not known
    * @param state snapshot and log that the group goes on from
    * @param term {@link #termAfter}
    */
   static void write(
-      GroupDirectory directory,
-      OfflineLog log,
-      GroupIdentity group,
-      String address,
-      NodeState state,
-      long term)
+      GroupDirectory directory, OfflineLog log, GroupIdentity group, NodeState state, long term)
       throws IOException {
     Identity self = directory.identity();
+    // No address is recorded: the process may run on another machine than before.
     Configuration alone =
-        new Configuration(List.of(new Member(self.node(), self.incarnation(), address)));
+        new Configuration(List.of(new Member(self.node(), self.incarnation(), "")));
     writeFormation(log, self, new Proposal(group, alone));
     writeLog(log, new Founded(group, self.node(), self.incarnation(), alone), state, term);
     directory.markStarted();

@@ -3,23 +3,24 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.cluster.Survivor.Part;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
-import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.wal.OfflineLog;
+import io.pekkoraft.state.NodeState;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One group that has lost its majority: what is left of it, and how it starts anew from that. */
 final class LostGroup {
@@ -99,18 +100,40 @@ final class LostGroup {
     return best.group().group();
   }
 
-  /** Whether those that are left are a majority: then they need nothing but a start. */
-  boolean hasMajority() {
-    return members.isMajority(this::isLeft);
+  /**
+   * Returns whether the survivors can elect one of themselves, so that they need nothing but a
+   * start. A majority is not enough: a witness cannot lead, and votes for no log behind its own.
+   */
+  boolean canElect() {
+    return left(members)
+        .filter(part -> members.isVoter(part.id()) && !members.isWitness(part.id()))
+        .anyMatch(candidate -> members.isMajority(voter -> votesFor(voter, candidate)));
   }
 
-  private boolean isLeft(NodeId member) {
-    return ranked.stream()
-        .anyMatch(
-            part ->
-                part.id().equals(member)
-                    && part.whole()
-                    && members.has(member, part.incarnation()));
+  private boolean votesFor(NodeId voter, Part candidate) {
+    return left(members)
+        .anyMatch(part -> part.id().equals(voter) && part.last().compareTo(candidate.last()) <= 0);
+  }
+
+  /** The survivors that would count as members of this configuration if they were started. */
+  private Stream<Part> left(Configuration of) {
+    return ranked.stream().filter(part -> part.whole() && of.has(part.id(), part.incarnation()));
+  }
+
+  /**
+   * Returns whether the lost members can have confirmed writes without any survivor. Unless the
+   * newest configuration is known to be committed, they may have gone on under the previous one.
+   */
+  private boolean othersMayHaveGoneOn() {
+    NodeState state = best.state();
+    long changed = state.configurationPosition().index();
+    return othersAreMajority(members)
+        || (changed > state.snapshotIndex()
+            && othersAreMajority(state.configurationAt(changed - 1)));
+  }
+
+  private boolean othersAreMajority(Configuration of) {
+    return of.isMajority(voter -> left(of).noneMatch(part -> part.id().equals(voter)));
   }
 
   /** Above all that a member of the lost majority can have reached. */
@@ -123,7 +146,6 @@ final class LostGroup {
 
   List<String> describe() {
     List<String> lines = new ArrayList<>();
-    Predicate<NodeId> isLeft = this::isLeft;
     lines.add("group '" + name() + "', members: " + members.describe());
     for (Part part : ranked) {
       lines.add(
@@ -153,7 +175,7 @@ final class LostGroup {
               .formatted(best.last().index(), newest.id()));
     }
     lines.add(
-        members.isMajority(isLeft.negate())
+        othersMayHaveGoneOn()
             ? "  may be lost: " + doubtful()
             : "  nothing else that was confirmed is lost: the others are no majority either");
     return lines;
@@ -182,18 +204,12 @@ final class LostGroup {
    * Writes what its only member starts from.
    *
    * @param directory of the group, new
-   * @param random draws the new group's identity
+   * @param time when the new group begins
    */
-  void startAnew(GroupDirectory directory, OfflineLog log, long random) throws IOException {
-    Member before = members.member(directory.identity().node());
+  void startAnew(GroupDirectory directory, OfflineLog log, Instant time) throws IOException {
     keepSnapshot(directory);
     GroupAnew.write(
-        directory,
-        log,
-        best.group().startedAnew(random),
-        before == null ? "" : before.address(),
-        best.state(),
-        term());
+        directory, log, GroupAnew.identity(best.group(), term(), time), best.state(), term());
   }
 
   private void keepSnapshot(GroupDirectory directory) throws IOException {

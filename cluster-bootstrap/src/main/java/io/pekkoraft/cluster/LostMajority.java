@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,7 @@ public final class LostMajority implements AutoCloseable {
     if (groups.isEmpty()) {
       throw OperatorException.refused("nothing is left of any group in " + survivors.get(0).path());
     }
-    if (groups.stream().allMatch(LostGroup::hasMajority)) {
+    if (groups.stream().allMatch(LostGroup::canElect)) {
       throw OperatorException.refused(
           "no majority is lost: start the processes of these directories, and they go on by"
               + " themselves. But never start an older copy of a directory: leave that one out"
@@ -151,7 +152,12 @@ public final class LostMajority implements AutoCloseable {
 
   /** Puts a new data directory in the place of the present one, which is kept. Blocks. */
   public void startAnewInPlace(LongSupplier random) throws IOException {
-    inPlace().replace(into -> startAnew(into, random));
+    startAnewInPlace(random, GroupAnew.now());
+  }
+
+  /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
+  public void startAnewInPlace(LongSupplier random, Instant time) throws IOException {
+    inPlace().replace(into -> startAnew(into, random, time));
   }
 
   /**
@@ -160,6 +166,11 @@ public final class LostMajority implements AutoCloseable {
    * @param into does not exist yet, or is empty
    */
   public void startAnew(Path into, LongSupplier random) throws IOException {
+    startAnew(into, random, GroupAnew.now());
+  }
+
+  /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
+  public void startAnew(Path into, LongSupplier random, Instant time) throws IOException {
     LocalNode self = survivors.get(0).owner();
     DirectoryAnew.write(
         into,
@@ -168,7 +179,7 @@ public final class LostMajority implements AutoCloseable {
         random,
         (data, log) -> {
           for (LostGroup group : groups) {
-            group.startAnew(data.group(group.name()), log, random.getAsLong());
+            group.startAnew(data.group(group.name()), log, time);
           }
           keepOthers(data.path(), log);
         });

@@ -21,6 +21,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,10 +34,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A group is backed up while it goes on, and another one begins with that. */
 class BackupTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
 
   @TempDir Path directory;
 
@@ -300,10 +304,36 @@ class BackupTest {
       throws Exception {
     BackedUpGroups backup = BackedUpGroups.of(List.of(backup()), why -> {});
     Path into = directory.resolve("a");
-    backup.restore(NodeId.of("a"), "", into, true, () -> 1000);
+    backup.restore(NodeId.of("a"), "", into, true, () -> 1000, NOW);
     GroupIdentity between = FormedGroups.in(into).get(0);
-    backup.restore(NodeId.of("a"), "", into, true, () -> 1);
+    backup.restore(NodeId.of("a"), "", into, true, () -> 1, NOW.minusSeconds(60));
     assertThat(FormedGroups.in(into)).isNotEmpty().allMatch(between::isReplacedBy);
+  }
+
+  /** Within one second the founder with the greater random number wins. */
+  @ParameterizedTest
+  @CsvSource({"1, 1", "0, 2000"})
+  void what_an_earlier_restore_has_left_gives_way_to_the_later_one(int seconds, long random)
+      throws Exception {
+    BackedUpGroups backup = BackedUpGroups.of(List.of(backup()), why -> {});
+    try (Systems systems = new Systems(directory.resolve("later"), "a", "c")) {
+      backup.restore(NodeId.of("c"), "", systems.data("c"), false, () -> 1000L << 32, NOW);
+      backup.restore(
+          NodeId.of("a"),
+          "",
+          systems.data("a"),
+          false,
+          () -> random << 32,
+          NOW.plusSeconds(seconds));
+      RaftGroup c = start(systems, "c", "");
+      Systems.await("c leads", () -> c.leadership() != null);
+      RaftGroup a = start(systems, "a", "");
+      Systems.await(
+          "one of them stops",
+          () -> Stream.of(a, c).anyMatch(one -> status(one).role() == RaftStatus.Role.FAILED));
+      assertThat(status(c).reason()).contains("was started anew without this member");
+      assertThat(Systems.count(a, "order 2")).isEqualTo(2);
+    }
   }
 
   @Test

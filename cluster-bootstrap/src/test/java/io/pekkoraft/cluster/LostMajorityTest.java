@@ -23,11 +23,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
@@ -136,13 +133,36 @@ class LostMajorityTest {
   }
 
   @Test
+  void a_joiner_finds_a_survivor_that_was_recovered_on_another_machine() throws Exception {
+    try (Systems systems = new Systems(directory, "a", "b")) {
+      RaftGroup a = counter(systems, "a", "");
+      counter(systems, "b", "");
+      Systems.count(a, "order 1");
+      List.of("b", "a").forEach(systems::kill);
+      Files.move(systems.data("b"), directory.resolve("lost"));
+      systems.move("a");
+      startAnew(systems.data("a"));
+
+      a = counter(systems, "a", "");
+      Systems.count(a, "order 2");
+      a.snapshot(TIMEOUT).toCompletableFuture().join();
+      RaftGroup b = counter(systems, "b", "pekko-raft.node.join = true");
+      Systems.awaitVoter(a, "b");
+      assertThat(Systems.count(b, "order 3")).isEqualTo(3);
+    }
+  }
+
+  private static RaftGroup counter(Systems systems, String id, String more) {
+    return PekkoRaft.get(systems.start(id, more)).start("counter", new Counter());
+  }
+
+  @Test
   void a_directory_that_was_not_written_to_its_end_is_taken_by_nobody() throws IOException {
     StoredDataTest.unpack(directory);
     Path anew = directory.resolve("anew");
     try (LostMajority lost = look(directory.resolve("a"))) {
-      LongSupplier endsAfterTheFirstGroup = LongStream.of(1, 2).iterator()::nextLong;
-      assertThatThrownBy(() -> lost.startAnew(anew, endsAfterTheFirstGroup))
-          .isInstanceOf(NoSuchElementException.class);
+      Files.move(directory.resolve("a/group-kv/snapshots"), directory.resolve("gone"));
+      assertThatThrownBy(() -> lost.startAnew(anew, () -> 1)).hasMessageContaining("is unfinished");
     }
     assertThatThrownBy(
             () ->

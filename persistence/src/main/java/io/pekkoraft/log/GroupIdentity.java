@@ -1,5 +1,6 @@
 package io.pekkoraft.log;
 
+import java.time.Instant;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -10,14 +11,20 @@ import org.apache.pekko.annotation.InternalApi;
  * @param group name of the group in it
  * @param incarnation random, drawn when the group was formed: a group formed again under the same
  *     names is another group. The lower half stays when a group is started anew after the loss of
- *     its majority, the upper half grows
+ *     its majority, the upper half grows with the time of day
  */
 @ApiMayChange
 public record GroupIdentity(String cluster, String group, long incarnation) {
   private static final int UPPER = 32;
 
-  /** So that two who start the same group anew make different ones. */
-  private static final int MOST_GROWTH = 1 << 20;
+  /** The upper half of a later incarnation is its time in seconds, modulo this: 17 years. */
+  private static final long PERIOD = 1 << 29;
+
+  /** More than earlier builds, which added up to 2^20 at random, reach in sixteen recoveries. */
+  private static final long ABOVE_EARLIER_BUILDS = 1 << 24;
+
+  /** A clock that is behind by fewer seconds than this (12 days) does not begin a new period. */
+  private static final long CLOCK_ERROR = 1 << 20;
 
   /**
    * @throws IllegalArgumentException if a name is not valid
@@ -27,10 +34,25 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
     Names.check("group name", group);
   }
 
-  /** The group that takes the place of this one, whose members are not those of the new one. */
+  /**
+   * Returns the identity of a group that replaces this one. It also replaces those that descend
+   * from the same formation and began at an earlier second.
+   *
+   * @param time when the new group begins
+   * @param isFirst whether this incarnation was drawn at a formation, so that it holds no time
+   */
   @InternalApi
-  public GroupIdentity startedAnew(long random) {
-    long growth = 1L + Math.floorMod(random, MOST_GROWTH);
+  public GroupIdentity startedAnew(Instant time, boolean isFirst) {
+    long upper = incarnation >>> UPPER;
+    long second = Math.floorMod(time.getEpochSecond(), PERIOD);
+    long growth;
+    if (isFirst) {
+      long nextPeriod = ((upper + ABOVE_EARLIER_BUILDS) / PERIOD + 1) * PERIOD;
+      growth = nextPeriod + second - upper;
+    } else {
+      long passed = Math.floorMod(second - upper, PERIOD);
+      growth = passed == 0 || passed > PERIOD - CLOCK_ERROR ? 1 : passed;
+    }
     return new GroupIdentity(cluster, group, incarnation + (growth << UPPER));
   }
 

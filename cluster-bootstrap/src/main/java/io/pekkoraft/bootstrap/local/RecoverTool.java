@@ -85,7 +85,7 @@ public final class RecoverTool {
               + "', which leads at once"
               + (target == null ? "" : ", with " + target + " as its data directory")
               + ". Then let the others join, each with an empty data directory"
-              + " (bin/run-node ID --join)");
+              + " (bin/run-node ID --join), and with an empty store if its state is in a database");
       return StoppedGroups.DONE;
     }
   }

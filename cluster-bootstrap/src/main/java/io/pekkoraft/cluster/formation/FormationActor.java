@@ -218,7 +218,7 @@ public final class FormationActor
    */
   private boolean isReplaced(FormationState state, Identity teller, @Nullable Proposal told) {
     Proposal own = state.proposal();
-    if (own == null || told == null || !own.group().isReplacedBy(told.group())) {
+    if (own == null || told == null || !own.isReplacedBy(told)) {
       return false;
     }
     if (!isRefusedForGood) {

@@ -1,0 +1,66 @@
+package io.pekkoraft.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Of two restores or recoveries of one group, the later one replaces the earlier one. */
+class LaterBeginningTest {
+  private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
+
+  private final Random random = new Random(1);
+
+  private GroupIdentity formed() {
+    return new GroupIdentity("shop", "kv", random.nextLong());
+  }
+
+  private static void replaces(GroupIdentity later, GroupIdentity earlier) {
+    assertThat(earlier.isReplacedBy(later)).as("%s replaces %s", later, earlier).isTrue();
+    assertThat(later.isReplacedBy(earlier)).isFalse();
+  }
+
+  @Test
+  void the_later_beginning_wins_whichever_backup_it_starts_from() {
+    for (int i = 0; i < 10_000; i++) {
+      GroupIdentity formed = formed();
+      Duration step = Duration.ofSeconds(1 + random.nextInt(1 << random.nextInt(26)));
+      GroupIdentity first = formed.startedAnew(NOW, true);
+      GroupIdentity ofFirst = first.startedAnew(NOW.plus(step), false);
+      GroupIdentity ofFormed = formed.startedAnew(NOW.plus(step.multipliedBy(2)), true);
+      GroupIdentity ofFirstAgain = first.startedAnew(NOW.plus(step.multipliedBy(3)), false);
+      replaces(first, formed);
+      replaces(ofFirst, first);
+      replaces(ofFormed, ofFirst);
+      replaces(ofFirstAgain, ofFormed);
+      replaces(ofFirstAgain, formed);
+    }
+  }
+
+  @Test
+  void a_group_replaces_the_one_that_it_starts_from_whatever_the_clock_says() {
+    for (int i = 0; i < 10_000; i++) {
+      GroupIdentity formed = formed();
+      GroupIdentity first = formed.startedAnew(NOW, true);
+      Instant wrong = NOW.minusSeconds(random.nextInt(1 << random.nextInt(31)));
+      GroupIdentity second = first.startedAnew(wrong, false);
+      replaces(second, first);
+      replaces(second, formed);
+    }
+  }
+
+  /** Earlier builds added a random number of at most 2^20 to the upper half. */
+  @Test
+  void a_beginning_replaces_those_that_earlier_builds_made_of_the_same_group() {
+    for (int i = 0; i < 10_000; i++) {
+      GroupIdentity formed = formed();
+      long growth = (1L + random.nextInt(1 << 20)) << 32;
+      GroupIdentity old = new GroupIdentity("shop", "kv", formed.incarnation() + growth);
+      replaces(old, formed);
+      replaces(formed.startedAnew(NOW, true), old);
+      replaces(old.startedAnew(NOW, false), old);
+    }
+  }
+}
