@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Answer a command that makes no sense with a result that says so. An {@code apply} that throws
  * stops applying, on every member that throws: they vote and replicate as before, and go on once
  * the command is skipped ({@link RaftGroup#skip}) or a state machine that can apply it is started.
+ * That holds for checked exceptions and errors too, except those that end the JVM, such as {@link
+ * OutOfMemoryError}.
  */
 @ApiMayChange
 public interface StateMachine {
@@ -98,9 +100,10 @@ public interface StateMachine {
 
   /**
    * Does what {@link CommandContext#effect} has asked for. Called on the leader alone, once the
-   * entry is applied, and again if it fails. After a change of leader the next one is called for
-   * all that the log does not say to be done: so an effect may be carried out twice, and whoever
-   * must notice keeps {@link Effect#id}. Up to 64 are under way at the same time, begun in order.
+   * entry is applied, and again if it fails or throws. After a change of leader the next one is
+   * called for all that the log does not say to be done: so an effect may be carried out twice, and
+   * whoever must notice keeps {@link Effect#id}. Up to 64 are under way at the same time, begun in
+   * order.
    *
    * @return completed when it is done, by any thread; this method itself must not block
    */
@@ -154,10 +157,9 @@ public interface StateMachine {
 
   /**
    * True if a command is applied, and a read answered, in microseconds: without waiting for a disk,
-   * the network, a lock or another thread. What depends on the answers, and has no executor of its
-   * own ({@link RaftClient#propose}), must be as quick. Then that mostly happens on the thread of
-   * the members and of their connections, which saves each write two changes of threads. Snapshots
-   * are written and read on another one as ever. Asked once, when the member starts.
+   * the network, a lock or another thread. Then that mostly happens on the thread of the members
+   * and of their connections, which saves each write two changes of threads. Snapshots are written
+   * and read on another one as ever. Asked once, when the member starts.
    *
    * <p>While that thread waits, no member of this process says anything, and the others elect new
    * leaders. So a state machine that turns out to be slow gets a thread of its own for good, with a

@@ -102,11 +102,15 @@ final class Shared {
     return lock.acquire(TIMEOUT)
         .thenAccept(
             result -> {
-              if (result
-                  instanceof TypedOutcome.Answered<RaftHolding> mine) { // else somebody has it
-                RaftHolding held = mine.answer();
-                held.lost().thenRun(() -> System.out.println("cut off: stop the work"));
-                write.accept(held.token());
+              if (!(result instanceof TypedOutcome.Answered<RaftHolding> mine)) {
+                System.out.println("no lock: " + result); // others had it, or there is no leader
+                return;
+              }
+              RaftHolding held = mine.answer();
+              held.lost().thenRun(() -> System.out.println("cut off: stop the work"));
+              try {
+                write.accept(held.token()); // may block, unless direct-completion is on
+              } finally {
                 held.release(TIMEOUT);
               }
             });
