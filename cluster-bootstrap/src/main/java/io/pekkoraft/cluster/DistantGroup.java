@@ -110,7 +110,7 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
    * they go without a session, and are not asked again once they may have taken effect.
    */
   public RaftClient withoutSession() {
-    return new WithoutSession(client);
+    return client.withoutSession();
   }
 
   @Override
@@ -135,6 +135,16 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
     return client.proposeOnce(key, remembered, command, timeout);
   }
 
+  @Override
+  public long epoch() {
+    return client.epoch();
+  }
+
+  @Override
+  public RaftClient inEpoch(long epoch) {
+    return client.inEpoch(epoch);
+  }
+
   /**
    * Takes no more requests, and ends its session when those that wait have their answers. Does not
    * block.
@@ -142,29 +152,5 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
   @Override
   public void close() {
     client.close();
-  }
-
-  private record WithoutSession(DistantClient client) implements RaftClient {
-    @Override
-    public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-      return client.proposeWithoutSession(command, timeout);
-    }
-
-    @Override
-    public CompletionStage<ReadOutcome> read(
-        byte[] query, ReadConsistency consistency, Duration timeout) {
-      return client.read(query, consistency, timeout);
-    }
-
-    @Override
-    public RaftSession session(Duration timeToLive) {
-      return client.session(timeToLive);
-    }
-
-    @Override
-    public CompletionStage<Outcome> proposeOnce(
-        String key, Duration remembered, byte[] command, Duration timeout) {
-      return client.proposeOnce(key, remembered, command, timeout);
-    }
   }
 }

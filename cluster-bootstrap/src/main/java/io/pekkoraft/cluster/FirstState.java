@@ -45,6 +45,7 @@ final class FirstState {
   synchronized void restore() throws IOException {
     byte[] first = state;
     if (first != null) {
+      stateMachine.useVersion(1); // the log is replayed from its first entry, by the first rules
       stateMachine.restore(new ByteArrayInputStream(first));
     } else if (isUsed) {
       throw new IOException(

@@ -3,6 +3,7 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
@@ -10,6 +11,7 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.node.EpochBinding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * once, and say why.
  */
 abstract class MemberRequests implements RaftMember {
+
+  /** What {@link #epoch} goes on saying while no member runs. */
+  private volatile long lastEpoch;
 
   /** Null until the group is formed, and while this member begins anew. */
   abstract @Nullable RaftGroup running();
@@ -52,7 +57,7 @@ abstract class MemberRequests implements RaftMember {
         : running.proposeInTerm(term, command, timeout);
   }
 
-  private Outcome withoutGroup() {
+  Outcome withoutGroup() {
     return takesNoPart()
         ? new Outcome.MemberFailed(whyNotStarted())
         : new Outcome.NoLeader(whyNotStarted());
@@ -72,7 +77,21 @@ abstract class MemberRequests implements RaftMember {
 
   @Override
   public RaftSession session(Duration timeToLive) {
-    return new MemberSession(this::running, this::withoutGroup, timeToLive);
+    return new MemberSession(this, timeToLive, EpochBinding.NONE);
+  }
+
+  @Override
+  public long epoch() {
+    RaftGroup running = running();
+    if (running != null) {
+      lastEpoch = running.epoch();
+    }
+    return lastEpoch;
+  }
+
+  @Override
+  public RaftClient inEpoch(long epoch) {
+    return new MemberInEpoch(this, epoch);
   }
 
   @Override

@@ -71,4 +71,28 @@ public interface RaftClient {
       String key, Duration remembered, byte[] command, Duration timeout) {
     throw new UnsupportedOperationException(getClass().getName() + " has no sessions");
   }
+
+  /**
+   * The group's epoch, as far as this client knows. It changes when the group is recovered,
+   * restored or formed again. Log indexes may then repeat, so an index, a revision or a session id
+   * has a meaning only together with its epoch. Compare epochs for equality only.
+   *
+   * @return 0 while it is unknown; of a view made by {@link #inEpoch}, the epoch it is bound to
+   */
+  default long epoch() {
+    return 0;
+  }
+
+  /**
+   * A view of this client whose commands, reads and sessions are served in one epoch only, so that
+   * each of its answers belongs to the view's {@link #epoch}. In another epoch a request is {@code
+   * Rejected}, or {@code Indeterminate} if an earlier attempt may have taken effect; this client's
+   * {@link #epoch} differs from the view's by then. A view need not be closed.
+   *
+   * @param epoch 0 binds the view to the epoch that serves its first request
+   */
+  default RaftClient inEpoch(long epoch) {
+    long present = epoch();
+    return epoch == 0 || present == 0 || epoch == present ? this : new OtherEpoch(this, epoch);
+  }
 }

@@ -10,16 +10,23 @@ import org.apache.pekko.annotation.DoNotInherit;
  * thread.
  *
  * <p>The group ends a session that it has not heard of for its time to live. It is told by itself
- * that this one is there, as long as the process lives and reaches the group.
+ * that this one is there, as long as the process lives and reaches the group. A session also ends
+ * with its {@linkplain RaftClient#epoch epoch}, and when the member that opened it has to come back
+ * as a new one. A session that has ended stays so: it never continues under another id.
  */
 @DoNotInherit
 public interface RaftSession extends AutoCloseable {
 
   /**
-   * By which state machines know it ({@link CommandContext#session}); unique in the group. 0 until
+   * By which state machines know it ({@link CommandContext#session}); unique in its epoch. 0 until
    * the first command is answered: that opens the session.
    */
   long id();
+
+  /** The {@linkplain RaftClient#epoch epoch} that {@link #id} belongs to; 0 while it is unknown. */
+  default long epoch() {
+    return 0;
+  }
 
   /**
    * Proposes a command, and asks again within {@code timeout} when there is no leader, or when

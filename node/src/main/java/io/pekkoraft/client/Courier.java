@@ -13,6 +13,7 @@ import io.pekkoraft.message.ClientMessage.Requests;
 import io.pekkoraft.message.ClientMessage.View;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.PeerMessage.Answered;
+import io.pekkoraft.node.EpochBinding;
 import io.pekkoraft.node.Gate;
 import io.pekkoraft.node.RaftNode;
 import io.pekkoraft.node.TimeAndChance;
@@ -105,6 +106,10 @@ final class Courier {
 
     boolean isHeard;
     boolean knowsLeader;
+
+    /** Of its member; 0 if it has none, or one of a version that does not say. */
+    long epoch;
+
     int unanswered;
     String trouble = "does not answer";
 
@@ -313,6 +318,61 @@ final class Courier {
   private Behavior<Object> onView(Contact contact, View view) {
     contact.knowsLeader = !view.leader().isEmpty();
     contact.trouble = view.reason().isEmpty() ? "knows no leader" : view.reason();
+    contact.epoch = view.epoch();
+    followEpochOf(contact);
+    if (isOfEpoch(contact)) {
+      learn(contact, view);
+    } else {
+      contact.trouble = "has a member of another epoch, and " + contact.trouble;
+      if (contact.process.equals(leader)) {
+        leader = "";
+      }
+    }
+    for (long unknown : view.unknown()) {
+      Sent sent = contact.sent.get(unknown);
+      if (sent != null && ++sent.unknown >= DOUBT) {
+        forget(contact, unknown, sent);
+        giveUp(sent, contact.process + " has lost the request, or its answer");
+      }
+    }
+    send();
+    return Behaviors.same();
+  }
+
+  /**
+   * Changes to the epoch of this contact if that has a leader and the present one has none. So a
+   * member that is left over from an earlier epoch ends nobody's session.
+   */
+  private void followEpochOf(Contact contact) {
+    if (gate.epoch() == 0) {
+      gate.enterEpoch(contact.epoch);
+    } else if (!isOfEpoch(contact)
+        && contact.knowsLeader
+        && contacts.values().stream().noneMatch(other -> serves(other) && other.knowsLeader)) {
+      LOG.warn(
+          "{}: the group was recovered, restored or formed again, and is in epoch {} now; the"
+              + " sessions of this client are over",
+          group,
+          Long.toHexString(contact.epoch));
+      gate.enterEpoch(contact.epoch);
+      term = 0; // terms and indexes of two epochs cannot be compared
+      leader = "";
+      membersTerm = 0;
+      membersIndex = 0;
+    }
+  }
+
+  private boolean isOfEpoch(Contact contact) {
+    return contact.epoch == 0 || contact.epoch == gate.epoch();
+  }
+
+  /** Whether it may be sent requests. */
+  private boolean serves(Contact contact) {
+    return contact.isThere() && isOfEpoch(contact);
+  }
+
+  /** Notes who leads, and who the members are. */
+  private void learn(Contact contact, View view) {
     if (view.term() > term) {
       term = view.term();
       leader = "";
@@ -338,15 +398,6 @@ final class Courier {
         forgetOthers();
       }
     }
-    for (long unknown : view.unknown()) {
-      Sent sent = contact.sent.get(unknown);
-      if (sent != null && ++sent.unknown >= DOUBT) {
-        forget(contact, unknown, sent);
-        giveUp(sent, contact.process + " has lost the request, or its answer");
-      }
-    }
-    send();
-    return Behaviors.same();
   }
 
   private void forgetOthers() {
@@ -507,13 +558,13 @@ final class Courier {
   /** Who is given what the leader is asked: another member if it alone reaches the leader. */
   private @Nullable Contact way() {
     Contact direct = contacts.get(leader);
-    if (direct != null && direct.isThere()) {
+    if (direct != null && serves(direct)) {
       leaderSeen = looks;
       return direct;
     }
     if (looks - leaderSeen > 2 * PATIENCE) {
       for (Contact contact : contacts.values()) {
-        if (contact.isThere() && contact.knowsLeader) {
+        if (serves(contact) && contact.knowsLeader) {
           return contact;
         }
       }
@@ -525,7 +576,7 @@ final class Courier {
   private @Nullable Contact next() {
     List<Contact> there =
         contacts.values().stream()
-            .filter(contact -> contact.isThere() && members.contains(contact.process))
+            .filter(contact -> serves(contact) && members.contains(contact.process))
             .toList();
     return there.isEmpty() ? null : there.get((int) (turn++ % there.size()));
   }
@@ -553,12 +604,16 @@ final class Courier {
                 all,
                 Request::carriedBytes,
                 MAX_BYTES,
-                some -> say(contact, new Requests(group, some))));
+                some -> say(contact, new Requests(group, some, gate.epoch()))));
   }
 
   private void take(ClientRequest request, Contact to, Map<Contact, List<Request>> leaving) {
     long left = request.leftNanos();
     if (left <= 0 || request.isDone()) {
+      return;
+    }
+    if (!request.admitsEpoch(gate.epoch())) {
+      request.complete(EpochBinding.refusal(gate.epoch()));
       return;
     }
     Bytes command = new Bytes(request.command());

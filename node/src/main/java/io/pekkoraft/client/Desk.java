@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,8 +104,7 @@ final class Desk {
     }
     ClientMessage message = envelope.message();
     if (message instanceof Requests requests) {
-      ServedMember member = clients.member(requests.group());
-      requests.all().forEach(request -> take(visitor, requests.group(), member, request));
+      onRequests(visitor, requests);
     } else if (message instanceof Look look) {
       onLook(visitor, look);
     } else { // it speaks another version: that of this one is all it is told
@@ -113,16 +114,34 @@ final class Desk {
     }
   }
 
-  private void take(Visitor visitor, String group, @Nullable ServedMember member, Request request) {
-    if (!once.isFirst(visitor.name, visitor.name.client(), request.id())) {
-      return;
-    }
-    visitor.waiting.add(request.id());
+  /**
+   * Requests for another epoch never reach the member. The client is told which epoch this is: it
+   * knows which of them may be sent again, and which are bound to the other one.
+   */
+  private void onRequests(Visitor visitor, Requests requests) {
+    String group = requests.group();
+    ServedMember member = clients.member(group);
     if (member == null) {
-      answered(visitor, request.id(), new Outcome.NoLeader(nobody(group)));
+      refuse(visitor, requests, nobody(group));
+    } else if (requests.epoch() != 0 && requests.epoch() != member.epoch()) {
+      refuse(visitor, requests, "the member at " + clients.own() + " belongs to another epoch");
+      onLook(visitor, new Look(group, List.of()));
     } else {
+      requests.all().forEach(request -> take(visitor, request, member::submit));
+    }
+  }
+
+  private void refuse(Visitor visitor, Requests requests, String why) {
+    CompletionStage<Outcome> refusal = CompletableFuture.completedFuture(new Outcome.NoLeader(why));
+    requests.all().forEach(request -> take(visitor, request, any -> refusal));
+  }
+
+  private void take(
+      Visitor visitor, Request request, Function<Request, CompletionStage<Outcome>> serve) {
+    if (once.isFirst(visitor.name, visitor.name.client(), request.id())) {
+      visitor.waiting.add(request.id());
       var unused =
-          member.submit(request).thenAccept(outcome -> answered(visitor, request.id(), outcome));
+          serve.apply(request).thenAccept(outcome -> answered(visitor, request.id(), outcome));
     }
   }
 
@@ -151,7 +170,8 @@ final class Desk {
                       view.leader(),
                       view.reason(),
                       view.members(),
-                      unknown)));
+                      unknown,
+                      view.epoch())));
     }
   }
 

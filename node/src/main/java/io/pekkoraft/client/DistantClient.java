@@ -8,13 +8,13 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.Names;
 import io.pekkoraft.node.AskedAgain;
+import io.pekkoraft.node.EpochBinding;
 import io.pekkoraft.node.Gate;
 import io.pekkoraft.node.LocalRaftSession;
 import io.pekkoraft.node.RaftNode;
 import io.pekkoraft.node.RequestTracers;
 import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.role.ReadAnswer;
-import io.pekkoraft.role.SessionTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +50,7 @@ public final class DistantClient implements RaftClient, AutoCloseable {
   private final int maxRequests;
   private final AtomicInteger waiting = new AtomicInteger();
   private final List<LocalRaftSession> sessions = new ArrayList<>();
+  private final RaftClient unbound = new Access(true, EpochBinding.NONE);
   private volatile String trouble = "no member has answered yet";
   private volatile boolean closed;
 
@@ -107,9 +108,7 @@ public final class DistantClient implements RaftClient, AutoCloseable {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    Objects.requireNonNull(command, "command");
-    Objects.requireNonNull(timeout, "timeout");
-    return admitted(() -> proposed(command, timeout));
+    return unbound.propose(command, timeout);
   }
 
   /** What waits here waits in no gate all the time, so it is counted. */
@@ -127,26 +126,33 @@ public final class DistantClient implements RaftClient, AutoCloseable {
         .thenApply(this::explained);
   }
 
-  private CompletionStage<Outcome> proposed(byte[] command, Duration timeout) {
+  /** A command that is rejected because its session is over goes by another session. */
+  private CompletionStage<Outcome> proposed(byte[] command, Duration timeout, EpochBinding epoch) {
     long askedNanos = time.monotonicNanos();
+    Supplier<Duration> left = () -> timeout.minusNanos(time.monotonicNanos() - askedNanos);
     LocalRaftSession session;
     CompletionStage<Outcome> proposed;
     synchronized (sessions) { // or others take the room meanwhile
       session = withRoom();
-      proposed = session.propose(command, timeout);
+      proposed = session.propose(command, timeout, epoch);
     }
-    return proposed.thenCompose(
+    Function<Boolean, CompletionStage<Outcome>> again =
         gate.tracer()
             .carried(
-                outcome -> {
-                  if (!SessionTable.isOver(outcome)) {
-                    return CompletableFuture.completedFuture(outcome);
+                isOver -> {
+                  if (!isOver) {
+                    return proposed;
                   }
                   synchronized (sessions) {
                     sessions.remove(session);
                   }
-                  return proposed(command, timeout.minusNanos(time.monotonicNanos() - askedNanos));
-                }));
+                  return proposed(command, left.get(), epoch);
+                });
+    return proposed.thenCompose(
+        outcome ->
+            outcome instanceof Outcome.Rejected
+                ? session.isOver(left.get()).thenCompose(again)
+                : proposed);
   }
 
   private LocalRaftSession withRoom() {
@@ -155,7 +161,7 @@ public final class DistantClient implements RaftClient, AutoCloseable {
         return session;
       }
     }
-    LocalRaftSession another = new LocalRaftSession(system, gate, timeToLive);
+    LocalRaftSession another = new LocalRaftSession(system, gate, timeToLive, EpochBinding.NONE);
     sessions.add(another);
     return another;
   }
@@ -169,12 +175,11 @@ public final class DistantClient implements RaftClient, AutoCloseable {
   }
 
   /**
-   * Proposes a command without a session: if it is not known what became of it, it is not asked
-   * again.
+   * The same client, whose commands go without a session: if it is not known what became of one, it
+   * is not asked again.
    */
-  public CompletionStage<Outcome> proposeWithoutSession(byte[] command, Duration timeout) {
-    Objects.requireNonNull(command, "command");
-    return asked(timeout, false, left -> gate.submit(command, left));
+  public RaftClient withoutSession() {
+    return new Access(false, EpochBinding.NONE);
   }
 
   private CompletionStage<Outcome> asked(
@@ -189,43 +194,28 @@ public final class DistantClient implements RaftClient, AutoCloseable {
   @Override
   public CompletionStage<ReadOutcome> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
-    Objects.requireNonNull(query, "query");
-    Objects.requireNonNull(consistency, "consistency");
-    return asked(timeout, true, left -> gate.submitRead(query, consistency, left))
-        .thenApply(
-            outcome ->
-                ReadAnswer.read(
-                    outcome instanceof Outcome.Indeterminate // a read has no effect
-                        ? new Outcome.TimedOut(timeout)
-                        : outcome));
+    return unbound.read(query, consistency, timeout);
   }
 
   @Override
   public RaftSession session(Duration ofTimeToLive) {
-    LocalRaftSession session = new LocalRaftSession(system, gate, ofTimeToLive);
-    return new RaftSession() {
-      @Override
-      public long id() {
-        return session.id();
-      }
-
-      @Override
-      public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-        return session.propose(command, timeout).thenApply(DistantClient.this::explained);
-      }
-
-      @Override
-      public void close() {
-        session.close();
-      }
-    };
+    return unbound.session(ofTimeToLive);
   }
 
   @Override
   public CompletionStage<Outcome> proposeOnce(
       String key, Duration remembered, byte[] command, Duration timeout) {
-    SessionRequest request = SessionRequest.Keyed.of(key, Gate.bounded(remembered), command);
-    return asked(timeout, true, left -> gate.submitOnce(request, left));
+    return unbound.proposeOnce(key, remembered, command, timeout);
+  }
+
+  @Override
+  public long epoch() {
+    return unbound.epoch();
+  }
+
+  @Override
+  public RaftClient inEpoch(long epoch) {
+    return unbound.inEpoch(epoch);
   }
 
   /** Takes nothing more, and ends its sessions when those that wait have their answers. */
@@ -236,5 +226,83 @@ public final class DistantClient implements RaftClient, AutoCloseable {
       sessions.forEach(LocalRaftSession::close);
     }
     end.run();
+  }
+
+  /** One way to use this client: with its sessions or without, and in one epoch or in any. */
+  private final class Access implements RaftClient {
+    private final boolean bySession;
+    private final EpochBinding epoch;
+
+    Access(boolean bySession, EpochBinding epoch) {
+      this.bySession = bySession;
+      this.epoch = epoch;
+    }
+
+    @Override
+    public long epoch() {
+      return epoch == EpochBinding.NONE ? gate.epoch() : epoch.epoch();
+    }
+
+    @Override
+    public RaftClient inEpoch(long other) {
+      return new Access(bySession, new EpochBinding(other));
+    }
+
+    @Override
+    public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+      Objects.requireNonNull(command, "command");
+      Objects.requireNonNull(timeout, "timeout");
+      if (bySession) {
+        return admitted(() -> proposed(command, timeout, epoch));
+      }
+      return asked(timeout, false, left -> gate.submit(command, left, epoch::admits));
+    }
+
+    @Override
+    public CompletionStage<ReadOutcome> read(
+        byte[] query, ReadConsistency consistency, Duration timeout) {
+      Objects.requireNonNull(query, "query");
+      Objects.requireNonNull(consistency, "consistency");
+      return asked(timeout, true, left -> gate.submitRead(query, consistency, left, epoch::admits))
+          .thenApply(
+              outcome ->
+                  ReadAnswer.read(
+                      outcome instanceof Outcome.Indeterminate // a read has no effect
+                          ? new Outcome.TimedOut(timeout)
+                          : outcome));
+    }
+
+    @Override
+    public RaftSession session(Duration ofTimeToLive) {
+      LocalRaftSession session = new LocalRaftSession(system, gate, ofTimeToLive, epoch);
+      return new RaftSession() {
+        @Override
+        public long id() {
+          return session.id();
+        }
+
+        @Override
+        public long epoch() {
+          return session.epoch();
+        }
+
+        @Override
+        public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+          return session.propose(command, timeout).thenApply(DistantClient.this::explained);
+        }
+
+        @Override
+        public void close() {
+          session.close();
+        }
+      };
+    }
+
+    @Override
+    public CompletionStage<Outcome> proposeOnce(
+        String key, Duration remembered, byte[] command, Duration timeout) {
+      SessionRequest request = SessionRequest.Keyed.of(key, Gate.bounded(remembered), command);
+      return asked(timeout, true, left -> gate.submitOnce(request, left, epoch::admits));
+    }
   }
 }

@@ -8,6 +8,9 @@ import java.util.function.Consumer;
 /** A member as clients in other processes see it. Safe to use from any thread. */
 public interface ServedMember {
 
+  /** The epoch of its group. */
+  long epoch();
+
   /** Takes a request in, as one of a client in its own process. */
   CompletionStage<Outcome> submit(ClientMessage.Request request);
 

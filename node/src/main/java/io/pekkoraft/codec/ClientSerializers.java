@@ -44,7 +44,8 @@ final class ClientSerializers {
 
   /**
    * Group; count of the requests; for each how much higher its number is than that of the one
-   * before, what it is, for a read what it has to see, time that is left, command; {@link Traces}.
+   * before, what it is, for a read what it has to see, time that is left, command; {@link Traces};
+   * epoch.
    */
   static final class OfRequests extends MessageSerializer<Requests> {
     @Override
@@ -59,7 +60,8 @@ final class ClientSerializers {
         Fields.writeBytes(output, "command", request.command().array(), Limits.MAX_FRAME_BYTES);
         before = request.id();
       }
-      Traces.write(output, requests.all(), Request::trace);
+      Traces.write(output, requests.all(), Request::trace, requests.epoch() != 0);
+      writeEpoch(output, requests.epoch());
     }
 
     private static void writeKind(Output output, Request request) {
@@ -107,7 +109,7 @@ final class ClientSerializers {
                 one.timeoutNanos(),
                 traces.get(i)));
       }
-      return new Requests(group, requests);
+      return new Requests(group, requests, readEpoch(input));
     }
 
     private static Request readRequest(Input input, long id) {
@@ -197,7 +199,9 @@ final class ClientSerializers {
     }
   }
 
-  /** Term, index, leader's address, reason; count of the members, their addresses; numbers. */
+  /**
+   * Term, index, leader's address, reason; count of the members, their addresses; numbers; epoch.
+   */
   static final class OfView extends MessageSerializer<View> {
     @Override
     void write(Output output, View view) {
@@ -208,6 +212,7 @@ final class ClientSerializers {
       Fields.writeCount(output, "members", view.members().size(), Limits.MAX_MEMBERS);
       view.members().forEach(member -> writeAddress(output, member));
       writeNumbers(output, view.unknown());
+      writeEpoch(output, view.epoch());
     }
 
     @Override
@@ -221,8 +226,20 @@ final class ClientSerializers {
       for (int i = 0; i < count; i++) {
         members.add(readAddress(input));
       }
-      return new View(term, index, leader, reason, members, readNumbers(input));
+      List<Long> unknown = readNumbers(input);
+      return new View(term, index, leader, reason, members, unknown, readEpoch(input));
     }
+  }
+
+  /** The last field of a message, left out if it is 0. */
+  private static void writeEpoch(Output output, long epoch) {
+    if (epoch != 0) {
+      output.writeLong(epoch);
+    }
+  }
+
+  private static long readEpoch(Input input) {
+    return Fields.remaining(input) < Long.BYTES ? 0 : input.readLong();
   }
 
   private static void writeAddress(Output output, String address) {

@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 /**
  * The end of a message about requests, if any of them is traced: the context of each, up to the
- * last one that has one. A field that comes behind it one day needs it there always.
+ * last one that has one.
  */
 final class Traces {
   private static final String WHAT = "trace";
@@ -19,11 +19,19 @@ final class Traces {
   private Traces() {}
 
   static <T> void write(Output output, List<T> requests, Function<T, String> trace) {
+    write(output, requests, trace, false);
+  }
+
+  /**
+   * @param isFollowed by another field, so that the count is written even if it is 0
+   */
+  static <T> void write(
+      Output output, List<T> requests, Function<T, String> trace, boolean isFollowed) {
     int count = requests.size();
     while (count > 0 && trace.apply(requests.get(count - 1)).isEmpty()) {
       count--;
     }
-    if (count > 0) {
+    if (count > 0 || isFollowed) {
       Fields.writeCount(output, WHAT, count, Limits.MAX_ENTRIES);
       for (T request : requests.subList(0, count)) {
         Fields.writeText(output, WHAT, trace.apply(request), RequestTrace.MAX_CONTEXT_BYTES);

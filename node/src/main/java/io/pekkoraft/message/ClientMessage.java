@@ -46,8 +46,18 @@ public sealed interface ClientMessage extends Carried {
     }
   }
 
-  /** The client asks; each request is answered for itself, in {@link Outcomes}. */
-  record Requests(String group, List<Request> all) implements ClientMessage {
+  /**
+   * The client asks; each request is answered for itself, in {@link Outcomes}.
+   *
+   * @param epoch a member of another epoch serves none of them; 0 if the client knows none
+   */
+  record Requests(String group, List<Request> all, long epoch) implements ClientMessage {
+
+    /** For a member of any epoch. */
+    public Requests(String group, List<Request> all) {
+      this(group, all, 0);
+    }
+
     @Override
     public boolean isBulk() {
       return true;
@@ -108,6 +118,7 @@ public sealed interface ClientMessage extends Carried {
    * @param reason why there is none, or why this member takes no part; empty if all is well
    * @param members Artery addresses of all that have a state; in term 0 they may be long gone
    * @param unknown those of the requests named in {@link Look} that are not being worked at
+   * @param epoch of its group; 0 if there is no member, or one of a version that does not say
    */
   record View(
       long term,
@@ -115,6 +126,19 @@ public sealed interface ClientMessage extends Carried {
       String leader,
       String reason,
       List<String> members,
-      List<Long> unknown)
-      implements ClientMessage {}
+      List<Long> unknown,
+      long epoch)
+      implements ClientMessage {
+
+    /** Without an epoch. */
+    public View(
+        long term,
+        long commitIndex,
+        String leader,
+        String reason,
+        List<String> members,
+        List<Long> unknown) {
+      this(term, commitIndex, leader, reason, members, unknown, 0);
+    }
+  }
 }

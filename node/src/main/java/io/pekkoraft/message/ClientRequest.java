@@ -45,6 +45,14 @@ public interface ClientRequest {
     return 0;
   }
 
+  /**
+   * Whether a member of this epoch may serve it. Asked just before it is sent to another process,
+   * which binds a request that waits for its first epoch.
+   */
+  default boolean admitsEpoch(long epoch) {
+    return true;
+  }
+
   /** How long whoever asked still waits, in nanoseconds. */
   default long leftNanos() {
     return Long.MAX_VALUE;

@@ -17,6 +17,9 @@ public final class AskedAgain {
   /** An answer that is not there by then may be lost; each further attempt has twice the time. */
   private static final long FIRST_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** The pause doubles with each refusal, this often: a refusal may cost an entry of the log. */
+  private static final int MOST_DOUBLINGS = 3;
+
   private final ActorSystem<?> system;
   private final TimeAndChance time;
   private final Gate gate;
@@ -31,6 +34,7 @@ public final class AskedAgain {
 
   private volatile Outcome ifOver;
   private boolean endsByItself;
+  private int refusals;
   private long attemptNanos = FIRST_ATTEMPT_NANOS;
   private long attemptEndNanos;
 
@@ -113,7 +117,9 @@ public final class AskedAgain {
             || outcome instanceof Outcome.TimedOut
             || outcome instanceof Outcome.Overloaded;
     Duration pause =
-        outcome instanceof Outcome.Overloaded full ? full.retryAfter() : gate.retryAfter();
+        outcome instanceof Outcome.Overloaded full
+            ? full.retryAfter().multipliedBy(1L << Math.min(refusals++, MOST_DOUBLINGS))
+            : gate.retryAfter();
     if (!mayHelp
         || gate.isClosed()
         || deadlineNanos - time.monotonicNanos() <= pause.toNanos()

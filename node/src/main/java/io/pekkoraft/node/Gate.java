@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ public final class Gate {
 
   private final Duration retryAfter;
   private volatile boolean saysTime;
+  private volatile long epoch;
   private volatile RequestTracer tracer = RequestTracer.NONE;
   private final boolean isDistant;
   private volatile @Nullable Outcome closed;
@@ -120,6 +122,16 @@ public final class Gate {
     return tracer;
   }
 
+  /** The epoch of the members that serve the requests; 0 while it is unknown. */
+  public long epoch() {
+    return epoch;
+  }
+
+  /** Called once for a member's own gate, and at each change for that of a distant client. */
+  public void enterEpoch(long present) {
+    epoch = present;
+  }
+
   /** From now on the leader says with each command how late it is. */
   void sayTime() {
     saysTime = true;
@@ -136,10 +148,25 @@ public final class Gate {
     return submit(command, timeout, onlyInTerm, LogEntry.Kind.COMMAND);
   }
 
+  /**
+   * @param inEpoch {@link ClientRequest#admitsEpoch}
+   */
+  public CompletionStage<Outcome> submit(byte[] command, Duration timeout, LongPredicate inEpoch) {
+    return submit(command, timeout, 0, LogEntry.Kind.COMMAND, null, inEpoch);
+  }
+
   public CompletionStage<Outcome> submitRead(
       byte[] query, ReadConsistency consistency, Duration timeout) {
+    return submitRead(query, consistency, timeout, EpochBinding.NONE::admits);
+  }
+
+  /**
+   * @param inEpoch {@link ClientRequest#admitsEpoch}
+   */
+  public CompletionStage<Outcome> submitRead(
+      byte[] query, ReadConsistency consistency, Duration timeout, LongPredicate inEpoch) {
     Objects.requireNonNull(consistency, "consistency");
-    return submit(query, timeout, 0, LogEntry.Kind.COMMAND, consistency);
+    return submit(query, timeout, 0, LogEntry.Kind.COMMAND, consistency, inEpoch);
   }
 
   /** Asks for a committed command to be skipped. */
@@ -149,7 +176,15 @@ public final class Gate {
 
   /** Asks for what takes effect once, however often it is asked. */
   public CompletionStage<Outcome> submitOnce(SessionRequest request, Duration timeout) {
-    return submit(request.toBytes(), timeout, 0, LogEntry.Kind.SESSION);
+    return submitOnce(request, timeout, EpochBinding.NONE::admits);
+  }
+
+  /**
+   * @param inEpoch {@link ClientRequest#admitsEpoch}
+   */
+  public CompletionStage<Outcome> submitOnce(
+      SessionRequest request, Duration timeout, LongPredicate inEpoch) {
+    return submit(request.toBytes(), timeout, 0, LogEntry.Kind.SESSION, null, inEpoch);
   }
 
   /** Lets in what a client of another process asks. */
@@ -160,6 +195,7 @@ public final class Gate {
         0,
         asked.kind(),
         asked.consistency(),
+        EpochBinding.NONE::admits,
         tracer.heard(part(asked.consistency()), asked.trace()));
   }
 
@@ -193,7 +229,7 @@ public final class Gate {
 
   private CompletionStage<Outcome> submit(
       byte[] command, Duration timeout, long onlyInTerm, LogEntry.Kind kind) {
-    return submit(command, timeout, onlyInTerm, kind, null);
+    return submit(command, timeout, onlyInTerm, kind, null, EpochBinding.NONE::admits);
   }
 
   private CompletionStage<Outcome> submit(
@@ -201,10 +237,11 @@ public final class Gate {
       Duration timeout,
       long onlyInTerm,
       LogEntry.Kind kind,
-      @Nullable ReadConsistency consistency) {
+      @Nullable ReadConsistency consistency,
+      LongPredicate inEpoch) {
     Objects.requireNonNull(command, "command");
     RequestTrace trace = tracer.asked(part(consistency));
-    return submit(command, timeout, onlyInTerm, kind, consistency, trace);
+    return submit(command, timeout, onlyInTerm, kind, consistency, inEpoch, trace);
   }
 
   private static RequestTracer.Part part(@Nullable ReadConsistency consistency) {
@@ -217,6 +254,7 @@ public final class Gate {
       long onlyInTerm,
       LogEntry.Kind kind,
       @Nullable ReadConsistency consistency,
+      LongPredicate inEpoch,
       RequestTrace trace) {
     if (timeout.isZero() || timeout.isNegative()) {
       return refused(new Outcome.TimedOut(timeout), trace);
@@ -239,6 +277,7 @@ public final class Gate {
             onlyInTerm,
             timed ? LogEntry.Kind.SESSION : kind,
             consistency,
+            inEpoch,
             trace);
     if (followed == null && consistency == null && kind != LogEntry.Kind.CONFIGURATION) {
       followed = request;
@@ -402,6 +441,7 @@ public final class Gate {
     private final long onlyInTerm;
     private final LogEntry.Kind kind;
     private final @Nullable ReadConsistency consistency;
+    private final LongPredicate inEpoch;
     private final RequestTrace trace;
     private final AtomicBoolean done = new AtomicBoolean();
     private final AtomicBoolean taken = new AtomicBoolean();
@@ -415,7 +455,9 @@ public final class Gate {
         long onlyInTerm,
         LogEntry.Kind kind,
         @Nullable ReadConsistency consistency,
+        LongPredicate inEpoch,
         RequestTrace trace) {
+      this.inEpoch = inEpoch;
       this.trace = trace;
       this.slot = slot;
       this.consistency = consistency;
@@ -449,6 +491,11 @@ public final class Gate {
     @Override
     public long onlyInTerm() {
       return onlyInTerm;
+    }
+
+    @Override
+    public boolean admitsEpoch(long present) {
+      return inEpoch.test(present);
     }
 
     /**

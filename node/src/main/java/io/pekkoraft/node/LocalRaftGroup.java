@@ -109,8 +109,13 @@ final class LocalRaftGroup implements RaftGroup {
   }
 
   @Override
+  public long epoch() {
+    return gate.epoch();
+  }
+
+  @Override
   public RaftSession session(Duration timeToLive) {
-    return new LocalRaftSession(system, gate, timeToLive);
+    return new LocalRaftSession(system, gate, timeToLive, EpochBinding.NONE);
   }
 
   @Override

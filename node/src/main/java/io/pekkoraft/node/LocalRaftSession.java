@@ -3,12 +3,13 @@ package io.pekkoraft.node;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.layout.SessionRequest;
-import io.pekkoraft.role.SessionTable;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -17,15 +18,20 @@ public final class LocalRaftSession implements RaftSession {
   /** So often in its time to live the group is told that somebody is there. */
   private static final int WORDS = 3;
 
+  private static final Outcome READY = new Outcome.Committed(0, new byte[0]);
+
   private final ActorSystem<?> system;
   private final TimeAndChance time;
   private final Gate gate;
   private final Duration timeToLive;
-  private final TreeSet<Long> unanswered = new TreeSet<>();
-  private long nextNumber = 1;
+  private final EpochBinding ofView;
+  private final SessionWindow window = new SessionWindow();
 
   /** The index of the entry that opened it; 0 if none has. */
   private long id;
+
+  /** The epoch of that entry. */
+  private EpochBinding epoch = EpochBinding.NONE;
 
   private @Nullable CompletableFuture<Outcome> opening;
   private boolean closed;
@@ -33,7 +39,14 @@ public final class LocalRaftSession implements RaftSession {
   /** The group was told that nobody uses it any more. */
   private boolean ended;
 
-  public LocalRaftSession(ActorSystem<?> system, Gate gate, Duration timeToLive) {
+  /** Why the group no longer has this session; null as long as it may. */
+  private volatile @Nullable Outcome over;
+
+  /**
+   * @param ofView the epoch of the client that it belongs to
+   */
+  public LocalRaftSession(
+      ActorSystem<?> system, Gate gate, Duration timeToLive, EpochBinding ofView) {
     if (timeToLive.isNegative() || timeToLive.isZero()) {
       throw new IllegalArgumentException("a session has to live for some time, not " + timeToLive);
     }
@@ -41,11 +54,12 @@ public final class LocalRaftSession implements RaftSession {
     this.time = TimeAndChance.of(system);
     this.gate = gate;
     this.timeToLive = Gate.bounded(timeToLive);
+    this.ofView = ofView;
   }
 
-  /** Whether a command may be proposed now. */
+  /** Whether a command may be proposed now, without waiting for the answer to an earlier one. */
   public synchronized boolean hasRoom() {
-    return !closed && unanswered.size() < SessionTable.MAX_ANSWERS;
+    return !closed && window.hasRoom();
   }
 
   @Override
@@ -54,7 +68,20 @@ public final class LocalRaftSession implements RaftSession {
   }
 
   @Override
+  public synchronized long epoch() {
+    return epoch.epoch();
+  }
+
+  @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    return propose(command, timeout, ofView);
+  }
+
+  /**
+   * @param ofCommand the epoch of the view that proposes the command
+   */
+  public CompletionStage<Outcome> propose(
+      byte[] command, Duration timeout, EpochBinding ofCommand) {
     Objects.requireNonNull(command, "command");
     if (timeout.isZero() || timeout.isNegative()) {
       return CompletableFuture.completedFuture(new Outcome.TimedOut(timeout));
@@ -65,27 +92,32 @@ public final class LocalRaftSession implements RaftSession {
         return CompletableFuture.completedFuture(
             new Outcome.Rejected("this session was closed; open another"));
       }
-      if (unanswered.size() >= SessionTable.MAX_ANSWERS) {
+      if (window.isFull()) {
         return CompletableFuture.completedFuture(new Outcome.Overloaded(gate.retryAfter()));
       }
-      number = nextNumber++;
-      unanswered.add(number);
+      number = window.add();
     }
-    return AskedAgain.until(system, gate, timeout, left -> ask(number, command, left))
+    return AskedAgain.until(system, gate, timeout, left -> ask(number, command, ofCommand, left))
         .whenComplete((outcome, failure) -> answered(number));
   }
 
-  private CompletionStage<Outcome> ask(long number, byte[] command, Duration left) {
-    CompletableFuture<Outcome> opened;
+  private CompletionStage<Outcome> ask(
+      long number, byte[] command, EpochBinding ofCommand, Duration left) {
+    CompletableFuture<Outcome> ready;
     synchronized (this) {
-      if (id != 0) {
-        return gate.submitOnce(
-            new SessionRequest.Command(id, number, firstUnanswered(), command), left);
+      Outcome refusal = over;
+      if (refusal != null) {
+        return CompletableFuture.completedFuture(refusal);
+      } else if (id == 0) {
+        ready = open(left).copy();
+      } else if (window.maySend(number)) {
+        return send(number, command, ofCommand, left);
+      } else {
+        ready = window.turn(number).thenApply(turn -> READY);
       }
-      opened = open(left);
     }
     long askedNanos = time.monotonicNanos();
-    return Deadlines.complete(system, opened.copy(), left, () -> new Outcome.TimedOut(left))
+    return Deadlines.complete(system, ready, left, () -> new Outcome.TimedOut(left))
         .thenCompose(
             gate.tracer()
                 .carried(
@@ -94,6 +126,7 @@ public final class LocalRaftSession implements RaftSession {
                             ? ask(
                                 number,
                                 command,
+                                ofCommand,
                                 left.minusNanos(time.monotonicNanos() - askedNanos))
                             : CompletableFuture.completedFuture(
                                 outcome instanceof Outcome.Indeterminate unknown
@@ -102,34 +135,70 @@ public final class LocalRaftSession implements RaftSession {
                                     : outcome)));
   }
 
+  private CompletionStage<Outcome> send(
+      long number, byte[] command, EpochBinding ofCommand, Duration left) {
+    SessionRequest request =
+        new SessionRequest.Command(id, number, window.firstUnanswered(), command);
+    return gate.submitOnce(request, left, inOwnEpoch().and(ofCommand::admits))
+        .thenApply(
+            outcome -> {
+              if (outcome instanceof Outcome.Overloaded) {
+                synchronized (this) {
+                  window.refused(number);
+                }
+              }
+              return outcome;
+            });
+  }
+
+  /** Ends the session for good when a request of it meets another epoch. */
+  private LongPredicate inOwnEpoch() {
+    EpochBinding own = epoch;
+    return present -> {
+      boolean isOwn = own.admits(present);
+      if (!isOwn) {
+        over = EpochBinding.refusal(present);
+      }
+      return isOwn;
+    };
+  }
+
   /** All that wait for it share one. */
   private CompletableFuture<Outcome> open(Duration timeout) {
     CompletableFuture<Outcome> present = opening;
     if (present == null || present.isDone()) {
+      EpochBinding servedIn = new EpochBinding(gate.isDistant() ? 0 : gate.epoch());
+      LongPredicate inView = ofView::admits;
       present =
-          gate.submitOnce(new SessionRequest.Open(timeToLive.toNanos()), timeout)
-              .thenApply(this::opened)
+          gate.submitOnce(
+                  new SessionRequest.Open(timeToLive.toNanos()),
+                  timeout,
+                  inView.and(servedIn::admits))
+              .thenApply(outcome -> opened(outcome, servedIn))
               .toCompletableFuture();
       opening = present;
     }
     return present;
   }
 
-  private synchronized Outcome opened(Outcome outcome) {
+  private synchronized Outcome opened(Outcome outcome, EpochBinding servedIn) {
     if (outcome instanceof Outcome.Committed committed && id == 0) {
       id = committed.index();
+      epoch = servedIn;
       liveOn();
     }
     return outcome;
   }
 
-  private synchronized void answered(long number) {
-    unanswered.remove(number);
-    endIfOver();
-  }
-
-  private long firstUnanswered() {
-    return unanswered.isEmpty() ? nextNumber : unanswered.first();
+  private void answered(long number) {
+    List<CompletableFuture<Void>> turns;
+    synchronized (this) {
+      turns = window.answered(number);
+      endIfOver();
+    }
+    if (!turns.isEmpty()) { // not on this stack: each of them may end at once, and release the next
+      system.executionContext().execute(() -> turns.forEach(turn -> turn.complete(null)));
+    }
   }
 
   // --- the group is told that somebody is there
@@ -148,15 +217,38 @@ public final class LocalRaftSession implements RaftSession {
     if (ended || gate.isClosed()) {
       return;
     }
-    SessionRequest word = new SessionRequest.KeepAlive(id, firstUnanswered());
     var unused =
-        AskedAgain.until(system, gate, timeToLive, left -> gate.submitOnce(word, left))
+        isOver(timeToLive)
             .thenAccept(
-                outcome -> {
-                  if (!(outcome instanceof Outcome.Rejected)) {
+                isOver -> {
+                  if (!isOver) {
                     liveOn();
                   }
                 });
+  }
+
+  /**
+   * Asks the group whether this session has ended, which keeps it alive if it has not. A command
+   * may be rejected for several reasons, this question for that one only.
+   *
+   * @return completed with false also if there is no answer in time
+   */
+  public synchronized CompletionStage<Boolean> isOver(Duration timeout) {
+    if (over != null || id == 0) {
+      return CompletableFuture.completedFuture(over != null);
+    }
+    SessionRequest word = new SessionRequest.KeepAlive(id, window.firstUnanswered());
+    LongPredicate inEpoch = inOwnEpoch();
+    Function<Outcome, Outcome> noted =
+        outcome -> {
+          if (outcome instanceof Outcome.Rejected) {
+            over = outcome;
+          }
+          return outcome;
+        };
+    return AskedAgain.until(
+            system, gate, timeout, left -> gate.submitOnce(word, left, inEpoch).thenApply(noted))
+        .thenApply(outcome -> over != null);
   }
 
   @Override
@@ -166,10 +258,12 @@ public final class LocalRaftSession implements RaftSession {
   }
 
   private void endIfOver() {
-    if (closed && !ended && unanswered.isEmpty() && id != 0) {
+    if (closed && !ended && window.isEmpty() && id != 0) {
       SessionRequest end = new SessionRequest.Close(id);
+      LongPredicate inEpoch = inOwnEpoch();
       ended = true;
-      var unused = AskedAgain.until(system, gate, timeToLive, left -> gate.submitOnce(end, left));
+      var unused =
+          AskedAgain.until(system, gate, timeToLive, left -> gate.submitOnce(end, left, inEpoch));
     }
   }
 }

@@ -18,6 +18,11 @@ record MemberForClients(Gate gate, ActorRef<NodeCommand> node, AddressBook book)
     implements ServedMember {
 
   @Override
+  public long epoch() {
+    return gate.epoch();
+  }
+
+  @Override
   public CompletionStage<Outcome> submit(ClientMessage.Request request) {
     return gate.submit(request);
   }
@@ -42,7 +47,8 @@ record MemberForClients(Gate gate, ActorRef<NodeCommand> node, AddressBook book)
             .map(member -> address(members, member.id()))
             .filter(address -> !address.isEmpty())
             .toList(),
-        List.of());
+        List.of(),
+        epoch());
   }
 
   private String address(Configuration members, NodeId id) {

@@ -142,6 +142,7 @@ public final class RaftNode {
     Gate gate =
         new Gate(
             settings.maxRequests(), time::monotonicNanos, settings.protocol().heartbeatInterval());
+    gate.enterEpoch(settings.group().incarnation());
     gate.traceBy(tracer(system, settings));
     if (!settings.witness() && settings.stateMachine().usesTime()) {
       gate.sayTime();

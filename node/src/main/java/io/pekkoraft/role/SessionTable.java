@@ -32,9 +32,6 @@ public final class SessionTable {
   /** All sessions with their answers. */
   public static final long MAX_BYTES = 64L << 20;
 
-  private static final String OVER =
-      " is over: it was closed, or not used for its time to live; open another";
-
   private static final long SESSION_BYTES = 256;
   private static final long ANSWER_BYTES = 128;
   private static final byte[] NOTHING = {};
@@ -102,11 +99,6 @@ public final class SessionTable {
 
   private long bytes;
 
-  /** Whether a command was refused since its session is over. */
-  public static boolean isOver(Outcome outcome) {
-    return outcome instanceof Outcome.Rejected refused && refused.reason().endsWith(OVER);
-  }
-
   long bytes() {
     return bytes;
   }
@@ -155,7 +147,10 @@ public final class SessionTable {
                 : ((SessionRequest.Close) request).session();
     Session session = sessions.get(id);
     if (session == null || !session.key.isEmpty()) {
-      return new Outcome.Rejected("session " + id + OVER);
+      return new Outcome.Rejected(
+          "session "
+              + id
+              + " is over: it was closed, or not used for its time to live; open another");
     }
     if (request instanceof SessionRequest.Close) {
       end(session, calls);

@@ -93,12 +93,22 @@ final class ObservedGroup implements RaftGroup {
   }
 
   @Override
+  public long epoch() {
+    return inner.epoch();
+  }
+
+  @Override
   public RaftSession session(Duration timeToLive) {
     RaftSession session = inner.session(timeToLive);
     return new RaftSession() {
       @Override
       public long id() {
         return session.id();
+      }
+
+      @Override
+      public long epoch() {
+        return session.epoch();
       }
 
       @Override

@@ -355,7 +355,7 @@ final class SharedClient {
 
   private CompletionStage<Outcome> proposeOnceOrNever(byte[] command, Duration timeout) {
     return client instanceof DistantClient distant
-        ? distant.proposeWithoutSession(command, timeout)
+        ? distant.withoutSession().propose(command, timeout)
         : client.propose(command, timeout);
   }
 

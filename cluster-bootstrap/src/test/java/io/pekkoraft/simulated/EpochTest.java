@@ -1,0 +1,151 @@
+package io.pekkoraft.simulated;
+
+import static io.pekkoraft.simulated.Tallies.PATIENCE;
+import static io.pekkoraft.simulated.Tallies.bytes;
+import static io.pekkoraft.simulated.Tallies.count;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.message.ClientEnvelope;
+import io.pekkoraft.message.ClientMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Clients outlive their group, whose successor uses the same log indexes again. */
+@ExtendWith(QuietLog.class)
+class EpochTest {
+
+  private static final byte[] ADD = bytes("add");
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final Tallies tallies = new Tallies();
+
+  @AfterEach
+  void end() {
+    tallies.close();
+  }
+
+  private Outcome add(RaftClient client) {
+    return tallies.in("d", () -> client.propose(ADD, PATIENCE));
+  }
+
+  private Outcome add(RaftSession session) {
+    return tallies.in("d", () -> session.propose(ADD, PATIENCE));
+  }
+
+  @Test
+  void a_client_is_not_given_the_answers_of_a_later_session_with_the_same_id() {
+    DistantGroup early = tallies.client();
+    assertThat(count(add(early))).isEqualTo(1);
+    tallies.formAgain();
+
+    DistantGroup late = tallies.client();
+    List<Long> counts = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      counts.add(count(add(late)));
+      counts.add(count(add(early)));
+    }
+
+    assertThat(counts).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
+    assertThat(early.epoch()).isEqualTo(tallies.member("a").epoch()).isNotZero();
+  }
+
+  @Test
+  void a_session_ends_with_its_epoch_and_keeps_its_id() {
+    RaftSession session = tallies.client().session(MINUTE);
+    assertThat(count(add(session))).isEqualTo(1);
+    long id = session.id();
+    long epoch = tallies.member("a").epoch();
+    tallies.formAgain();
+    RaftSession namesake = tallies.client().session(MINUTE);
+    assertThat(count(add(namesake))).isEqualTo(1);
+    assertThat(namesake.id()).isEqualTo(id);
+
+    assertThat(add(session)).isInstanceOf(Outcome.Rejected.class);
+    assertThat(session.id()).isEqualTo(id);
+    assertThat(session.epoch()).isEqualTo(epoch).isNotEqualTo(namesake.epoch());
+
+    tallies.cluster.machine("d").run(session::close);
+    tallies.cluster.elapse(Duration.ofSeconds(1));
+    assertThat(count(add(namesake))).isEqualTo(2);
+  }
+
+  @Test
+  void a_command_that_the_earlier_epoch_may_have_done_is_indeterminate() {
+    DistantGroup client = tallies.client();
+    assertThat(count(add(client))).isEqualTo(1);
+    tallies
+        .cluster
+        .network()
+        .hold(
+            flight ->
+                flight.message() instanceof ClientEnvelope envelope
+                    && envelope.message() instanceof ClientMessage.Outcomes);
+    CompletionStage<Outcome> unanswered =
+        tallies.cluster.on("d", system -> client.propose(ADD, PATIENCE));
+    tallies.cluster.elapse(Duration.ofMillis(100));
+    tallies.cluster.network().dropHeld();
+    tallies.cluster.network().holdNothing();
+
+    tallies.formAgain();
+
+    assertThat(tallies.cluster.await("its end", PATIENCE, unanswered))
+        .isInstanceOf(Outcome.Indeterminate.class);
+    assertThat(count(add(client))).isEqualTo(1);
+  }
+
+  @Test
+  void a_view_is_served_in_its_epoch_only() {
+    DistantGroup client = tallies.client();
+    RaftClient view = client.inEpoch(0);
+    long index = ((Outcome.Committed) add(view)).index();
+    long first = view.epoch();
+    assertThat(first).isEqualTo(tallies.member("b").epoch()).isNotZero();
+
+    tallies.formAgain();
+
+    rejectsAll("d", view, index);
+    rejectsAll("d", client.withoutSession().inEpoch(first), index);
+    rejectsAll("b", tallies.member("b").inEpoch(first), index);
+    assertThat(view.epoch()).isEqualTo(first).isNotEqualTo(client.epoch());
+    assertThat(count(add(client.inEpoch(client.epoch())))).isEqualTo(1);
+    RaftClient local = tallies.member("b").inEpoch(0);
+    assertThat(count(tallies.in("b", () -> local.propose(ADD, PATIENCE)))).isEqualTo(2);
+    assertThat(local.epoch()).isEqualTo(client.epoch());
+  }
+
+  private void rejectsAll(String process, RaftClient view, long index) {
+    assertThat(
+            tallies.in(process, () -> view.read(ADD, ReadConsistency.notBefore(index), PATIENCE)))
+        .isInstanceOfSatisfying(
+            ReadOutcome.Refused.class,
+            refused -> assertThat(refused.why()).isInstanceOf(Outcome.Rejected.class));
+    assertThat(
+            List.of(
+                tallies.in(process, () -> view.propose(ADD, PATIENCE)),
+                tallies.in(process, () -> view.proposeOnce("key", MINUTE, ADD, PATIENCE)),
+                tallies.in(process, () -> view.session(MINUTE).propose(ADD, PATIENCE))))
+        .hasOnlyElementsOfType(Outcome.Rejected.class);
+  }
+
+  @Test
+  void a_client_opens_another_session_when_its_own_has_expired() {
+    DistantGroup client = tallies.client();
+    assertThat(count(add(client))).isEqualTo(1);
+    tallies.cluster.pause("d");
+    tallies.cluster.elapse(MINUTE.plusSeconds(2));
+    tallies.cluster.resume("d");
+
+    assertThat(count(add(client))).isEqualTo(2);
+  }
+}

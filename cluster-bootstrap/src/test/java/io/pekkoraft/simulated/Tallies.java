@@ -1,0 +1,164 @@
+package io.pekkoraft.simulated;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** A group on a, b and c that counts its commands, and a process d without a member. */
+final class Tallies implements AutoCloseable {
+
+  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final List<String> MEMBERS = List.of("a", "b", "c");
+
+  private static final String CONFIG =
+      """
+      include classpath("pekko-raft-application.conf")
+      pekko-raft.direct-completion = on
+      """;
+  private static final String LISTED =
+      """
+      pekko-raft.node.members = [
+        {id = a, host = a, port = 2551},
+        {id = b, host = b, port = 2551},
+        {id = c, host = c, port = 2551}]
+      """;
+
+  final ApplicationCluster cluster;
+
+  /** The id of each effect that was carried out, in any epoch. */
+  final List<String> effects = new ArrayList<>();
+
+  private final Map<String, RaftMember> members = new HashMap<>();
+
+  /** Answers with the count; "large" with 1 MiB. "mail" has an effect. */
+  private final class Tally implements StateMachine {
+    private long count;
+
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      count++;
+      return new String(command, UTF_8).equals("large") ? new byte[1 << 20] : query(command);
+    }
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      if (new String(command, UTF_8).equals("mail")) {
+        context.effect(command);
+      }
+      return apply(context.index(), command);
+    }
+
+    @Override
+    public CompletionStage<?> carryOut(Effect effect) {
+      effects.add(effect.id());
+      return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return bytes(Long.toString(count));
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+      new DataOutputStream(out).writeLong(count);
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+      count = new DataInputStream(in).readLong();
+    }
+  }
+
+  Tallies() {
+    ApplicationTestKit kit =
+        ApplicationTestKit.of(
+                system -> {
+                  String name = system.settings().config().getString("pekko-raft.node.id");
+                  if (MEMBERS.contains(name)) {
+                    members.put(name, PekkoRaft.get(system).start("tally", new Tally()));
+                  }
+                })
+            .processes(4)
+            .config(CONFIG);
+    for (String name : MEMBERS) {
+      kit = kit.config(name, LISTED);
+    }
+    cluster = kit.start();
+    leader();
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+
+  /** The count that a command was answered with. */
+  static long count(Outcome outcome) {
+    if (outcome instanceof Outcome.Committed committed) {
+      return Long.parseLong(new String(committed.result(), UTF_8));
+    }
+    throw new AssertionError("not committed: " + outcome);
+  }
+
+  RaftMember member(String name) {
+    return Objects.requireNonNull(members.get(name));
+  }
+
+  /** Waits until there is one. */
+  String leader() {
+    Supplier<List<String>> leading =
+        () ->
+            MEMBERS.stream()
+                .filter(name -> cluster.isRunning(name) && member(name).leadership() != null)
+                .toList();
+    cluster.await("a leader", PATIENCE, () -> !leading.get().isEmpty());
+    return leading.get().get(0);
+  }
+
+  /** A new client in d. */
+  DistantGroup client() {
+    return cluster.on(
+        "d", system -> DistantGroup.at(system, "tally", "pekko://application@a:2551"));
+  }
+
+  /** Asks in a process, and waits for the answer. */
+  <T> T in(String name, Supplier<CompletionStage<T>> request) {
+    CompletionStage<T> answer = cluster.on(name, system -> request.get());
+    return cluster.await("an answer", PATIENCE.multipliedBy(2), answer);
+  }
+
+  /** The members lose their disks, and form the group a second time; d goes on. */
+  void formAgain() {
+    MEMBERS.forEach(cluster::crash);
+    MEMBERS.forEach(name -> cluster.machine(name).disk().wipe());
+    MEMBERS.forEach(cluster::start);
+    leader();
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

@@ -1,0 +1,52 @@
+package io.pekkoraft.api;
+
+import io.pekkoraft.node.EpochBinding;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A view that is bound to an epoch which its client is not in. It rejects every request. */
+record OtherEpoch(RaftClient client, long epoch) implements RaftClient {
+
+  @Override
+  public RaftClient inEpoch(long other) {
+    return client.inEpoch(other);
+  }
+
+  @Override
+  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    return CompletableFuture.completedFuture(EpochBinding.refusal(client.epoch()));
+  }
+
+  @Override
+  public CompletionStage<ReadOutcome> read(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    return propose(query, timeout).thenApply(ReadOutcome.Refused::new);
+  }
+
+  @Override
+  public CompletionStage<Outcome> proposeOnce(
+      String key, Duration remembered, byte[] command, Duration timeout) {
+    return propose(command, timeout);
+  }
+
+  @Override
+  public RaftSession session(Duration timeToLive) {
+    return new RaftSession() {
+      @Override
+      public long id() {
+        return 0;
+      }
+
+      @Override
+      public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+        return OtherEpoch.this.propose(command, timeout);
+      }
+
+      @Override
+      public void close() {
+        // It was never opened.
+      }
+    };
+  }
+}
