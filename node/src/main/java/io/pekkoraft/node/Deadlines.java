@@ -38,7 +38,8 @@ public final class Deadlines {
    */
   public static <T> CompletableFuture<T> complete(
       ActorSystem<?> system, CompletableFuture<T> future, Duration after, Supplier<T> otherwise) {
-    Duration delay = after.compareTo(LONGEST) < 0 ? after : LONGEST;
+    Duration delay =
+        after.isNegative() ? Duration.ZERO : after.compareTo(LONGEST) < 0 ? after : LONGEST;
     AtTheLatest end = new AtTheLatest(() -> future.complete(otherwise.get()));
     Cancellable timer;
     try {

@@ -3,6 +3,7 @@ package io.pekkoraft.structures;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.node.TimeAndChance;
+import io.pekkoraft.rules.LeaderLease;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,9 @@ final class Life {
   /** Commands that prove it, in its time to live, while there is anything to lose. */
   private static final int PULSES = 4;
 
+  /** The part of the certain time that is relied on; the rest is for telling the holders. */
+  private static final double RELIED_ON = 0.975;
+
   private static final byte[] NOTHING = Layout.command(Command.Update.NOTHING);
 
   private final ActorSystem<?> system;
@@ -27,7 +31,12 @@ final class Life {
   private final Duration timeToLive;
   private final RaftSession session;
 
-  /** What is told when all is lost, by what belongs to the session. */
+  /** For how long a committed command proves the session, by the clock of this process. */
+  private final long proofNanos;
+
+  private final long pauseNanos;
+
+  /** What is told when all is lost, by what belongs to the session. Runs none of a user's code. */
   private final Map<Object, Runnable> belongings = new LinkedHashMap<>();
 
   private long provenUntilNanos;
@@ -41,6 +50,28 @@ final class Life {
     this.session = session;
     this.timeToLive = timeToLive;
     this.provenUntilNanos = time.monotonicNanos();
+    long certainNanos = LeaderLease.durationNanos(timeToLive.toNanos(), driftBound(system));
+    this.proofNanos = (long) (certainNanos * RELIED_ON);
+    this.pauseNanos = Math.min(timeToLive.toNanos() / PULSES, proofNanos / (PULSES - 1));
+  }
+
+  /**
+   * By how much the leader's clock and that of this process may each be off.
+   *
+   * @throws IllegalArgumentException if the setting is out of range
+   */
+  static double driftBound(ActorSystem<?> system) {
+    double bound = system.settings().config().getDouble("pekko-raft.clock-drift-bound");
+    if (!(bound >= 0 && bound < 0.5)) {
+      throw new IllegalArgumentException(
+          "pekko-raft.clock-drift-bound is " + bound + "; it must be at least 0 and below 0.5");
+    }
+    return bound;
+  }
+
+  /** 0 until a command has been answered. */
+  long sessionId() {
+    return session.id();
   }
 
   /** As {@link RaftSession#propose}; what is {@code Rejected} ends it. */
@@ -77,13 +108,18 @@ final class Life {
   }
 
   /**
-   * Clocks may run apart by a tenth; two of them do here, the leader's and that of this process.
+   * A holder that has seen {@code isHeld() == false} has stopped: so a gap in the proof is a loss.
    */
-  private synchronized void prove(long sentNanos) {
-    long until = sentNanos + timeToLive.toNanos() / 5 * 4;
-    if (until - provenUntilNanos > 0) {
-      provenUntilNanos = until;
+  private void prove(long sentNanos) {
+    synchronized (this) {
+      if (belongings.isEmpty() || isProven()) {
+        if (sentNanos + proofNanos - provenUntilNanos > 0) {
+          provenUntilNanos = sentNanos + proofNanos;
+        }
+        return;
+      }
     }
+    end();
   }
 
   boolean isOver() {
@@ -108,8 +144,8 @@ final class Life {
     belongings.put(belonging, lost);
     if (!isWatched) {
       isWatched = true;
-      pulsedNanos = time.monotonicNanos();
-      schedule(timeToLive.dividedBy(PULSES), this::watch);
+      pulsedNanos = provenUntilNanos - proofNanos; // the proof may be old already
+      watchWithin(pulsedNanos + pauseNanos - time.monotonicNanos());
     }
     return true;
   }
@@ -131,7 +167,6 @@ final class Life {
 
   /** Runs as long as there is anything to lose: proves the session anew, and finds its end. */
   private void watch() {
-    long pauseNanos = timeToLive.toNanos() / PULSES;
     long leftNanos;
     boolean isDue;
     synchronized (this) {
@@ -151,7 +186,11 @@ final class Life {
     if (isDue) {
       var unused = propose(NOTHING, Duration.ofNanos(pauseNanos));
     }
-    schedule(Duration.ofNanos(Math.min(leftNanos, pauseNanos)), this::watch);
+    watchWithin(leftNanos);
+  }
+
+  private void watchWithin(long leftNanos) {
+    schedule(Duration.ofNanos(Math.max(0, Math.min(leftNanos, pauseNanos))), this::watch);
   }
 
   private void schedule(Duration after, Runnable what) {

@@ -9,8 +9,9 @@ import org.apache.pekko.Done;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * What belongs to this process until it is released, or the process is cut off for longer than its
- * time to live: a lock, or a key. Safe to use from any thread.
+ * One grant of a lock, a permit or a key. It belongs to this process until it is released, or the
+ * process is cut off for longer than its time to live. A key is also lost when anybody changes or
+ * removes it. Safe to use from any thread.
  */
 @DoNotInherit
 public final class RaftHolding {
@@ -18,8 +19,11 @@ public final class RaftHolding {
   private final Life life;
   private final Command release;
   private final long token;
+
+  /** Completed by a release or a loss, whichever comes first. */
+  private final CompletableFuture<Done> over = new CompletableFuture<>();
+
   private final CompletableFuture<Done> lost = new CompletableFuture<>();
-  private volatile boolean isReleased;
 
   RaftHolding(RaftStructures structures, Life life, Command release, long token) {
     this.structures = structures;
@@ -29,8 +33,29 @@ public final class RaftHolding {
   }
 
   /** With false if it is lost already. */
-  CompletionStage<Boolean> begin(Duration timeout) {
-    return life.keep(this, () -> lost.complete(Done.done()), timeout);
+  CompletionStage<Boolean> begin() {
+    return life.keep(this, this::lose, structures.timeToLive())
+        .thenApply(
+            isKept -> {
+              whenOver(() -> life.remove(this));
+              return isKept;
+            });
+  }
+
+  void lose() {
+    if (over.complete(Done.done())) {
+      lost.complete(Done.done());
+    }
+  }
+
+  /** Releases it for a caller that has not received it, or cannot use it. */
+  void abandon() {
+    var unused = release(structures.timeToLive());
+  }
+
+  /** Runs a task of the library when it is released or lost. */
+  void whenOver(Runnable task) {
+    var unused = over.thenRun(task);
   }
 
   /**
@@ -42,36 +67,42 @@ public final class RaftHolding {
     return token;
   }
 
-  /** True if nobody else can have it at this instant. Reads a clock, and asks nobody. */
+  /**
+   * True if nobody else can have it at this instant. Reads a clock, and asks nobody. Once it is
+   * false, it stays so.
+   */
   public boolean isHeld() {
-    return !isReleased && life.isProven();
+    return !over.isDone() && life.isProven();
   }
 
   /**
    * Completed when it is over otherwise than by {@link #release}: before others can have it, if
-   * this process is given a processor then.
+   * this process is given a processor then. That somebody has changed or removed a key is learned
+   * shortly afterwards. A callback that blocks or throws does not keep others from being told.
    */
   public CompletionStage<Done> lost() {
-    return lost.copy();
+    return lost.isDone() ? lost.copy() : lost.thenApplyAsync(done -> done, structures.callbacks());
   }
 
   /**
    * Gives it back. From the call on {@link #isHeld} is false. If the result is not {@code
-   * Answered}, this goes on by itself until the group has heard of it.
+   * Answered}, this goes on by itself until the group has heard of it. It concerns this grant
+   * alone: a repeated or late release never frees a later one.
    */
   public CompletionStage<TypedOutcome<Done>> release(Duration timeout) {
-    isReleased = true;
-    life.remove(this);
-    return life.propose(Layout.command(release), timeout)
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof Outcome.Rejected) { // the session is over, and so is this
-                return new TypedOutcome.Answered<>(0, Done.done());
-              }
-              if (!(outcome instanceof Outcome.Committed)) {
-                life.giveBack(release);
-              }
-              return RaftStructures.map(structures.result(outcome), answer -> Done.done());
-            });
+    over.complete(Done.done());
+    CompletionStage<TypedOutcome<Done>> released =
+        life.propose(Layout.command(release), timeout)
+            .thenApply(
+                outcome -> {
+                  if (outcome instanceof Outcome.Rejected) { // the session is over, and so is this
+                    return new TypedOutcome.Answered<>(0, Done.done());
+                  }
+                  if (!(outcome instanceof Outcome.Committed)) {
+                    life.giveBack(release);
+                  }
+                  return RaftStructures.map(structures.result(outcome), answer -> Done.done());
+                });
+    return released.toCompletableFuture().copy(); // cancelling the original would skip the retry
   }
 }

@@ -6,7 +6,6 @@ import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.Answer.Status;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.annotation.DoNotInherit;
 
@@ -27,8 +26,16 @@ public final class RaftLock {
     this.permits = permits;
   }
 
+  String name() {
+    return name;
+  }
+
   /**
    * Asks for the lock, and waits until it is free.
+   *
+   * <p>To give up earlier, cancel or complete {@code toCompletableFuture()} of the returned stage,
+   * as {@code orTimeout} does. The request then leaves the queue, and a grant that crosses it is
+   * given back. Stages that are derived from it do not pass a cancellation on.
    *
    * @param timeout how long to wait; what is granted later is given back by itself
    * @return with the lock, or {@code Unanswered}: this process does not have it
@@ -59,11 +66,13 @@ public final class RaftLock {
   }
 
   private final class Acquisition {
+    /** No other request has it, so a release cannot hit another grant or place in the queue. */
     private final String owner = structures.newOwner();
+
     private final Command.Release release = new Command.Release(name, owner, true);
     private final Duration timeout;
     private final Duration queued;
-    private final CompletableFuture<TypedOutcome<RaftHolding>> result = new CompletableFuture<>();
+    private final HoldingRequest request = new HoldingRequest(structures);
 
     /**
      * @param queued how long to wait while others have it
@@ -74,8 +83,8 @@ public final class RaftLock {
     }
 
     CompletionStage<TypedOutcome<RaftHolding>> begin() {
-      structures.complete(
-          result, timeout, () -> new TypedOutcome.Unanswered<>(new Outcome.TimedOut(timeout)));
+      CompletionStage<TypedOutcome<RaftHolding>> stage =
+          request.begin(timeout, () -> new Outcome.TimedOut(timeout));
       var unused =
           structures
               .propose(
@@ -84,26 +93,26 @@ public final class RaftLock {
                       owner,
                       permits,
                       0,
-                      Math.max(0, RaftStructures.nanos(queued)),
+                      RaftStructures.nanos(queued),
                       structures.timeOfDayMicros()),
                   timeout)
               .thenAccept(this::asked);
-      return result.copy();
+      return stage;
     }
 
     private void asked(RaftStructures.Said said) {
       TypedOutcome<Answer> answered = structures.result(said.outcome());
       if (!(answered instanceof TypedOutcome.Answered<Answer> done)) {
         // Also if nobody knows: what is granted is given back.
-        result.complete(new TypedOutcome.Unanswered<>(said.outcome()));
-        giveBackUnlessDone(said.life());
+        request.refuse(((TypedOutcome.Unanswered<Answer>) answered).why());
+        giveBackIfRefused(said.life());
         if (said.outcome() instanceof Outcome.Indeterminate) { // it may be granted only now
-          structures.schedule(structures.timeToLive(), () -> giveBackUnlessDone(said.life()));
+          structures.schedule(structures.timeToLive(), () -> giveBackIfRefused(said.life()));
         }
       } else if (done.answer().status() == Status.HELD) {
         held(said.life(), done);
       } else if (done.answer().status() == Status.FREE) {
-        fail("others have it");
+        request.reject("others have it");
       } else {
         await(said.life(), done);
       }
@@ -113,24 +122,26 @@ public final class RaftLock {
       long session = queued.answer().numbers().get(1);
       Following turn = new Following(() -> look(life, session, queued.index()));
       var unused =
-          life.keep(this, () -> fail("the session ended while it waited"), structures.timeToLive())
+          life.keep(
+                  this,
+                  () -> request.reject("the session ended while it waited"),
+                  structures.timeToLive())
               .thenAccept(
                   isKept -> {
                     if (!isKept) {
-                      fail("the session has ended");
+                      request.reject("the session has ended");
                     }
                     follow(turn, life);
                   });
     }
 
     private void follow(Following turn, Life life) {
-      var unused =
-          result.whenComplete(
-              (any, failure) -> {
-                turn.end();
-                life.remove(this);
-                giveBackUnlessDone(life);
-              });
+      request.whenOver(
+          () -> {
+            turn.end();
+            life.remove(this);
+          });
+      giveBackIfRefused(life);
       structures.follow(turn, Changes.lock(name));
     }
 
@@ -145,40 +156,22 @@ public final class RaftLock {
                 if (done.answer().status() == Status.HELD) {
                   held(life, done);
                 } else if (done.answer().status() == Status.FREE) {
-                  fail("it was no longer in the queue");
+                  request.reject("it was no longer in the queue");
                 }
                 return false;
               });
     }
 
     private void held(Life life, TypedOutcome.Answered<Answer> held) {
-      RaftHolding holding =
-          new RaftHolding(structures, life, release, held.answer().numbers().get(0));
-      var unused =
-          holding
-              .begin(structures.timeToLive())
-              .thenAccept(
-                  isHeld -> {
-                    if (!isHeld) {
-                      fail("the session ended before it was known that the lock is held");
-                      giveBackUnlessDone(life);
-                    } else if (!result.complete(
-                        new TypedOutcome.Answered<>(held.index(), holding))) {
-                      life.remove(holding);
-                      giveBackUnlessDone(life);
-                    }
-                  });
+      request.grant(
+          held.index(),
+          new RaftHolding(structures, life, release, held.answer().numbers().get(0)),
+          new Outcome.Rejected("the session ended before it was known that the lock is held"));
     }
 
-    private void fail(String why) {
-      result.complete(new TypedOutcome.Unanswered<>(new Outcome.Rejected(why)));
-    }
-
-    /** Whoever waits is told at the deadline; the group may grant it later. */
-    private void giveBackUnlessDone(Life life) {
-      if (result.isDone() && !(result.join() instanceof TypedOutcome.Answered<RaftHolding>)) {
-        life.giveBack(release);
-      }
+    /** Leaves the queue; the group may also grant the lock after the caller has stopped waiting. */
+    private void giveBackIfRefused(Life life) {
+      request.whenRefused(() -> life.giveBack(release));
     }
   }
 }

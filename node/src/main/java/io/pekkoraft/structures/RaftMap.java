@@ -1,7 +1,6 @@
 package io.pekkoraft.structures;
 
 import io.pekkoraft.api.Codec;
-import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.structures.Answer.Item;
@@ -115,38 +114,16 @@ public final class RaftMap<V> {
    * cut off for longer than its time to live, or closes its {@link RaftStructures}. So services
    * make themselves known.
    *
-   * @return with what tells if that has happened; its release removes the key
+   * <p>If another process has registered the key, this waits until that one has released or lost
+   * it, and is {@code Rejected} if the timeout is over first. Any other value is replaced. A caller
+   * that cancels the stage gives up, as for {@link RaftLock#acquire}.
+   *
+   * @return with the holding, whose release removes the key. It is also {@linkplain
+   *     RaftHolding#lost lost} when anybody changes or removes the key
    */
   public CompletionStage<TypedOutcome<RaftHolding>> register(
       String key, V value, Duration timeout) {
-    byte[] bytes = values.toBytes(value);
-    Change put = new Change(Change.Kind.PUT, keyOf(key), bytes, 0, 0, true);
-    long deadlineNanos = structures.deadlineNanos(timeout);
-    return structures
-        .propose(new Update(List.of(), List.of(put)), timeout)
-        .thenCompose(said -> registered(key, said, deadlineNanos));
-  }
-
-  private CompletionStage<TypedOutcome<RaftHolding>> registered(
-      String key, RaftStructures.Said said, long deadlineNanos) {
-    long revision = said.outcome() instanceof Outcome.Committed committed ? committed.index() : 0;
-    Condition isMine = new Condition(keyOf(key), Condition.Test.REVISION, revision, NO_BYTES);
-    Change remove = change(Change.Kind.REMOVE, key, NO_BYTES, Duration.ZERO);
-    RaftHolding holding =
-        new RaftHolding(
-            structures, said.life(), new Update(List.of(isMine), List.of(remove)), revision);
-    TypedOutcome<Answer> result = structures.result(said.outcome());
-    if (!(result instanceof TypedOutcome.Answered)) {
-      return CompletableFuture.completedFuture(RaftStructures.map(result, answer -> holding));
-    }
-    return holding
-        .begin(structures.until(deadlineNanos))
-        .thenApply(
-            isHeld ->
-                isHeld
-                    ? RaftStructures.map(result, answer -> holding)
-                    : new TypedOutcome.Unanswered<>(
-                        new Outcome.Indeterminate("the session may be over already")));
+    return new Registration(structures, keyOf(key), values.toBytes(value), timeout).begin();
   }
 
   /**
@@ -236,6 +213,9 @@ public final class RaftMap<V> {
 
   /** Of a time to live that has too many, as many as a command can have: 146 years. */
   private static long nanos(Duration timeToLive) {
+    if (timeToLive.isNegative()) {
+      return -1; // which is refused, however long it was
+    }
     return timeToLive.compareTo(LONGEST) < 0 ? timeToLive.toNanos() : LONGEST.toNanos();
   }
 
@@ -258,7 +238,10 @@ public final class RaftMap<V> {
       this.map = map;
     }
 
-    /** If nobody has changed the key since it was read so, also if it was absent then. */
+    /**
+     * If nobody has changed the key since it was read. For a key that was absent this is {@link
+     * #ifAbsent}: it also holds if the key was put and removed again in between.
+     */
     public Step<V> ifUnchanged(RaftEntry<V> read) {
       return condition(
           read.key(), Condition.Test.REVISION, read.value() == null ? 0 : read.revision(), null);

@@ -6,6 +6,7 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.node.Deadlines;
 import io.pekkoraft.node.Gate;
@@ -13,6 +14,7 @@ import io.pekkoraft.node.TimeAndChance;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,6 +45,7 @@ public final class RaftStructures implements AutoCloseable {
   private final RaftClient client;
   private final Duration timeToLive;
   private final ChangeFeed feed;
+  private final Executor callbacks;
   private final String owner;
   private final AtomicLong owners = new AtomicLong();
   private @Nullable Life life;
@@ -53,11 +56,13 @@ public final class RaftStructures implements AutoCloseable {
     if (timeToLive.isNegative() || timeToLive.isZero()) {
       throw new IllegalArgumentException("a time to live has to be positive, not " + timeToLive);
     }
+    Life.driftBound(system); // so that a wrong setting is not left to the first request
     this.system = system;
     this.time = TimeAndChance.of(system);
     this.client = client;
     this.timeToLive = Gate.bounded(timeToLive);
     this.feed = new ChangeFeed(this, here);
+    this.callbacks = Completions.of(system).executor();
     this.owner = system.address().toString();
   }
 
@@ -110,7 +115,9 @@ public final class RaftStructures implements AutoCloseable {
   /**
    * A semaphore.
    *
-   * @param permits how many can have one at a time; alike for all who use it, else the last counts
+   * @param permits how many can have one at a time; alike for all who use it. While the name has
+   *     holders, a request with another number is {@code Rejected}; in {@linkplain
+   *     Structures#useVersion version} 1 the last number counts
    */
   public RaftLock semaphore(String name, int permits) {
     if (permits < 1) {
@@ -163,6 +170,11 @@ public final class RaftStructures implements AutoCloseable {
     return isClosed;
   }
 
+  /** Runs the application's code, which may block. */
+  Executor callbacks() {
+    return callbacks;
+  }
+
   Duration timeToLive() {
     return timeToLive;
   }
@@ -177,7 +189,9 @@ public final class RaftStructures implements AutoCloseable {
 
   /** Some wait for ever, which has too many nanoseconds. */
   static long nanos(Duration timeout) {
-    return (timeout.compareTo(LONGEST) < 0 ? timeout : LONGEST).toNanos();
+    return timeout.isNegative()
+        ? 0
+        : (timeout.compareTo(LONGEST) < 0 ? timeout : LONGEST).toNanos();
   }
 
   Duration until(long deadlineNanos) {

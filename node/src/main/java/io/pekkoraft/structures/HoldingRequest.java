@@ -1,0 +1,91 @@
+package io.pekkoraft.structures;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.TypedOutcome;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * The caller's side of a request for a lock or a key. The request ends with its outcome, at its
+ * deadline, or when the caller cancels or completes the stage. A holding that does not reach the
+ * caller is released, because nobody else could release it.
+ */
+final class HoldingRequest {
+  private final RaftStructures structures;
+
+  /** Only the library's code depends on this one. */
+  private final CompletableFuture<TypedOutcome<RaftHolding>> outcome = new CompletableFuture<>();
+
+  private final CompletableFuture<TypedOutcome<RaftHolding>> stage = new CompletableFuture<>();
+
+  HoldingRequest(RaftStructures structures) {
+    this.structures = structures;
+  }
+
+  /**
+   * @param atDeadline says how the request has ended if the timeout is over first
+   * @return the stage for the caller: not a copy, which would hide a cancellation
+   */
+  CompletionStage<TypedOutcome<RaftHolding>> begin(Duration timeout, Supplier<Outcome> atDeadline) {
+    structures.complete(outcome, timeout, () -> new TypedOutcome.Unanswered<>(atDeadline.get()));
+    var unused = outcome.thenAcceptAsync(this::deliver, structures.callbacks());
+    var unusedToo = stage.whenComplete((any, failure) -> reject("the caller has stopped waiting"));
+    return stage;
+  }
+
+  private void deliver(TypedOutcome<RaftHolding> result) {
+    if (!stage.complete(result) && result instanceof TypedOutcome.Answered<RaftHolding> granted) {
+      granted.answer().abandon();
+    }
+  }
+
+  /**
+   * Hands a holding over, once it is certain that its session is still alive.
+   *
+   * @param otherwise how the request ends if that cannot be made certain
+   */
+  void grant(long index, RaftHolding holding, Outcome otherwise) {
+    var unused =
+        holding
+            .begin()
+            .thenAccept(
+                isHeld -> {
+                  if (!isHeld) {
+                    refuse(otherwise);
+                  }
+                  if (!outcome.complete(new TypedOutcome.Answered<>(index, holding))) {
+                    holding.abandon();
+                  }
+                });
+  }
+
+  void refuse(Outcome why) {
+    outcome.complete(new TypedOutcome.Unanswered<>(why));
+  }
+
+  void reject(String why) {
+    refuse(new Outcome.Rejected(why));
+  }
+
+  boolean isOver() {
+    return outcome.isDone();
+  }
+
+  /** Runs a task when the request has ended, however it has. */
+  void whenOver(Runnable task) {
+    var unused = outcome.thenRun(task);
+  }
+
+  /** Runs a task when the request has ended without a holding. */
+  void whenRefused(Runnable task) {
+    var unused =
+        outcome.thenAccept(
+            result -> {
+              if (result instanceof TypedOutcome.Unanswered) {
+                task.run();
+              }
+            });
+  }
+}

@@ -1,0 +1,148 @@
+package io.pekkoraft.structures;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.structures.Answer.Status;
+import io.pekkoraft.structures.Command.Change;
+import io.pekkoraft.structures.Command.Condition;
+import io.pekkoraft.structures.Command.Update;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One call of {@link RaftMap#register}. It waits until no other session holds the key, puts it, and
+ * then follows it, so that the holder learns when somebody changes or removes it.
+ */
+final class Registration {
+  private static final byte[] NO_BYTES = {};
+
+  private final RaftStructures structures;
+  private final String key;
+  private final byte[] value;
+  private final HoldingRequest request;
+  private final Duration timeout;
+  private final long deadlineNanos;
+
+  /** Where the key was last found to be taken, and this process's session at that time. */
+  private volatile long takenIndex;
+
+  private volatile long session;
+  private volatile Outcome atDeadline;
+
+  Registration(RaftStructures structures, String key, byte[] value, Duration timeout) {
+    this.structures = structures;
+    this.key = key;
+    this.value = value;
+    this.request = new HoldingRequest(structures);
+    this.timeout = timeout;
+    this.deadlineNanos = structures.deadlineNanos(timeout);
+    this.atDeadline = new Outcome.TimedOut(timeout);
+  }
+
+  CompletionStage<TypedOutcome<RaftHolding>> begin() {
+    var unused =
+        put(0)
+            .thenAccept(
+                isTaken -> {
+                  if (isTaken) {
+                    Following turn = new Following(this::putIfFree);
+                    request.whenOver(turn::end);
+                    structures.follow(turn, key);
+                  }
+                });
+    return request.begin(timeout, () -> atDeadline);
+  }
+
+  /**
+   * Puts the key if it has this revision. The answer is awaited beyond the caller's deadline: a key
+   * that is put too late can only be removed again by its revision.
+   *
+   * @return with true if it has another revision
+   */
+  private CompletionStage<Boolean> put(long revision) {
+    Duration left = structures.until(deadlineNanos);
+    if (left.isZero() || request.isOver()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    atDeadline = new Outcome.Indeterminate("no answer in time; if the key is put, it is removed");
+    Change put = new Change(Change.Kind.PUT, key, value, 0, 0, true);
+    return structures
+        .propose(ifAt(revision, put), left.plus(structures.timeToLive()))
+        .thenApply(this::answered);
+  }
+
+  private boolean answered(RaftStructures.Said said) {
+    TypedOutcome<Answer> result = structures.result(said.outcome());
+    if (!(result instanceof TypedOutcome.Answered<Answer> done)) {
+      request.refuse(((TypedOutcome.Unanswered<Answer>) result).why());
+      return false;
+    }
+    if (done.answer().status() == Status.NOT_MET) {
+      takenIndex = done.index();
+      session = said.life().sessionId();
+      atDeadline = new Outcome.TimedOut(timeout);
+      return true;
+    }
+    hold(said.life(), done.index());
+    return false;
+  }
+
+  /** Completed with whether to look again at once. */
+  private CompletionStage<Boolean> putIfFree() {
+    return look(takenIndex)
+        .thenCompose(
+            looked -> {
+              if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
+                return CompletableFuture.completedFuture(true);
+              }
+              List<Long> numbers = done.answer().numbers(); // an older member names no session
+              long holder = numbers.isEmpty() ? 0 : numbers.get(0);
+              if (holder == 0 || holder == session) {
+                return put(revision(done));
+              }
+              atDeadline =
+                  new Outcome.Rejected(
+                      "another process has registered this key, and has not released it in time");
+              return CompletableFuture.completedFuture(false);
+            });
+  }
+
+  private void hold(Life life, long revision) {
+    Change remove = new Change(Change.Kind.REMOVE, key, NO_BYTES, 0, 0, false);
+    RaftHolding holding = new RaftHolding(structures, life, ifAt(revision, remove), revision);
+    Following guard = new Following(() -> loseIfChanged(holding));
+    holding.whenOver(guard::end);
+    request.grant(revision, holding, new Outcome.Indeterminate("the session may be over already"));
+    structures.follow(guard, key);
+  }
+
+  /** Completed with whether to look again at once. */
+  private CompletionStage<Boolean> loseIfChanged(RaftHolding holding) {
+    return look(holding.token())
+        .thenApply(
+            looked -> {
+              if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
+                return true;
+              }
+              if (revision(done) != holding.token()) {
+                holding.lose();
+              }
+              return false;
+            });
+  }
+
+  private CompletionStage<TypedOutcome<Answer>> look(long notBefore) {
+    return structures.look(new Query(Query.Kind.ENTRY, key, "", 0), notBefore);
+  }
+
+  private static long revision(TypedOutcome.Answered<Answer> entry) {
+    return entry.answer().items().get(0).revision();
+  }
+
+  private Update ifAt(long revision, Change change) {
+    return new Update(
+        List.of(new Condition(key, Condition.Test.REVISION, revision, NO_BYTES)), List.of(change));
+  }
+}

@@ -1,0 +1,109 @@
+package io.pekkoraft.structures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Callbacks of holders that block, on real threads, since virtual time has only one. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BlockedCallbacksTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  /** The setting must make no difference here. */
+  private final ActorTestKit kit =
+      ActorTestKit.create(
+          ConfigFactory.parseString("pekko-raft.direct-completion = on")
+              .withFallback(ConfigFactory.load()));
+
+  private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+
+  /** A group that applies each command at once, and its only session. */
+  private static final class Group implements RaftClient {
+    final Log log = new Log();
+    final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    volatile boolean hasEndedTheSession;
+
+    @Override
+    public synchronized CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+      if (hasEndedTheSession) {
+        return CompletableFuture.completedFuture(new Outcome.Rejected("the session is over"));
+      }
+      byte[] answer = log.apply(1, command);
+      return CompletableFuture.completedFuture(new Outcome.Committed(log.index(), answer));
+    }
+
+    @Override
+    public synchronized CompletionStage<ReadOutcome> read(
+        byte[] query, ReadConsistency consistency, Duration timeout) {
+      return CompletableFuture.completedFuture(
+          new ReadOutcome.Answered(log.index(), log.structures.query(query)));
+    }
+
+    @Override
+    public RaftSession session(Duration timeToLive) {
+      return new RaftSession() {
+        @Override
+        public long id() {
+          return 1;
+        }
+
+        @Override
+        public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+          return Group.this.propose(command, timeout);
+        }
+
+        @Override
+        public void close() {
+          closed.complete(true);
+        }
+      };
+    }
+  }
+
+  @AfterAll
+  void stop() {
+    unblocked.complete(true);
+    kit.shutdownTestKit();
+  }
+
+  private CompletableFuture<Boolean> blockWhenLost(RaftHolding holding) {
+    CompletableFuture<Boolean> told = new CompletableFuture<>();
+    var unused =
+        holding
+            .lost()
+            .thenRun(
+                () -> {
+                  told.complete(true);
+                  unblocked.join();
+                });
+    return told;
+  }
+
+  @Test
+  void holders_that_block_keep_neither_others_from_being_told_nor_the_session_open() {
+    Group group = new Group();
+    RaftStructures structures = RaftStructures.of(kit.system(), group, Duration.ofMinutes(10));
+    RaftHolding first = structures.lock("a").acquire(LIMIT).toCompletableFuture().join().answer();
+    RaftHolding second = structures.lock("b").acquire(LIMIT).toCompletableFuture().join().answer();
+    List<CompletableFuture<Boolean>> told =
+        List.of(blockWhenLost(first), blockWhenLost(first), blockWhenLost(second));
+
+    group.hasEndedTheSession = true;
+    var unused = CompletableFuture.runAsync(() -> structures.counter("c").add(1, LIMIT));
+    told.forEach(one -> assertThat(one).succeedsWithin(LIMIT));
+    assertThat(group.closed).succeedsWithin(LIMIT);
+  }
+}
