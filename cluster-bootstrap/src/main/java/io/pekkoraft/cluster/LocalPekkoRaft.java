@@ -99,6 +99,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     OwnAddress address = OwnAddress.of(system);
     address.requireConfigured(configuration);
     requireRemoting(system, configuration);
+    CoordinatorLeaseCheck.warn(config);
     DataDirectory data = open(system, configuration);
     if (data != null) {
       releaseAtTheEnd(system, data);

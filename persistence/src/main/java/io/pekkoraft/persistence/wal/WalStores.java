@@ -52,6 +52,8 @@ public final class WalStores implements Extension {
   private WalStores(ExtendedActorSystem system) {
     this.system = system;
     system.registerOnTermination(this::closeAll);
+    DefaultJournalCheck.warn(
+        system.settings().config(), system.provider().getDefaultAddress().hasGlobalScope());
   }
 
   /** The extension of an actor system. */

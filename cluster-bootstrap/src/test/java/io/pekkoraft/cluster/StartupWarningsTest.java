@@ -1,0 +1,116 @@
+package io.pekkoraft.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.bootstrap.Page;
+import io.pekkoraft.persistence.wal.WalStores;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** Settings that work until the first failover are warned of when the process starts. */
+class StartupWarningsTest {
+  private static final String DEFAULT_JOURNAL =
+      "pekko.persistence.journal.plugin = \"pekko-raft.persistence.journal\"\n";
+  private static final String COORDINATOR_LEASE =
+      "pekko.cluster.sharding.coordinator-singleton.use-lease";
+
+  private final Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft");
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+  @TempDir Path temp;
+
+  @BeforeEach
+  void listen() {
+    log.start();
+    logger.addAppender(log);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(log);
+  }
+
+  @Test
+  void the_local_journal_as_the_default_of_a_distributed_application_is_warned_of() {
+    start(DEFAULT_JOURNAL);
+    assertThat(warnings("pekko.persistence.journal.plugin"))
+        .singleElement()
+        .asString()
+        .contains("not replicated");
+  }
+
+  @Test
+  void the_local_journal_as_the_default_of_a_single_process_is_not_warned_of() {
+    String settings = DEFAULT_JOURNAL + "pekko.actor.provider = local";
+    ActorTestKit kit = ActorTestKit.create(ConfigFactory.load(ConfigFactory.parseString(settings)));
+    try {
+      WalStores.get(Adapter.toClassic(kit.system()));
+    } finally {
+      kit.shutdownTestKit();
+    }
+    assertThat(warnings("pekko.persistence.journal.plugin")).isEmpty();
+  }
+
+  @Test
+  void a_lease_that_the_sharding_coordinator_inherits_is_warned_of() {
+    start(coordinatorLease("pekko.cluster.singleton.use-lease = \"pekko-raft.lease\""));
+    assertThat(warnings(COORDINATOR_LEASE)).singleElement().asString().contains("shard region");
+  }
+
+  @Test
+  void the_documented_settings_give_the_sharding_coordinator_no_lease_and_cause_no_warning()
+      throws IOException {
+    String documented =
+        Page.of("docs/singleton.md").blocks("hocon").stream()
+            .filter(block -> block.contains("use-lease"))
+            .findFirst()
+            .orElseThrow();
+    ClusterShardingSettings sharding =
+        ClusterShardingSettings.create(load(documented).getConfig("pekko.cluster.sharding"));
+    assertThat(sharding.leaseSettings().isDefined()).as("shards have leases").isTrue();
+    assertThat(sharding.coordinatorSingletonSettings().leaseSettings().isDefined()).isFalse();
+
+    start(coordinatorLease(documented));
+    assertThat(warnings(COORDINATOR_LEASE)).isEmpty();
+    assertThat(warnings("pekko.persistence.journal.plugin")).isEmpty();
+  }
+
+  /** As an {@code application.conf} is loaded: Pekko's own substitutions see its values. */
+  private static Config load(String application) {
+    return ConfigFactory.load(ConfigFactory.parseString(application));
+  }
+
+  private static String coordinatorLease(String application) {
+    return "%s = \"%s\""
+        .formatted(COORDINATOR_LEASE, load(application).getString(COORDINATOR_LEASE));
+  }
+
+  private void start(String settings) {
+    try (Systems systems = new Systems(temp, "a")) {
+      PekkoRaft.get(systems.start("a", settings));
+    }
+  }
+
+  private List<String> warnings(String setting) {
+    return log.list.stream()
+        .filter(event -> event.getLevel().equals(Level.WARN))
+        .map(ILoggingEvent::getFormattedMessage)
+        .filter(message -> message.contains(setting))
+        .toList();
+  }
+}
