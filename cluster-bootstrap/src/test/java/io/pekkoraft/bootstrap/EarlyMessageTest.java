@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.cluster.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +41,7 @@ class EarlyMessageTest {
   @Test
   void a_message_that_came_too_early_does_not_cost_those_after_it()
       throws IOException, InterruptedException {
-    List<Integer> free = freePorts();
+    List<Integer> free = FreePorts.take(2);
     int portOfA = free.get(0);
     int port = free.get(1);
     ActorSystem<Void> sender = start("a", portOfA, port);
@@ -100,14 +99,5 @@ class EarlyMessageTest {
           queue.add(message);
           return Behaviors.same();
         });
-  }
-
-  /** Two that differ. */
-  private static List<Integer> freePorts() throws IOException {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (ServerSocket one = new ServerSocket(0, 1, loopback);
-        ServerSocket other = new ServerSocket(0, 1, loopback)) {
-      return List.of(one.getLocalPort(), other.getLocalPort());
-    }
   }
 }

@@ -6,10 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.OperatorException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -50,19 +49,16 @@ class PoisonedNodeTest {
   }
 
   private ServerConfiguration configuration() throws IOException {
-    try (ServerSocket peers = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket http = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      String members = "a@127.0.0.1:" + peers.getLocalPort() + "/" + http.getLocalPort();
-      return ConfigurationLoader.load(
-          null,
-          Map.of(
-              "PEKKO_RAFT_NODE_ID",
-              "a",
-              "PEKKO_RAFT_DATA_DIR",
-              temp.resolve("data").toString(),
-              "PEKKO_RAFT_MEMBERS",
-              members));
-    }
+    String members = "a@127.0.0.1:" + FreePorts.take() + "/" + FreePorts.take();
+    return ConfigurationLoader.load(
+        null,
+        Map.of(
+            "PEKKO_RAFT_NODE_ID",
+            "a",
+            "PEKKO_RAFT_DATA_DIR",
+            temp.resolve("data").toString(),
+            "PEKKO_RAFT_MEMBERS",
+            members));
   }
 
   @Test

@@ -1,8 +1,7 @@
 package io.pekkoraft.failover;
 
+import io.pekkoraft.cluster.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,15 +55,9 @@ public final class SingletonNodes implements AutoCloseable {
 
   /** Addresses for all nodes on the loopback interface, at ports that were free. */
   public static Map<String, String> loopback() throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
     Map<String, String> members = new LinkedHashMap<>();
     for (String id : IDS) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.add(socket);
-      members.put(id, "127.0.0.1:" + socket.getLocalPort());
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
+      members.put(id, "127.0.0.1:" + FreePorts.take());
     }
     return members;
   }

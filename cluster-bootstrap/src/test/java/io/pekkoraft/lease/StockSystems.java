@@ -2,9 +2,7 @@ package io.pekkoraft.lease;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.pekkoraft.cluster.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +80,7 @@ final class StockSystems implements AutoCloseable {
    */
   static StockSystems start(int count, Path directory, String application) {
     StockSystems started = new StockSystems();
-    List<Integer> ports = freePorts(count);
+    List<Integer> ports = FreePorts.take(count);
     for (int i = 0; i < count; i++) {
       Config config =
           ConfigFactory.parseString(own(i, ports, directory))
@@ -230,22 +228,6 @@ final class StockSystems implements AutoCloseable {
     systems.forEach(ActorSystem::terminate);
     for (ActorSystem<Void> system : systems) {
       system.getWhenTerminated().toCompletableFuture().join();
-    }
-  }
-
-  private static List<Integer> freePorts(int count) {
-    List<ServerSocket> sockets = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      }
-      List<Integer> ports = sockets.stream().map(ServerSocket::getLocalPort).toList();
-      for (ServerSocket socket : sockets) {
-        socket.close();
-      }
-      return ports;
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

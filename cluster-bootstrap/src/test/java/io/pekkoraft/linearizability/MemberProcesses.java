@@ -2,12 +2,11 @@ package io.pekkoraft.linearizability;
 
 import io.pekkoraft.bootstrap.Main;
 import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.torture.Namespaces;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +62,7 @@ public final class MemberProcesses implements AutoCloseable {
     this.directory = directory;
     this.network = network;
     this.processes = new ChildProcess[ids.size()];
-    List<Integer> free = freePorts(2 * ids.size());
+    List<Integer> free = FreePorts.take(2 * ids.size());
     for (int i = 0; i < ids.size(); i++) {
       hosts.add(network == null ? LOOPBACK : Namespaces.hostName(ids.get(i)));
       httpHosts.add(network == null ? LOOPBACK : network.hostForClients(ids.get(i)));
@@ -73,20 +72,6 @@ public final class MemberProcesses implements AutoCloseable {
     for (int i = 0; i < ids.size(); i++) {
       Files.writeString(configuration(i), configurationOf(i));
     }
-  }
-
-  private static List<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    List<Integer> ports = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.add(socket);
-      ports.add(socket.getLocalPort());
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
-    }
-    return ports;
   }
 
   private String configurationOf(int node) {
