@@ -23,14 +23,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
@@ -42,31 +44,28 @@ import org.apache.pekko.annotation.ApiMayChange;
  */
 @ApiMayChange
 public final class BackedUpGroups {
-  /** Of the files that are taken of a directory. */
-  static final String SUFFIX = ".backup";
-
   /** By name. */
-  private final Map<String, Backup> groups;
+  private final Map<String, StoredBackup> groups;
 
-  private record Backup(Path file, BackupHeader header) {}
-
-  private BackedUpGroups(Map<String, Backup> groups) {
+  private BackedUpGroups(Map<String, StoredBackup> groups) {
     this.groups = groups;
   }
 
   /**
    * Reads and verifies backups.
    *
-   * @param paths files, one for each group; or directories, of which for each group the newest file
-   *     is taken that is whole
+   * @param paths files, one for each group; or directories, of which for each group the whole file
+   *     with the most entries is taken
    * @param unusable told why a file of a directory was passed over
-   * @throws OperatorException if a file cannot be used, or there is none
+   * @throws OperatorException if a file cannot be used, there is none, or a directory has backups
+   *     of several groups of one name
    */
   public static BackedUpGroups of(List<Path> paths, Consumer<String> unusable) throws IOException {
-    Map<String, Backup> groups = new TreeMap<>();
+    Map<String, StoredBackup> groups = new TreeMap<>();
     for (Path path : paths) {
-      for (Backup backup : Files.isDirectory(path) ? newest(path, unusable) : List.of(read(path))) {
-        Backup other = groups.put(backup.header().group().group(), backup);
+      for (StoredBackup backup :
+          Files.isDirectory(path) ? newest(path, unusable) : List.of(read(path))) {
+        StoredBackup other = groups.put(backup.header().group().group(), backup);
         if (other != null) {
           throw OperatorException.refused(
               "%s and %s are of the same group: name one of them"
@@ -79,58 +78,100 @@ public final class BackedUpGroups {
     if (clusters.size() != 1) {
       throw OperatorException.refused(
           clusters.isEmpty()
-              ? "there is no whole backup (*" + SUFFIX + ") in " + paths
+              ? "there is no whole backup (*" + StoredBackup.SUFFIX + ") in " + paths
               : "these are backups of several clusters: " + clusters);
     }
     return new BackedUpGroups(groups);
   }
 
-  private static Backup read(Path file) {
+  private static StoredBackup read(Path file) {
     try {
-      return new Backup(file, BackupFile.verify(file));
+      return new StoredBackup(file, BackupFile.verify(file));
     } catch (IOException damaged) {
       throw OperatorException.refused(String.valueOf(damaged.getMessage()));
     }
   }
 
-  /** Of each group. */
-  private static List<Backup> newest(Path directory, Consumer<String> unusable) throws IOException {
-    List<Backup> all = new ArrayList<>();
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.filter(one -> one.toString().endsWith(SUFFIX)).sorted().toList()) {
-        try {
-          all.add(new Backup(file, BackupFile.header(file)));
-        } catch (IOException damaged) {
-          unusable.accept(
-              Files.isDirectory(file)
-                  ? file + " is a directory"
-                  : String.valueOf(damaged.getMessage()));
-        }
+  /** Returns the fullest whole backup of each group. */
+  private static List<StoredBackup> newest(Path directory, Consumer<String> unusable)
+      throws IOException {
+    Map<String, List<StoredBackup>> groups =
+        StoredBackup.in(directory, name -> true, unusable).stream()
+            .collect(
+                Collectors.groupingBy(
+                    one -> one.group().group(), TreeMap::new, Collectors.toList()));
+    List<StoredBackup> newest = new ArrayList<>();
+    for (List<StoredBackup> ofName : groups.values()) {
+      List<StoredBackup> candidates = ofLatestIncarnation(directory, ofName, unusable);
+      Optional<StoredBackup> whole = firstWhole(candidates, unusable);
+      if (whole.isEmpty() && candidates.size() < ofName.size()) {
+        throw OperatorException.refused(
+            "no backup of %s in %s is whole. To go back to an earlier incarnation, name its file"
+                .formatted(candidates.get(0).group(), directory));
+      }
+      whole.ifPresent(newest::add);
+    }
+    return newest;
+  }
+
+  private static Optional<StoredBackup> firstWhole(
+      List<StoredBackup> backups, Consumer<String> unusable) {
+    for (StoredBackup backup : backups) {
+      try {
+        return Optional.of(read(backup.file()));
+      } catch (OperatorException damaged) {
+        unusable.accept(damaged.getMessage());
       }
     }
-    all.sort(
-        Comparator.comparing((Backup one) -> one.header().time())
-            .thenComparing(one -> one.header().last().index())
-            .thenComparing(Backup::file)
-            .reversed());
-    Map<String, Backup> newest = new TreeMap<>();
-    for (Backup backup : all) {
-      String group = backup.header().group().group();
-      if (!newest.containsKey(group)) {
-        try {
-          newest.put(group, read(backup.file()));
-        } catch (OperatorException damaged) {
-          unusable.accept(damaged.getMessage());
-        }
+    return Optional.empty();
+  }
+
+  /**
+   * Backups of several incarnations are accepted only if one of them replaced all the others, and
+   * none of those was backed up after it.
+   *
+   * @param ofName the backups of all groups of one name, the fullest first
+   */
+  private static List<StoredBackup> ofLatestIncarnation(
+      Path directory, List<StoredBackup> ofName, Consumer<String> unusable) {
+    Collection<List<StoredBackup>> incarnations =
+        ofName.stream()
+            .collect(
+                Collectors.groupingBy(StoredBackup::group, LinkedHashMap::new, Collectors.toList()))
+            .values();
+    for (List<StoredBackup> latest : incarnations) {
+      List<List<StoredBackup>> others =
+          incarnations.stream().filter(one -> !one.equals(latest)).toList();
+      if (others.stream().allMatch(other -> precedes(other, latest))) {
+        others.forEach(
+            other ->
+                unusable.accept(
+                    "the backups from before a restore or recovery, of which the fullest is "
+                        + other.get(0)));
+        return latest;
       }
     }
-    return List.copyOf(newest.values());
+    throw OperatorException.refused(
+        directory
+            + " has backups of different groups of one name, for example because an empty group"
+            + " was formed after all disks were lost. Name the files that you mean, or move the"
+            + " others away. The fullest of each: "
+            + incarnations.stream().map(one -> one.get(0)).toList());
+  }
+
+  private static boolean precedes(List<StoredBackup> earlier, List<StoredBackup> later) {
+    return earlier.get(0).group().isReplacedBy(later.get(0).group())
+        && !Collections.max(times(earlier)).isAfter(Collections.min(times(later)));
+  }
+
+  private static List<Instant> times(List<StoredBackup> backups) {
+    return backups.stream().map(one -> one.header().time()).toList();
   }
 
   /** What there is of each group, line by line. */
   public List<String> describe() throws IOException {
     List<String> lines = new ArrayList<>();
-    for (Backup backup : groups.values()) {
+    for (StoredBackup backup : groups.values()) {
       BackupHeader header = backup.header();
       int version;
       try (InputStream state = BackupFile.openState(backup.file())) {
@@ -231,7 +272,7 @@ public final class BackedUpGroups {
   private void writeGroups(
       DataDirectory data, OfflineLog log, List<GroupIdentity> replaced, Instant time)
       throws IOException {
-    for (Backup backup : groups.values()) {
+    for (StoredBackup backup : groups.values()) {
       GroupIdentity before = backup.header().group();
       GroupDirectory directory = data.group(before.group());
       NodeState state = state(directory, backup);
@@ -257,7 +298,7 @@ public final class BackedUpGroups {
                     : one);
   }
 
-  private static NodeState state(GroupDirectory directory, Backup backup) throws IOException {
+  private static NodeState state(GroupDirectory directory, StoredBackup backup) throws IOException {
     BackupHeader header = backup.header();
     Configuration alone =
         new Configuration(

@@ -3,6 +3,7 @@ package io.pekkoraft.cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.node.Off;
 import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.persistence.snapshot.BackupFile;
@@ -22,11 +23,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Backs up the groups that this process leads, as {@code pekko-raft.backup} says. When the last
  * backup was made is what the names in the directory say: so a leader goes on from there, whoever
- * led before.
+ * led before. Only backups of the same incarnation of a group are ever deleted.
  */
 final class BackupSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
@@ -45,8 +47,12 @@ final class BackupSchedule {
   private static final Duration MOST_BETWEEN_LOOKS = Duration.ofMinutes(1);
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+  private static final String ENDING = "-\\d{8}T\\d{6}Z" + Pattern.quote(StoredBackup.SUFFIX);
+  private static final Pattern SCHEDULED = Pattern.compile(".+" + ENDING);
 
   private final Settings settings;
+  private final Executor mayBlock;
+  private final Map<String, String> told = new ConcurrentHashMap<>();
   private final Supplier<? extends Map<String, ? extends RaftGroup>> groups;
   private final Listener listener;
   private final LongSupplier timeOfDayMicros;
@@ -59,7 +65,8 @@ final class BackupSchedule {
   interface Listener {
 
     /**
-     * @param reason why the backup that is due here was not written; empty if none has failed
+     * @param reason why the backup that is due here was not written, or what is wrong with the
+     *     directory; empty if all is well
      */
     void troubled(String group, String reason);
   }
@@ -69,12 +76,12 @@ final class BackupSchedule {
    *
    * @param every zero: never
    */
-  record Settings(String cluster, Duration every, Path directory, int keep) {
+  record Settings(Duration every, Path directory, int keep) {
 
     /**
      * @throws OperatorException naming the key that is wrong
      */
-    static Settings of(String cluster, Config config) {
+    static Settings of(Config config) {
       try {
         Duration every = Off.or(Config::getDuration, config, ROOT + "every");
         String directory = config.getString(ROOT + "directory");
@@ -89,8 +96,7 @@ final class BackupSchedule {
         if (keep < 1) {
           throw OperatorException.configuration(ROOT + "keep must be 1 or more.");
         }
-        return new Settings(
-            cluster, every == null ? Duration.ZERO : every, Path.of(directory), keep);
+        return new Settings(every == null ? Duration.ZERO : every, Path.of(directory), keep);
       } catch (ConfigException wrong) {
         throw OperatorException.configuration("configuration: " + wrong.getMessage());
       }
@@ -104,7 +110,9 @@ final class BackupSchedule {
       Settings settings,
       Supplier<? extends Map<String, ? extends RaftGroup>> groups,
       Listener listener,
-      LongSupplier timeOfDayMicros) {
+      LongSupplier timeOfDayMicros,
+      Executor mayBlock) {
+    this.mayBlock = mayBlock;
     this.settings = settings;
     this.groups = groups;
     this.listener = listener;
@@ -120,20 +128,16 @@ final class BackupSchedule {
     if (settings.every().isZero()) {
       return;
     }
+    var mayBlock = system.dispatchers().lookup(DispatcherSelector.blocking());
     BackupSchedule schedule =
-        new BackupSchedule(settings, groups, listener, TimeAndChance.of(system)::timeOfDayMicros);
+        new BackupSchedule(
+            settings, groups, listener, TimeAndChance.of(system)::timeOfDayMicros, mayBlock);
     Duration between = betweenLooks(settings);
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(
-            between,
-            between,
-            schedule::look,
-            system.dispatchers().lookup(DispatcherSelector.blocking()));
+    system.scheduler().scheduleWithFixedDelay(between, between, schedule::look, mayBlock);
   }
 
   /**
-   * Begins the backups that are due. Blocks.
+   * Begins the backups that are due.
    *
    * @return completed when they are done, or have failed
    */
@@ -147,8 +151,10 @@ final class BackupSchedule {
                 listener.troubled(name, "");
               } else if (!isPaused(name) && underWay.add(name)) {
                 begun.add(
-                    backUp(name, group)
-                        .handle((done, failure) -> ended(name, failure))
+                    group
+                        .status()
+                        .thenComposeAsync(status -> backUp(status.group(), group), mayBlock)
+                        .handle((warning, failure) -> ended(name, warning, failure))
                         .toCompletableFuture());
               }
             });
@@ -185,10 +191,13 @@ final class BackupSchedule {
     return tenth.compareTo(MOST_BETWEEN_LOOKS) < 0 ? tenth : MOST_BETWEEN_LOOKS;
   }
 
-  private boolean ended(String group, @Nullable Throwable failure) {
-    String reason = "";
+  private boolean ended(String group, @Nullable String warning, @Nullable Throwable failure) {
+    String reason = warning == null ? "" : warning;
     if (failure != null) {
       reason = "no backup was written to " + settings.directory() + ": " + text(failure);
+    }
+    String before = told.put(group, reason);
+    if (failure != null || (!reason.isEmpty() && !reason.equals(before))) {
       LOG.warn("{}: {}", group, reason);
     }
     listener.troubled(group, reason);
@@ -200,81 +209,110 @@ final class BackupSchedule {
     return String.valueOf((cause == null ? failure : cause).getMessage());
   }
 
-  private CompletionStage<?> backUp(String name, RaftGroup group) {
+  /** Completes with a warning about the directory, which may be empty. */
+  private CompletionStage<String> backUp(GroupIdentity identity, RaftGroup group) {
+    String name = identity.group();
     try {
       Instant now = Instant.EPOCH.plus(timeOfDayMicros.getAsLong(), ChronoUnit.MICROS);
       Path file = file(name, now);
       Path before = file(name, now.minus(settings.every()));
-      List<Path> present = files(name);
-      requireOwn(present);
+      List<StoredBackup> present = backups(name);
+      String warning = checkOthers(identity, present);
       boolean isThere =
-          present.stream().anyMatch(one -> one.compareTo(before) > 0 && one.compareTo(file) <= 0);
+          own(identity, present).stream()
+              .anyMatch(one -> one.compareTo(before) > 0 && one.compareTo(file) <= 0);
       if (isThere) {
-        return CompletableFuture.completedFuture(null);
+        return CompletableFuture.completedFuture(warning);
       }
       BackupFile.deleteUnfinished(settings.directory(), names(name));
       return group
           .backup(file, settings.every())
           .whenComplete((index, failure) -> tried(name, failure == null))
-          .thenAccept(
+          .thenApplyAsync(
               index -> {
                 LOG.info("{}: {} has all up to entry {}", name, file, index);
-                deleteOld(name);
-              });
+                deleteOld(identity);
+                return warning;
+              },
+              mayBlock);
     } catch (IOException failed) {
       return CompletableFuture.failedFuture(failed);
     }
   }
 
-  /** Two clusters in one directory would delete, and restore, each other's backups. */
-  private void requireOwn(List<Path> backups) throws IOException {
-    for (int i = backups.size() - 1; i >= 0; i--) {
-      String cluster;
-      try {
-        cluster = BackupFile.header(backups.get(i)).group().cluster();
-      } catch (IOException unreadable) {
-        continue; // the one before says whose they are
+  /**
+   * A group writes only beside its own backups and those of the groups that it has replaced. Beside
+   * any others its backups could be mistaken for theirs.
+   *
+   * @return a warning if there are backups of a replaced group, else an empty string
+   * @throws IOException if there are backups of another group
+   */
+  private String checkOthers(GroupIdentity own, List<StoredBackup> present) throws IOException {
+    String warning = "";
+    for (StoredBackup backup : present) {
+      GroupIdentity other = backup.group();
+      if (!other.cluster().equals(own.cluster())) {
+        throw new IOException(
+            "it has the backups of the cluster '%s': give '%s' another %sdirectory"
+                .formatted(other.cluster(), own.cluster(), ROOT));
       }
-      if (cluster.equals(settings.cluster())) {
-        return;
+      if (!other.equals(own) && !other.isReplacedBy(own)) {
+        throw new IOException(
+            "it has backups of another group of this name, such as %s; this group is %s. If this one was formed or started by mistake, stop it and restore them. Otherwise move them to another directory"
+                .formatted(backup, own));
       }
-      throw new IOException(
-          "it has the backups of the cluster '%s': give '%s' another %sdirectory"
-              .formatted(cluster, settings.cluster(), ROOT));
+      if (!other.equals(own) && warning.isEmpty()) {
+        warning =
+            "%s has backups from before a restore or recovery, such as %s. They are never deleted: move them to another directory"
+                .formatted(settings.directory(), backup);
+      }
     }
+    return warning;
   }
 
   /** Their order is that of the times. */
   private Path file(String group, Instant time) {
-    return settings.directory().resolve(group + "-" + TIME.format(time) + BackedUpGroups.SUFFIX);
+    return settings.directory().resolve(group + "-" + TIME.format(time) + StoredBackup.SUFFIX);
   }
 
   /** Of the files of a group, as a regular expression. */
   private static String names(String group) {
-    return Pattern.quote(group) + "-\\d{8}T\\d{6}Z" + Pattern.quote(BackedUpGroups.SUFFIX);
+    return Pattern.quote(group) + ENDING;
   }
 
-  /** Those of a group that were written by a schedule, the newest last. */
-  private List<Path> files(String group) throws IOException {
-    Pattern ofGroup = Pattern.compile(names(group));
-    try (Stream<Path> files = Files.list(settings.directory())) {
-      return files
-          .filter(file -> ofGroup.matcher(file.getFileName().toString()).matches())
-          .sorted()
+  /** Returns the backups of all groups of this name, those made by hand too, the fullest first. */
+  private List<StoredBackup> backups(String group) throws IOException {
+    Predicate<String> ofGroup = Pattern.compile(names(group)).asMatchPredicate();
+    try {
+      return StoredBackup.in(
+              settings.directory(),
+              name -> ofGroup.test(name) || !SCHEDULED.matcher(name).matches(),
+              why -> LOG.debug("{}: passed over: {}", group, why))
+          .stream()
+          .filter(backup -> backup.group().group().equals(group))
           .toList();
     } catch (NoSuchFileException missing) {
       throw new IOException("there is no such directory: create or mount it");
     }
   }
 
-  private void deleteOld(String group) {
+  /** Returns the files that a schedule has written of this very incarnation, in the same order. */
+  private static List<Path> own(GroupIdentity identity, List<StoredBackup> backups) {
+    return backups.stream()
+        .filter(backup -> backup.group().equals(identity))
+        .map(StoredBackup::file)
+        .filter(file -> SCHEDULED.matcher(String.valueOf(file.getFileName())).matches())
+        .toList();
+  }
+
+  private void deleteOld(GroupIdentity identity) {
     try {
-      List<Path> present = files(group);
-      for (Path old : present.subList(0, Math.max(0, present.size() - settings.keep()))) {
+      List<Path> present = own(identity, backups(identity.group()));
+      for (Path old : present.subList(Math.min(settings.keep(), present.size()), present.size())) {
         Files.deleteIfExists(old);
       }
     } catch (IOException failed) {
-      LOG.warn("{}: an old backup stays: {}", group, failed.toString());
+      LOG.warn("{}: an old backup stays: {}", identity.group(), failed.toString());
     }
   }
 }

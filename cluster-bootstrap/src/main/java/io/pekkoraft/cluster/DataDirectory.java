@@ -11,6 +11,7 @@ import io.pekkoraft.persistence.file.StorageProvider;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -143,6 +144,32 @@ final class DataDirectory implements AutoCloseable {
       return found;
     } catch (IOException failed) {
       throw refuse(path, "cannot be used: " + failed);
+    }
+  }
+
+  /**
+   * Returns the names of the groups of which this directory has had a member. Blocks.
+   *
+   * @throws OperatorException if it cannot be used
+   */
+  synchronized List<String> groups() {
+    try {
+      List<String> held = new ArrayList<>();
+      for (String directory : provider.directories(path)) {
+        String name = directory.startsWith(GROUP) ? directory.substring(GROUP.length()) : "";
+        if (!name.isEmpty() && (incarnations.containsKey(name) || wasStarted(directory))) {
+          held.add(name);
+        }
+      }
+      return held;
+    } catch (IOException failed) {
+      throw refuse(path, "cannot be used: " + failed);
+    }
+  }
+
+  private boolean wasStarted(String directory) throws IOException {
+    try (Storage part = provider.open(path.resolve(directory))) {
+      return part.list().contains(GroupDirectory.STARTED);
     }
   }
 

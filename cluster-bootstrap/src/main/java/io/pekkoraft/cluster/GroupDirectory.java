@@ -8,7 +8,7 @@ import java.nio.file.Path;
 
 /** What a data directory holds for one group alone; its log is in the journal of all groups. */
 final class GroupDirectory {
-  private static final String STARTED = "STARTED";
+  static final String STARTED = "STARTED";
   private static final String RETURNED = "RETURNED";
   static final String SNAPSHOTS = "snapshots";
 

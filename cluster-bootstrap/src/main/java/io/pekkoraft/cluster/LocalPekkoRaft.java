@@ -55,6 +55,9 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   /** Null in a client. */
   private final @Nullable DataDirectory data;
 
+  /** Null in a client, which is ready without any group. */
+  private final @Nullable AwaitedGroups awaited;
+
   private final Map<String, LocalMember> groups = new ConcurrentHashMap<>();
   private boolean stopping;
   private String secondSelf = "";
@@ -66,6 +69,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
       OwnAddress address,
       @Nullable DataDirectory data) {
     this.data = data;
+    this.awaited =
+        data == null ? null : new AwaitedGroups(data.groups(), system.settings().config());
     AddressBook book = new AddressBook(address.known(configuration, data));
     @Nullable ActorRef<AddressActor.Command> addresses =
         configuration.addresses().from() == From.CONFIGURATION
@@ -95,7 +100,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   static LocalPekkoRaft create(ActorSystem<?> system) {
     Config config = system.settings().config();
     NodeConfiguration configuration = NodeConfiguration.of(config);
-    BackupSchedule.Settings backups = BackupSchedule.Settings.of(configuration.cluster(), config);
+    BackupSchedule.Settings backups = BackupSchedule.Settings.of(config);
     OwnAddress address = OwnAddress.of(system);
     address.requireConfigured(configuration);
     requireRemoting(system, configuration);
@@ -358,12 +363,31 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
   @Override
   public CompletionStage<RaftHealth> health() {
-    CompletionStage<RaftHealth> all = CompletableFuture.completedFuture(RaftHealth.GOOD);
+    CompletionStage<RaftHealth> all = CompletableFuture.completedFuture(healthOfStart());
     for (LocalMember member : groups.values()) {
       String name = member.identity().group();
       all = all.thenCombine(member.status(), (others, own) -> others.and(health(name, own)));
     }
     return all;
+  }
+
+  /**
+   * The application may use the coordination group only once it is ready, so that group is started
+   * here when it is the last one missing. By then the application has bound its metrics.
+   */
+  private RaftHealth healthOfStart() {
+    if (awaited == null) {
+      return RaftHealth.GOOD;
+    }
+    List<String> coordination = List.of(here.configuration().coordinationGroup());
+    if (awaited.missing(groups.keySet()).equals(coordination)) {
+      try {
+        session();
+      } catch (OperatorException | IllegalStateException cannotStart) {
+        return new RaftHealth(true, false, String.valueOf(cannotStart.getMessage()));
+      }
+    }
+    return awaited.health(groups.keySet());
   }
 
   private static RaftHealth health(String group, RaftStatus status) {

@@ -87,7 +87,12 @@ public abstract class PekkoRaft implements Extension {
   /** The member of a group that was started here. */
   public abstract Optional<RaftMember> group(String name);
 
-  /** How all members of this process are, together. */
+  /**
+   * Returns the health of all members of this process together. A process that is listed as a
+   * member is not ready until it has started a group, and every group that its data directory holds
+   * and {@code pekko-raft.node.optional-groups} does not name. If only the coordination group is
+   * missing, this call starts it.
+   */
   public CompletionStage<RaftHealth> health() {
     return CompletableFuture.completedFuture(RaftHealth.GOOD);
   }

@@ -179,11 +179,11 @@ class BackupTest {
       Systems.await("it leads", () -> a.leadership() != null);
       BackupSchedule schedule =
           new BackupSchedule(
-              new BackupSchedule.Settings(
-                  status(a).group().cluster(), Duration.ofHours(1), backups, 2),
+              new BackupSchedule.Settings(Duration.ofHours(1), backups, 2),
               () -> Map.of("counter", a),
               (group, reason) -> {},
-              micros::get);
+              micros::get,
+              Runnable::run);
       Files.createFile(backups.resolve("counter-20241003T000000Z.backup.17.part"));
       List<Path> written = new ArrayList<>();
       for (int i = 0; i < 6; i++) {
@@ -210,8 +210,13 @@ class BackupTest {
 
       List<Path> own = files(backups);
       Systems.await("it leads", () -> trial.leadership() != null);
-      var same = new BackupSchedule.Settings("trial", Duration.ofHours(1), backups, 2);
-      new BackupSchedule(same, () -> Map.of("counter", trial), (group, reason) -> {}, micros::get)
+      var same = new BackupSchedule.Settings(Duration.ofHours(1), backups, 2);
+      new BackupSchedule(
+              same,
+              () -> Map.of("counter", trial),
+              (group, reason) -> {},
+              micros::get,
+              Runnable::run)
           .look()
           .toCompletableFuture()
           .join();
@@ -257,16 +262,87 @@ class BackupTest {
                   getClass().getClassLoader(), new Class<?>[] {RaftGroup.class}, fullDisk);
       BackupSchedule schedule =
           new BackupSchedule(
-              new BackupSchedule.Settings("shop", Duration.ofMinutes(10), backups, 2),
+              new BackupSchedule.Settings(Duration.ofMinutes(10), backups, 2),
               () -> Map.of("counter", failing),
               (group, reason) -> assertThat(reason).contains("No space left"),
-              () -> TimeUnit.MINUTES.toMicros(minutes.get()));
+              () -> TimeUnit.MINUTES.toMicros(minutes.get()),
+              Runnable::run);
       for (; minutes.get() < 40; minutes.incrementAndGet()) {
         schedule.look().toCompletableFuture().join();
       }
     }
     assertThat(left).doesNotExist();
     assertThat(tried).containsExactly(0L, 1L, 3L, 7L, 15L, 25L, 35L);
+  }
+
+  /** Lets a schedule that keeps two backups look once an hour, and returns what it said last. */
+  private static String schedule(RaftGroup group, Path backups, int firstHour, int lastHour) {
+    Systems.await("it leads", () -> group.leadership() != null);
+    AtomicLong hours = new AtomicLong(firstHour);
+    List<String> said = new ArrayList<>();
+    BackupSchedule schedule =
+        new BackupSchedule(
+            new BackupSchedule.Settings(Duration.ofHours(1), backups, 2),
+            () -> Map.of("counter", group),
+            (name, reason) -> said.add(reason),
+            () -> TimeUnit.HOURS.toMicros(hours.get()),
+            Runnable::run);
+    for (; hours.get() <= lastHour; hours.incrementAndGet()) {
+      schedule.look().toCompletableFuture().join();
+    }
+    return said.get(said.size() - 1);
+  }
+
+  @Test
+  void a_group_that_was_formed_again_leaves_the_backups_of_the_lost_one_alone() throws Exception {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    try (Systems systems = new Systems(directory, "a")) {
+      RaftGroup lost = start(systems, "a", "");
+      Systems.count(lost, "order 1");
+      assertThat(schedule(lost, backups, 1, 2)).isEmpty();
+      List<Path> good = files(backups);
+      systems.kill("a");
+      Files.move(systems.data("a"), directory.resolve("lost"));
+
+      RaftGroup empty = start(systems, "a", "");
+      assertThat(schedule(empty, backups, 3, 5))
+          .contains("no backup was written", "another group of this name", "stop it and restore");
+      assertThat(files(backups)).isEqualTo(good);
+
+      empty.backup(backups.resolve("by-hand.backup"), TIMEOUT).toCompletableFuture().join();
+      assertThat(restore(1, backups, "--into", directory.resolve("b"), "--id", "b"))
+          .contains("different groups of one name", "Name the files", "by-hand.backup")
+          .contains(good.get(1).toString());
+    }
+  }
+
+  @Test
+  void a_group_restored_from_an_older_backup_keeps_the_later_backups_of_its_predecessor()
+      throws Exception {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    try (Systems systems = new Systems(directory, "a")) {
+      RaftGroup first = start(systems, "a", "");
+      schedule(first, backups, 1, 1);
+      Systems.count(first, "order 1");
+      schedule(first, backups, 2, 2);
+      List<Path> before = files(backups);
+      systems.kill("a");
+      restore(0, before.get(0), "--into", systems.data("a"), "--id", "a", "--replace");
+
+      assertThat(schedule(start(systems, "a", ""), backups, 3, 6))
+          .contains("backups from before a restore or recovery", "never deleted");
+      List<Path> all = files(backups);
+      assertThat(all).hasSize(4).containsAll(before);
+      assertThat(restore(0, backups, "--into", directory.resolve("b"), "--id", "b"))
+          .contains("passed over: the backups from before", "bytes: " + all.get(3));
+
+      // The operator goes back to the first group, whose backups the later ones would outrank.
+      systems.kill("a");
+      Files.move(systems.data("a"), directory.resolve("restored"));
+      Files.move(directory.resolve("a.kept-1"), systems.data("a"));
+      assertThat(schedule(start(systems, "a", ""), backups, 7, 9)).contains("no backup was");
+      assertThat(files(backups)).isEqualTo(all);
+    }
   }
 
   private Path backup() throws IOException {
@@ -375,13 +451,12 @@ class BackupTest {
   @Test
   void a_schedule_that_cannot_be_kept_is_refused_at_the_start() throws IOException {
     String wanted = Page.of("docs/operations/backup.md").blocks("hocon").get(0);
-    assertThat(BackupSchedule.Settings.of("shop", ConfigFactory.parseString(wanted)).every())
+    assertThat(BackupSchedule.Settings.of(ConfigFactory.parseString(wanted)).every())
         .isEqualTo(Duration.ofHours(1));
     for (String wrong : List.of("every = 1 s", "every = 1 ms, directory = x", "keep = 0")) {
       assertThatThrownBy(
               () ->
                   BackupSchedule.Settings.of(
-                      "shop",
                       ConfigFactory.parseString("pekko-raft.backup { " + wrong + " }")
                           .withFallback(ConfigFactory.defaultReference())))
           .isInstanceOf(OperatorException.class)

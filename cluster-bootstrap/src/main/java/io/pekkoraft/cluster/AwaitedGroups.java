@@ -1,0 +1,54 @@
+package io.pekkoraft.cluster;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.pekkoraft.api.RaftHealth;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The groups that a member's process has to start before it is ready. Otherwise a rolling restart
+ * would stop the next process while the members of this one are not running yet.
+ */
+final class AwaitedGroups {
+  private static final String OPTIONAL = "pekko-raft.node.optional-groups";
+
+  private final List<String> awaited;
+
+  /**
+   * @param held the groups that had a member in the data directory when the process started
+   * @throws OperatorException if the setting is not a list of names
+   */
+  AwaitedGroups(List<String> held, Config config) {
+    try {
+      List<String> optional = config.getStringList(OPTIONAL);
+      this.awaited = held.stream().filter(name -> !optional.contains(name)).sorted().toList();
+    } catch (ConfigException wrong) {
+      throw OperatorException.configuration("configuration: " + wrong.getMessage());
+    }
+  }
+
+  /** Returns the groups that are still to be started. */
+  List<String> missing(Set<String> started) {
+    return awaited.stream().filter(name -> !started.contains(name)).toList();
+  }
+
+  /** Returns the health of the process, apart from that of the members that it has started. */
+  RaftHealth health(Set<String> started) {
+    List<String> missing = missing(started);
+    if (!missing.isEmpty()) {
+      return notReady(
+          "the data directory holds the groups %s, which this process has not started yet. If the application no longer starts a group, or only on demand, list it in %s"
+              .formatted(missing, OPTIONAL));
+    }
+    return started.isEmpty()
+        ? notReady(
+            "this process is listed as a member and has not started a group yet. If it uses only"
+                + " singletons or leases, set pekko-raft.coordination.start = at-once")
+        : RaftHealth.GOOD;
+  }
+
+  private static RaftHealth notReady(String reason) {
+    return new RaftHealth(true, false, reason);
+  }
+}
