@@ -2,10 +2,13 @@ package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageFile;
 import io.pekkoraft.testkit.fullstack.SimulatedDirectory.Call;
 import io.pekkoraft.testkit.fullstack.SimulatedDirectory.Change;
 import io.pekkoraft.testkit.fullstack.SimulatedDirectory.Guard;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
@@ -101,6 +105,30 @@ public final class Disk {
   /** The power of the machine goes in the middle of its {@code more}-th next call. */
   public void losePowerAfter(int more) {
     powerGoesAt = calls + more;
+  }
+
+  /**
+   * Flips a bit in each batch of the oldest file of the log, also while a process runs. A member
+   * finds out when it reads one of them again.
+   */
+  public void damageOldestSegment() {
+    DiskDamage.flipInOldestSegment(this);
+  }
+
+  /** Flips a bit of a file that may be in use. */
+  void flip(String path, String file, int at) throws IOException {
+    version++;
+    spoiled = true;
+    Storage files = Objects.requireNonNull(directories.get(path)).opened(path, Guard.NONE);
+    if (files.list().contains(file)) {
+      try (StorageFile open = files.open(file)) {
+        byte[] one = new byte[1];
+        open.read(at, one, 0, 1);
+        one[0] ^= 1;
+        open.write(at, one, 0, 1);
+        open.flush();
+      }
+    }
   }
 
   /** All orders are undone. What was not written stays so. */
@@ -234,6 +262,37 @@ public final class Disk {
   /** All files of a disk as they were once. */
   public static final class Copy {
     private final Map<String, Map<String, byte[]>> directories = new TreeMap<>();
+
+    /**
+     * Reads real files, such as a tool has written them.
+     *
+     * @param root the real directory that stands for the root of the disk
+     */
+    public static Copy readFrom(Path root) throws IOException {
+      Copy copy = new Copy();
+      try (Stream<Path> all = Files.walk(root)) {
+        for (Path file : all.filter(Files::isRegularFile).toList()) {
+          copy.directories
+              .computeIfAbsent("/" + root.relativize(file.getParent()), any -> new TreeMap<>())
+              .put(String.valueOf(file.getFileName()), Files.readAllBytes(file));
+        }
+      }
+      return copy;
+    }
+
+    /**
+     * Writes real files, for a tool that works on data directories.
+     *
+     * @param root the real directory that stands for the root of the disk
+     */
+    public void writeTo(Path root) throws IOException {
+      for (var directory : directories.entrySet()) {
+        Path real = Path.of(root.toString(), directory.getKey());
+        for (var file : directory.getValue().entrySet()) {
+          Files.write(Files.createDirectories(real).resolve(file.getKey()), file.getValue());
+        }
+      }
+    }
   }
 
   /** A backup: what is on the disk for sure now. */

@@ -79,6 +79,22 @@ final class DiskDamage {
     }
   }
 
+  /** Damages the last byte of each batch in the oldest file of the log. */
+  static void flipInOldestSegment(Disk disk) {
+    try {
+      List<Target> batches = new ArrayList<>();
+      LogInspection.of(disk.durable(FullStackMember.JOURNAL))
+          .visit(new Batches(batches, Integer.MAX_VALUE));
+      for (Target batch : batches) {
+        if (batch.file().equals(batches.get(0).file())) {
+          disk.flip(batch.path(), batch.file(), batch.to() - 1);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private @Nullable String strike() throws IOException {
     Place place = Place.values()[random.nextInt(Place.values().length)];
     Target target = target(place);

@@ -176,7 +176,7 @@ public final class Machine {
     world.fault(name, "starts");
     SplittableRandom chance = random.split();
     Wires wires = fresh.wires();
-    Config config = world.configurations().of(overrides);
+    Config config = world.configurations().of(overrides, world.classLoader());
     ActorSystemSetup all =
         setup
             .withSetup(

@@ -18,10 +18,11 @@ final class VirtualConfigurations {
 
   /**
    * @param overrides what comes before {@code reference.conf} and {@code application.conf}
+   * @param loader finds those files
    */
-  Config of(Config overrides) {
+  Config of(Config overrides, ClassLoader loader) {
     return made.computeIfAbsent(
-        overrides, given -> onVirtualTime(given.withFallback(ConfigFactory.load())));
+        overrides, given -> onVirtualTime(given.withFallback(ConfigFactory.load(loader))));
   }
 
   private static Config onVirtualTime(Config config) {

@@ -166,6 +166,13 @@ public final class VirtualWorld {
     time.after(nanos, what);
   }
 
+  /**
+   * For code that runs in a process: it blocks for so long, and everything else goes on meanwhile.
+   */
+  public void work(Duration duration) {
+    Life.current().takeTime(duration.toNanos());
+  }
+
   /** How many mailbox runs, tasks, timers and arrivals there were. */
   public long steps() {
     return time.steps();

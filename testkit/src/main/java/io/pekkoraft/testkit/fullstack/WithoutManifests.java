@@ -17,6 +17,13 @@ final class WithoutManifests extends ClassLoader {
     registerAsParallelCapable();
   }
 
+  /**
+   * Shared by worlds, because Typesafe Config parses all {@code reference.conf} files again
+   * whenever it is asked with another class loader than the last time.
+   */
+  private static final ClassLoader USUAL =
+      new WithoutManifests(WithoutManifests.class.getClassLoader());
+
   private WithoutManifests(ClassLoader parent) {
     super(parent);
   }
@@ -24,8 +31,7 @@ final class WithoutManifests extends ClassLoader {
   /** Loads what the present thread would load. */
   static ClassLoader ofThread() {
     ClassLoader present = Thread.currentThread().getContextClassLoader();
-    return new WithoutManifests(
-        present == null ? WithoutManifests.class.getClassLoader() : present);
+    return present == null || present == USUAL.getParent() ? USUAL : new WithoutManifests(present);
   }
 
   @Override
