@@ -45,7 +45,7 @@ final class ConfigurationReader {
 
   static NodeConfiguration read(Config all) {
     try {
-      UnknownKeys.refuse(ROOT, all, packaged());
+      UnknownKeys.refuse(ROOT, all, Packaged.REFERENCE);
       return new ConfigurationReader(all).read();
     } catch (ConfigException e) {
       throw OperatorException.configuration("configuration: " + e.getMessage());
@@ -53,8 +53,9 @@ final class ConfigurationReader {
   }
 
   /** Of the library's own class loader: the thread that comes first may have another one. */
-  private static Config packaged() {
-    return ConfigFactory.defaultReference(ConfigurationReader.class.getClassLoader());
+  private static final class Packaged {
+    static final Config REFERENCE =
+        ConfigFactory.defaultReference(ConfigurationReader.class.getClassLoader());
   }
 
   private NodeConfiguration read() {
