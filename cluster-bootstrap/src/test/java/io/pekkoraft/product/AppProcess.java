@@ -1,0 +1,212 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftGroupSetup;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.structures.RaftStructures;
+import io.pekkoraft.structures.Structures;
+import io.pekkoraft.testkit.fullstack.Machine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/** One process of the application, from its start to its end, as the workloads use it. */
+final class AppProcess {
+  /** Of sessions, and so of locks and ephemeral keys. */
+  static final Duration TIME_TO_LIVE = Duration.ofSeconds(3);
+
+  private static final int TICK_MILLIS = 200;
+
+  final Node node;
+  final ActorSystem<?> system;
+
+  /** Its own member of the ledger's group, or a remote client. */
+  final RaftClient client;
+
+  /** Unused in a client and in a witness. */
+  final Ledger ledger;
+
+  /** A full disk may fail a member until its process restarts. */
+  boolean hadFullDisk;
+
+  private final Run run;
+  private final Machine machine;
+  private final @Nullable RaftStructures structures;
+  private final List<Pending> pending = new ArrayList<>();
+
+  /** When the newest successful request of each kind began. */
+  private final Map<String, Long> served = new TreeMap<>();
+
+  /** Counts only the time in which the process ran. */
+  private long ranMillis;
+
+  private boolean isEnding;
+
+  private record Pending(String what, long overdueMillis, CompletableFuture<?> answer) {}
+
+  /** Does what the application's {@code main} does. */
+  AppProcess(Run run, Node node, ActorSystem<?> system) {
+    this.run = run;
+    this.node = node;
+    this.machine = node.machine;
+    this.system = system;
+    ledger =
+        run.mix.has(Mix.Feature.DURABLE_STATE)
+            ? new StoredLedger(run, node)
+            : new Ledger(run, node);
+    client = connect(Group.LEDGER, ledger);
+    structures = run.mix.groups.contains(Group.STRUCTURES) ? startStructures() : null;
+    every(TICK_MILLIS, this::tick, false);
+  }
+
+  private RaftClient connect(Group group, StateMachine stateMachine) {
+    if (node.kind == Node.Kind.CLIENT) {
+      return DistantGroup.find(system, group.id);
+    }
+    return PekkoRaft.get(system)
+        .start(
+            RaftGroupSetup.of(group.id, stateMachine)
+                .onFailure(why -> run.story.tell(node + " reports: " + why.getMessage())));
+  }
+
+  private RaftStructures startStructures() {
+    Structures here = new Structures();
+    RaftClient group = connect(Group.STRUCTURES, BoundedAnswers.of(run, here));
+    return node.kind == Node.Kind.CLIENT
+        ? RaftStructures.of(system, group, TIME_TO_LIVE)
+        : RaftStructures.of(system, group, here, TIME_TO_LIVE);
+  }
+
+  RaftStructures structures() {
+    return Objects.requireNonNull(structures, "this mix has no structures");
+  }
+
+  RaftMember member(Group group) {
+    return PekkoRaft.get(system).group(group.id).orElseThrow();
+  }
+
+  boolean isAlive() {
+    return !isEnding && machine.isRunning() && machine.system() == system;
+  }
+
+  /** As an application does before it terminates its actor system. */
+  void stopWorkloads() {
+    isEnding = true;
+  }
+
+  // --- timers
+
+  /** Runs a task in this process: later if the process is paused, and never if it has ended. */
+  void after(long millis, Runnable task) {
+    run.world.schedule(
+        millis * 1_000_000,
+        () -> {
+          if (isAlive()) {
+            machine.run(task);
+          }
+        });
+  }
+
+  /** Repeats a task, with random pauses of this average length. */
+  void every(int millis, Runnable task) {
+    every(millis, task, true);
+  }
+
+  private void every(int millis, Runnable task, boolean varies) {
+    after(
+        varies ? run.random.nextInt(1, 2 * millis) : millis,
+        () -> {
+          task.run();
+          every(millis, task, varies);
+        });
+  }
+
+  private void tick() {
+    ranMillis += TICK_MILLIS;
+    pending.removeIf(request -> request.answer.isDone());
+    for (Pending request : pending) {
+      run.require(
+          ranMillis < request.overdueMillis,
+          Invariant.DEADLINES,
+          () -> request.what + " at " + node + " has not ended");
+    }
+  }
+
+  // --- requests
+
+  /** Handles the answer of a request, which has to come in time and without an exception. */
+  <T> void request(String what, Duration timeout, CompletionStage<T> answer, Consumer<T> handler) {
+    long overdue = ranMillis + timeout.toMillis() * 11 / 10 + 1_000;
+    pending.add(new Pending(what, overdue, answer.toCompletableFuture()));
+    then(answer, handler);
+  }
+
+  /** Handles the result of a stage. No exception is swallowed. */
+  <T> void then(CompletionStage<T> stage, Consumer<T> handler) {
+    var unused =
+        stage
+            .thenAccept(
+                result -> {
+                  if (isAlive()) {
+                    handler.accept(result);
+                  }
+                })
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null && isAlive()) {
+                    run.world.problem("a stage at " + node + " has failed: " + failure.getCause());
+                  }
+                });
+  }
+
+  /** For the test's own thread: asks in this process, and lets time pass until the answer. */
+  <T> T ask(Supplier<CompletionStage<T>> question) {
+    CompletableFuture<T> answer = begin(question);
+    if (!run.await(30_000, answer::isDone)) {
+      run.fail(Invariant.DEADLINES, "a question at " + node + " has not ended");
+    }
+    return answer.join();
+  }
+
+  /** For the test's own thread: asks in this process, which must not be paused. */
+  <T> CompletableFuture<T> begin(Supplier<CompletionStage<T>> question) {
+    List<CompletionStage<T>> asked = new ArrayList<>(1);
+    machine.run(() -> asked.add(question.get()));
+    return asked.get(0).toCompletableFuture();
+  }
+
+  RaftStatus status(Group group) {
+    return ask(() -> member(group).status());
+  }
+
+  // --- progress
+
+  /** Service has not returned until this process is {@link #served} so. */
+  void expect(String kind) {
+    served.put(kind, -1L);
+  }
+
+  void served(String kind, long beganNanos) {
+    served.merge(kind, beganNanos, Math::max);
+  }
+
+  List<String> missing(long since) {
+    return served.entrySet().stream()
+        .filter(kind -> kind.getValue() < since)
+        .map(kind -> kind.getKey() + " at " + node)
+        .toList();
+  }
+}

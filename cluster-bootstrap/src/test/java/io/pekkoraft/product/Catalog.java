@@ -1,0 +1,62 @@
+package io.pekkoraft.product;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** All that a seed can draw. */
+final class Catalog {
+  static final List<Workload.Kind> WORKLOADS =
+      List.of(
+          new Workload.Kind("commands", 1, Group.LEDGER, CommandWorkload::new),
+          new Workload.Kind("reads", 1, Group.LEDGER, ReadWorkload::new),
+          new Workload.Kind("readiness", 1, Group.LEDGER, ReadinessWorkload::new),
+          new Workload.Kind("sessions", 0.6, Group.LEDGER, SessionWorkload::new),
+          new Workload.Kind("idempotency keys", 0.3, Group.LEDGER, OnceWorkload::new),
+          new Workload.Kind("timers and effects", 0.5, Group.LEDGER, EffectWorkload::new),
+          new Workload.Kind("manual backups", 0.2, Group.LEDGER, BackupWorkload::new),
+          new Workload.Kind("maps", 0.15, Group.STRUCTURES, MapWorkload::new),
+          new Workload.Kind("lock", 0.25, Group.STRUCTURES, run -> new LockWorkload(run, 1)),
+          new Workload.Kind("semaphore", 0.1, Group.STRUCTURES, run -> new LockWorkload(run, 2)),
+          new Workload.Kind("latch", 0.15, Group.STRUCTURES, LatchWorkload::new),
+          new Workload.Kind("ephemeral keys", 0.15, Group.STRUCTURES, EphemeralKeyWorkload::new),
+          new Workload.Kind("watches", 0.25, Group.STRUCTURES, WatchWorkload::new),
+          new Workload.Kind("singleton", 0.25, Group.COORDINATION, SingletonWorkload::new));
+
+  static final List<Operation> OPERATIONS =
+      List.of(
+          new LostDiskOperation(),
+          new DamageOperation(),
+          new OutageOperation(),
+          new RemovalOperation(),
+          new MoveOperation(),
+          new UpgradeOperation(),
+          new RecoveryOperation(),
+          new RestoreOperation(),
+          new SecondFormationOperation(),
+          new PoisonOperation(),
+          new ExtremeValuesOperation(),
+          new BurstOperation(),
+          new BulkLoadOperation(),
+          new BlockingCallbackOperation());
+
+  static final List<Fault> FAULTS =
+      Stream.of(NetworkFaults.ALL, ProcessFaults.ALL, DiskFaults.ALL)
+          .flatMap(List::stream)
+          .toList();
+
+  private Catalog() {}
+
+  /** The names of all that a sweep has to reach. */
+  static List<String> names() {
+    List<String> names = new ArrayList<>();
+    Stream.<Enum<?>[]>of(
+            Mix.Founders.values(), Mix.Fourth.values(), Mix.Feature.values(), Situation.values())
+        .flatMap(Stream::of)
+        .forEach(one -> names.add(one.name()));
+    WORKLOADS.forEach(one -> names.add(one.name()));
+    OPERATIONS.forEach(one -> names.add(one.name()));
+    FAULTS.forEach(one -> names.add(one.name()));
+    return names;
+  }
+}

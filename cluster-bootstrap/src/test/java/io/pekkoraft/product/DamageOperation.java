@@ -1,0 +1,61 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.api.Codec;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.structures.RaftMap;
+import java.time.Duration;
+
+/** The log of a running member is damaged. It finds out, and returns inside the same process. */
+final class DamageOperation implements Operation {
+  private static final int FILLER_BYTES = 12_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  @Override
+  public String name() {
+    return "damage while running";
+  }
+
+  @Override
+  public double weight() {
+    return 1.5;
+  }
+
+  @Override
+  public void perform(Run run) {
+    Node node = run.any(run.deployment.select(Node::hasState));
+    AppProcess process = node.process();
+    long before = incarnation(process);
+    run.story.tell("the log of " + node + " is damaged");
+    run.service.disturb();
+    node.machine.disk().damageOldestSegment();
+    for (int i = 0; i < 15 && incarnation(process) == before; i++) {
+      makeGarbage(run, process);
+    }
+    if (incarnation(process) == before) {
+      run.story.tell(node + " has not noticed, and is restarted");
+      run.deployment.restart(node);
+    } else {
+      run.story.tell(node + " returns inside its process");
+      run.story.reached(Situation.RETURN_INSIDE_PROCESS);
+    }
+  }
+
+  private static long incarnation(AppProcess process) {
+    return process.member(Group.LEDGER).identity().incarnation();
+  }
+
+  /** Old segments are read again when the log is cleaned up. If possible the ledger stays uncut. */
+  private static void makeGarbage(Run run, AppProcess process) {
+    boolean hasStructures = run.mix.groups.contains(Group.STRUCTURES);
+    if (hasStructures) {
+      RaftMap<String> map = process.structures().map("filler", Codec.text());
+      process.ask(() -> map.put("filler", "x".repeat(FILLER_BYTES), TIMEOUT));
+    } else {
+      byte[] command = run.history.newCommand(LedgerCommand.Kind.PLAIN, FILLER_BYTES).toBytes();
+      process.ask(() -> process.client.propose(command, TIMEOUT));
+    }
+    RaftMember member = process.member(hasStructures ? Group.STRUCTURES : Group.LEDGER);
+    process.ask(() -> member.snapshot(TIMEOUT).exceptionally(failure -> 0L));
+    run.elapse(50);
+  }
+}

@@ -1,0 +1,182 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.testkit.fullstack.Machine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/** The nodes of a run, and the steps that an operator takes with them. */
+final class Deployment {
+  final List<Node> nodes = new ArrayList<>();
+  private final Run run;
+  private final NodeConfig configs;
+
+  /** From the first move on, the log has an old address, so everybody lists everybody. */
+  private boolean hasMoved;
+
+  Deployment(Run run) {
+    this.run = run;
+    this.configs = new NodeConfig(run);
+    add("a", Node.Kind.FULL);
+    add("b", Node.Kind.FULL);
+    boolean hasWitness = run.mix.founders == Mix.Founders.TWO_AND_A_WITNESS;
+    add("c", hasWitness ? Node.Kind.WITNESS : Node.Kind.FULL);
+    if (run.mix.fourth != Mix.Fourth.NO_FOURTH) {
+      add("d", run.mix.fourth == Mix.Fourth.LEARNER ? Node.Kind.LEARNER : Node.Kind.FULL);
+    }
+    if (run.mix.has(Mix.Feature.REMOTE_CLIENT)) {
+      add("z", Node.Kind.CLIENT);
+    }
+    configureFirstStart();
+  }
+
+  private void add(String id, Node.Kind kind) {
+    nodes.add(new Node(id, kind, newMachine(id), run.history.era()));
+  }
+
+  private Machine newMachine(String name) {
+    Machine machine = run.world.add(name, "product");
+    if (run.mix.has(Mix.Feature.CLOCK_DRIFT)) {
+      machine.setClockRate(run.random.nextDouble(0.96, 1.04));
+    }
+    return machine;
+  }
+
+  /** Founders list each other, a newcomer lists itself and a, and the client lists a, b and c. */
+  void configureFirstStart() {
+    List<Node> founders = nodes.subList(0, run.mix.founders == Mix.Founders.GROWN_FROM_ONE ? 1 : 3);
+    for (Node node : members()) {
+      node.joins = !founders.contains(node);
+      node.listed = node.joins ? List.of(nodes.get(0), node) : founders;
+    }
+    if (!hasMoved) {
+      select(node -> node.kind == Node.Kind.CLIENT).forEach(z -> z.listed = nodes.subList(0, 3));
+    }
+  }
+
+  // --- who is there
+
+  List<Node> select(Predicate<Node> which) {
+    return nodes.stream().filter(which).toList();
+  }
+
+  List<Node> members() {
+    return select(node -> node.kind != Node.Kind.CLIENT);
+  }
+
+  List<Node> present() {
+    return select(node -> !node.isAway);
+  }
+
+  /** The present members that can lead. */
+  List<Node> full() {
+    return select(node -> !node.isAway && node.kind == Node.Kind.FULL);
+  }
+
+  /** The present nodes that run the workloads. */
+  List<Node> users() {
+    return select(node -> !node.isAway && node.kind != Node.Kind.WITNESS);
+  }
+
+  Node anyMemberBut(Node other) {
+    return run.any(members().stream().filter(node -> node != other).toList());
+  }
+
+  Node anyFullBut(Node other) {
+    return run.any(full().stream().filter(node -> node != other).toList());
+  }
+
+  @Nullable Node leader(Group group) {
+    Node leader = null;
+    long term = 0;
+    for (Node node : full()) {
+      Leadership own = node.process().isAlive() ? node.process().member(group).leadership() : null;
+      if (own != null && own.term() > term) {
+        leader = node;
+        term = own.term();
+      }
+    }
+    return leader;
+  }
+
+  // --- what an operator does
+
+  void start(Node node) {
+    startWithoutWorkloads(node);
+    if (node.kind != Node.Kind.WITNESS) {
+      AppProcess process = node.process();
+      node.machine.run(() -> run.workloads.forEach(workload -> workload.start(process)));
+    }
+  }
+
+  void startWithoutWorkloads(Node node) {
+    ActorSystem<Void> system = node.machine.start(Behaviors.empty(), configs.of(node));
+    node.machine.run(() -> node.newestProcess = new AppProcess(run, node, system));
+  }
+
+  void kill(Node node) {
+    run.service.disturb();
+    node.machine.kill();
+  }
+
+  void restart(Node node) {
+    kill(node);
+    start(node);
+  }
+
+  /** Empties the data directory. The database of a {@code DurableState} may survive that. */
+  void wipe(Node node, boolean keepsStore) {
+    kill(node);
+    node.machine.disk().wipe();
+    if (!keepsStore) {
+      node.store = new StoredLedger.Store();
+    } else if (node.era != run.history.era() && node.hasState()) {
+      node.store.isForeign = run.mix.has(Mix.Feature.DURABLE_STATE);
+    }
+    node.era = run.history.era();
+  }
+
+  /** Starts a node as a newcomer, with an empty data directory. */
+  void rejoin(Node node, Node contact) {
+    boolean keepsStore = run.chance(0.5);
+    wipe(node, keepsStore);
+    node.joins = true;
+    node.listed = hasMoved || run.chance(0.5) ? members() : List.of(contact, node);
+    node.isAway = false;
+    run.story.tell(
+        node
+            + " joins, listing "
+            + node.listed
+            + (node.store.isForeign ? ", with its old store" : ""));
+    if (node.store.isForeign) {
+      run.story.reached(Situation.FOREIGN_STORE_KEPT);
+    }
+    start(node);
+  }
+
+  /** Copies a data directory to a new machine. The others learn of it at their next start. */
+  void move(Node node) {
+    kill(node);
+    Machine old = node.machine;
+    old.disk().settle();
+    node.machine = newMachine(node + "-" + run.world.machines().size());
+    node.machine.disk().putBack(old.disk().copy());
+    hasMoved = true;
+    nodes.forEach(each -> each.listed = members());
+    run.story.tell(node + " moves to the host " + node.machine);
+  }
+
+  /**
+   * Stops all members before another group takes their place, and waits until what they granted has
+   * expired, as the manual says. The remote client lives on.
+   */
+  void stopAllMembers() {
+    members().forEach(this::kill);
+    run.story.tell("all members are killed");
+    run.elapse(AppProcess.TIME_TO_LIVE.toMillis() + 500);
+  }
+}

@@ -1,0 +1,66 @@
+package io.pekkoraft.product;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * The one sequence of states of a group, from its formation, recovery or restore until the next
+ * one. The operator says when an era begins; the product is not asked.
+ */
+final class Era {
+  private final Run run;
+  private final List<State> states = new ArrayList<>(List.of(State.EMPTY));
+  private final Set<Long> commands = new HashSet<>();
+
+  /** The newest state that a client has seen. */
+  State confirmed;
+
+  /** The greatest log index of a confirmed command. */
+  long confirmedIndex;
+
+  /**
+   * @param kept what the group has to begin with, at least
+   */
+  Era(Run run, State kept) {
+    this.run = run;
+    this.confirmed = kept;
+    add(kept, "the operator");
+  }
+
+  boolean has(State state) {
+    return state.position < states.size() && states.get(state.position) == state;
+  }
+
+  /** A member has reached this state, by applying commands or from a snapshot. */
+  void add(State state, Object by) {
+    Deque<State> added = new ArrayDeque<>();
+    State known = state;
+    while (known.position >= states.size()) {
+      added.push(known);
+      known = Objects.requireNonNull(known.previous);
+    }
+    State other = states.get(known.position);
+    run.require(
+        has(known),
+        Invariant.ONE_HISTORY,
+        () -> by + " has " + state + ", but the group has or must keep another " + other);
+    for (State next : added) {
+      states.add(next);
+      run.require(
+          commands.add(next.command),
+          Invariant.AT_MOST_ONCE,
+          () -> by + " has applied command " + next.command + " again");
+    }
+  }
+
+  void confirm(State state) {
+    if (state.position > confirmed.position) {
+      confirmed = state;
+    }
+  }
+}

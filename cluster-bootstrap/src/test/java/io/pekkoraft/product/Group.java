@@ -1,0 +1,15 @@
+package io.pekkoraft.product;
+
+/** The Raft groups that the application may have. */
+enum Group {
+  /** Runs the application's own state machine, {@link Ledger}. */
+  LEDGER("ledger"),
+  STRUCTURES("structures"),
+  COORDINATION("coordination");
+
+  final String id;
+
+  Group(String id) {
+    this.id = id;
+  }
+}

@@ -1,0 +1,101 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.api.Outcome;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/** All that the members have applied to the ledger, and what clients were told about it. */
+final class History {
+  private final Run run;
+  private final Map<Long, State> states = new HashMap<>(Map.of(0L, State.EMPTY));
+  private final Set<Long> applied = new HashSet<>();
+  private final Map<Long, Outcome> refused = new HashMap<>();
+  private Era era;
+  private long commands;
+
+  History(Run run) {
+    this.run = run;
+    this.era = new Era(run, State.EMPTY);
+  }
+
+  Era era() {
+    return era;
+  }
+
+  /** Another group takes the place of the present one, and has at least this state. */
+  void beginEra(State kept) {
+    era = new Era(run, kept);
+  }
+
+  LedgerCommand newCommand(LedgerCommand.Kind kind, int padding) {
+    return new LedgerCommand(++commands, kind, run.now(), padding);
+  }
+
+  State state(long hash) {
+    return Objects.requireNonNull(states.get(hash), "no member has ever had this state");
+  }
+
+  /** The version is part of the hash, so a command that is applied by another version diverges. */
+  State apply(State before, long command, int version) {
+    long hash = new SplittableRandom(before.hash + 31 * command + version).nextLong();
+    applied.add(command);
+    requireNotBoth(command);
+    return states.computeIfAbsent(hash, absent -> new State(before, command, hash));
+  }
+
+  private void requireNotBoth(long command) {
+    run.require(
+        !(refused.containsKey(command) && applied.contains(command)),
+        Invariant.TRUE_ANSWERS,
+        () -> "command " + command + " was applied, and answered with " + refused.get(command));
+  }
+
+  /** Proposes a command that is never proposed again, and checks its outcome. */
+  void propose(
+      AppProcess process,
+      LedgerCommand command,
+      Duration timeout,
+      BiFunction<byte[], Duration, CompletionStage<Outcome>> way,
+      Consumer<Outcome> then) {
+    Era asked = era;
+    process.request(
+        "a command",
+        timeout,
+        way.apply(command.toBytes(), timeout),
+        outcome -> {
+          if (outcome instanceof Outcome.Committed committed) {
+            confirm(process, command, asked, committed);
+          } else if (outcome.mayBeDone()) {
+            run.story.reached(Situation.INDETERMINATE_ANSWER);
+          } else {
+            refused.put(command.id(), outcome);
+            requireNotBoth(command.id());
+          }
+          then.accept(outcome);
+        });
+  }
+
+  /**
+   * @param asked the era in which the request began
+   */
+  void confirm(AppProcess process, LedgerCommand command, Era asked, Outcome.Committed committed) {
+    State state = state(ByteBuffer.wrap(committed.result()).getLong());
+    run.require(
+        state.command == command.id() && (asked != era || era.has(state)),
+        Invariant.TRUE_ANSWERS,
+        () -> process.node + " was told that " + command + " has led to " + state);
+    if (era.has(state)) {
+      era.confirm(state);
+      era.confirmedIndex = Math.max(era.confirmedIndex, committed.index());
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.structures.RaftHolding;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Who believes to hold a permit of one lock. Never too many do, and each is told of a loss. */
+final class Holders {
+  private static final int LOOK_MILLIS = 100;
+  private static final int LOOKS_UNTIL_TOLD = 10;
+
+  private final Run run;
+  private final String name;
+  private final int permits;
+  private final Map<RaftHolding, AppProcess> holders = new LinkedHashMap<>();
+  private final Map<Era, Long> newestTokens = new HashMap<>();
+
+  Holders(Run run, String name, int permits) {
+    this.run = run;
+    this.name = name;
+    this.permits = permits;
+  }
+
+  void granted(AppProcess process, RaftHolding holding) {
+    holders.put(holding, process);
+    process.then(holding.lost(), lost -> lost(holding));
+    if (permits == 1 && holding.isHeld()) {
+      Long older = newestTokens.put(run.history.era(), holding.token());
+      run.require(
+          older == null || older < holding.token(),
+          Invariant.ONE_HOLDER,
+          () -> "the token " + holding.token() + " of " + name + " follows " + older);
+    }
+    look(process, holding, 0);
+  }
+
+  void released(RaftHolding holding) {
+    holders.remove(holding);
+  }
+
+  private void lost(RaftHolding holding) {
+    run.story.reached(Situation.HOLDING_LOST);
+    run.require(!holding.isHeld(), Invariant.TRUE_ANSWERS, () -> name + " is lost and held");
+    holders.remove(holding);
+  }
+
+  private void look(AppProcess process, RaftHolding holding, int looksNotHeld) {
+    if (!holders.containsKey(holding)) {
+      return;
+    }
+    List<Node> nodes = holding();
+    run.require(nodes.size() <= permits, Invariant.ONE_HOLDER, () -> nodes + " hold " + name);
+    run.require(
+        looksNotHeld < LOOKS_UNTIL_TOLD,
+        Invariant.HOLDER_LEARNS,
+        () -> process.node + " no longer holds " + name + ", and was not told");
+    int next = holding.isHeld() ? 0 : looksNotHeld + 1;
+    process.after(LOOK_MILLIS, () -> look(process, holding, next));
+  }
+
+  List<Node> holding() {
+    holders.values().removeIf(process -> !process.isAlive());
+    return holders.entrySet().stream()
+        .filter(holder -> holder.getKey().isHeld())
+        .map(holder -> holder.getValue().node)
+        .toList();
+  }
+}

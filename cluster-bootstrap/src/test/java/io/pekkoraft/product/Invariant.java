@@ -1,0 +1,32 @@
+package io.pekkoraft.product;
+
+/** What the product promises. A failed run names one of these. */
+enum Invariant {
+  ONE_HISTORY("all members apply the same commands"),
+  CONFIRMED_IS_KEPT("a confirmed write is not lost"),
+  AT_MOST_ONCE("a command takes effect at most once"),
+  TRUE_ANSWERS("answers are true"),
+  DEADLINES("every request ends by its deadline"),
+  CALLBACKS_DO_NOT_STALL("no callback stalls a member"),
+  EXTREMES_ARE_SAFE("no single command ends a group"),
+  NOT_EARLY("nothing expires early"),
+  ONE_HOLDER("a permit has one holder"),
+  HOLDER_LEARNS("a holder learns of its loss"),
+  SESSION_IDENTITY("a session keeps its id"),
+  EFFECT_IDS("an effect id is never reused"),
+  WATCH_IS_COMPLETE("a watch delivers every change"),
+  ONE_GROUP("there is one group"),
+  REMOVED_STAYS_OUT("a removed member stays out"),
+  BACKUP_IS_COMPLETE("a backup has all confirmed writes"),
+  BACKUPS_SURVIVE("backups of another group are left alone"),
+  READY_IS_CURRENT("a ready process is up to date"),
+  NOBODY_STARVES("nobody starves"),
+  MEMBERS_RETURN("the intended members return"),
+  SERVICE_RETURNS("service returns");
+
+  final String title;
+
+  Invariant(String title) {
+    this.title = title;
+  }
+}

@@ -1,0 +1,117 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.api.StateMachine;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The application's state machine. Its state is a hash of all commands so far, which it answers
+ * with, and it reports each step to the {@link History}.
+ */
+class Ledger implements StateMachine {
+  private static final Duration TIMER = Duration.ofSeconds(1);
+
+  State state = State.EMPTY;
+  private final Run run;
+  private final Node node;
+  private final Era era;
+  private final int newestVersion;
+  private int version = 1;
+
+  Ledger(Run run, Node node) {
+    this.run = run;
+    this.node = node;
+    this.era = node.era;
+    this.newestVersion = node.newestVersion;
+  }
+
+  @Override
+  public byte[] apply(long index, byte[] command) {
+    throw new UnsupportedOperationException("the method with a context is called instead");
+  }
+
+  @Override
+  public byte[] apply(CommandContext context, byte[] bytes) {
+    LedgerCommand command = LedgerCommand.of(bytes);
+    switch (command.kind()) {
+      case PLAIN -> {}
+      case TIMER -> context.startTimer(command.sentNanos() + "/" + command.id(), TIMER);
+      case ENDLESS_TIMER ->
+          context.startTimer(Long.MAX_VALUE + "/" + command.id(), ChronoUnit.FOREVER.getDuration());
+      case EFFECT -> context.effect(bytes);
+      case POISON -> run.throwChecked();
+    }
+    state = run.history.apply(state, command.id(), version);
+    era.add(state, node);
+    return hash();
+  }
+
+  private byte[] hash() {
+    return ByteBuffer.allocate(Long.BYTES).putLong(state.hash).array();
+  }
+
+  @Override
+  public byte[] query(byte[] query) {
+    run.maybeThrow();
+    return hash();
+  }
+
+  @Override
+  public boolean usesTime() {
+    return true;
+  }
+
+  /** The name of a timer begins with the time at which its command was sent. */
+  @Override
+  public void timer(CommandContext context, String name) {
+    long passed = run.now() - Long.parseLong(name.substring(0, name.indexOf('/')));
+    run.story.reached(Situation.TIMER_FIRED);
+    run.require(
+        passed >= TIMER.toNanos() * 9 / 10,
+        Invariant.NOT_EARLY,
+        () -> "a timer of " + TIMER + " fired at " + node + " after " + Duration.ofNanos(passed));
+  }
+
+  @Override
+  public CompletionStage<?> carryOut(Effect effect) {
+    run.maybeThrow();
+    run.effects.receive(effect);
+    return CompletableFuture.completedFuture(effect);
+  }
+
+  @Override
+  public int newestVersion() {
+    return newestVersion;
+  }
+
+  @Override
+  public void useVersion(int version) {
+    this.version = version;
+    if (version > 1) {
+      run.story.reached(Situation.NEW_VERSION_IN_FORCE);
+    }
+  }
+
+  @Override
+  public void writeSnapshot(OutputStream out) throws IOException {
+    out.write(hash());
+  }
+
+  @Override
+  public void restore(InputStream in) throws IOException {
+    state = run.history.state(new DataInputStream(in).readLong());
+    era.add(state, node + ", from a snapshot,");
+    if (state != State.EMPTY) {
+      run.story.reached(Situation.SNAPSHOT_RESTORED);
+    }
+  }
+}

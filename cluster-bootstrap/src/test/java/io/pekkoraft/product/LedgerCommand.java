@@ -1,0 +1,36 @@
+package io.pekkoraft.product;
+
+import java.nio.ByteBuffer;
+
+/**
+ * A command of the ledger.
+ *
+ * @param id unique in the run
+ * @param sentNanos the virtual time at which it was first proposed
+ * @param padding so many bytes follow it
+ */
+record LedgerCommand(long id, Kind kind, long sentNanos, int padding) {
+  enum Kind {
+    PLAIN,
+    TIMER,
+    ENDLESS_TIMER,
+    EFFECT,
+    /** The state machine throws at it. */
+    POISON
+  }
+
+  @SuppressWarnings("EnumOrdinal") // never stored beyond a run
+  byte[] toBytes() {
+    return ByteBuffer.allocate(2 * Long.BYTES + 1 + padding)
+        .putLong(id)
+        .put((byte) kind.ordinal())
+        .putLong(sentNanos)
+        .array();
+  }
+
+  @SuppressWarnings("EnumOrdinal") // never stored beyond a run
+  static LedgerCommand of(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    return new LedgerCommand(in.getLong(), Kind.values()[in.get()], in.getLong(), in.remaining());
+  }
+}

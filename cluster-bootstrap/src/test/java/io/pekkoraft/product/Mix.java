@@ -1,0 +1,101 @@
+package io.pekkoraft.product;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * What a seed switches on (swarm testing). Each choice depends only on the seed and on its own
+ * name, so a new entry in the catalog leaves the other choices of a seed as they are.
+ */
+final class Mix {
+  /** How the group begins. */
+  enum Founders {
+    THREE_MEMBERS,
+    TWO_AND_A_WITNESS,
+    GROWN_FROM_ONE
+  }
+
+  /** The process d, which joins later. A standby comes with the autopilot. */
+  enum Fourth {
+    NO_FOURTH,
+    VOTER,
+    LEARNER,
+    STANDBY
+  }
+
+  enum Feature {
+    DURABLE_STATE,
+    FREQUENT_SNAPSHOTS,
+    SCHEDULED_BACKUPS,
+    REMOTE_CLIENT,
+    THROWING_CODE,
+    CLOCK_DRIFT
+  }
+
+  private static final int ROUNDS = 3;
+
+  /** What is never drawn, to narrow a failure down. */
+  private static final List<String> WITHOUT =
+      List.of(System.getProperty("raft.swarm.without", "").split(",", -1));
+
+  final long seed;
+  final Founders founders;
+  final Fourth fourth;
+  final List<Feature> features;
+  final List<Workload.Kind> workloads;
+  final List<Group> groups;
+  final List<Fault> faults;
+  final List<Operation> operations = new ArrayList<>();
+
+  Mix(long seed) {
+    this.seed = seed;
+    founders = Founders.values()[stream("founders").nextInt(Founders.values().length)];
+    fourth = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)];
+    features = Stream.of(Feature.values()).filter(one -> draws(one.name(), 0.5)).toList();
+    workloads = Catalog.WORKLOADS.stream().filter(one -> draws(one.name(), one.share())).toList();
+    groups = workloads.stream().map(Workload.Kind::group).distinct().sorted().toList();
+    faults = Catalog.FAULTS.stream().filter(one -> draws(one.name(), 0.6)).toList();
+    for (int round = 0; round < ROUNDS; round++) {
+      operations.add(operation(round));
+    }
+  }
+
+  /** A random stream of its own for each name. */
+  SplittableRandom stream(String name) {
+    return new SplittableRandom(new SplittableRandom(seed).nextLong() + name.hashCode()).split();
+  }
+
+  /** One seed in twenty has everything on at once. */
+  private boolean draws(String name, double share) {
+    return !WITHOUT.contains(name) && (seed % 20 == 0 || stream(name).nextDouble() < share);
+  }
+
+  /** Each operation draws an exponential time by its weight, and the earliest one is taken. */
+  private Operation operation(int round) {
+    return Catalog.OPERATIONS.stream()
+        .filter(one -> one.fits(this) && !WITHOUT.contains(one.name()))
+        .min(
+            Comparator.comparingDouble(
+                one -> -Math.log(stream(round + one.name()).nextDouble()) / one.weight()))
+        .orElseThrow();
+  }
+
+  boolean has(Feature feature) {
+    return features.contains(feature);
+  }
+
+  boolean hasAutopilot() {
+    return fourth == Fourth.STANDBY;
+  }
+
+  /** The names of what is on for the whole run. */
+  List<String> names() {
+    List<String> names = new ArrayList<>(List.of(founders.name(), fourth.name()));
+    features.forEach(feature -> names.add(feature.name()));
+    workloads.forEach(workload -> names.add(workload.name()));
+    return names;
+  }
+}

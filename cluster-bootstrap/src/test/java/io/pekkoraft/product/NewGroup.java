@@ -1,0 +1,50 @@
+package io.pekkoraft.product;
+
+import org.jspecify.annotations.Nullable;
+
+/** What follows a recovery or a restore: one member starts alone, and the others join it. */
+final class NewGroup {
+
+  private NewGroup() {}
+
+  /**
+   * @param stray is first switched on with its old data directory, which must not stop the group
+   */
+  static void begin(Run run, Node first, @Nullable Node stray) {
+    first.era = run.history.era();
+    run.deployment.start(first);
+    run.elapse(run.random.nextInt(1_000));
+    boolean isNeeded = stray != null && stray.kind == Node.Kind.FULL && needsAllFull(run);
+    Node late = isNeeded ? null : stray;
+    for (Node node : run.deployment.members()) {
+      if (node != first && node != late) {
+        run.deployment.rejoin(node, first);
+      }
+    }
+    if (late != null) {
+      late.isAway = true;
+      run.service.await();
+      switchOn(run, late, first);
+      run.service.await();
+      run.deployment.rejoin(late, first);
+    }
+  }
+
+  /** A witness votes only beside two full members. */
+  private static boolean needsAllFull(Run run) {
+    return run.mix.founders == Mix.Founders.TWO_AND_A_WITNESS && run.deployment.full().size() == 2;
+  }
+
+  /** Clients are kept away from it: until it hears of the new group, it cannot know better. */
+  private static void switchOn(Run run, Node stray, Node first) {
+    run.story.tell(stray + " is switched on with its old data, and " + first + " restarts");
+    run.story.reached(Situation.OLD_MEMBER_STARTED);
+    Runnable heal =
+        NetworkFaults.cut(run, stray, run.deployment.select(node -> node.kind == Node.Kind.CLIENT));
+    run.deployment.startWithoutWorkloads(stray);
+    run.deployment.restart(first);
+    run.elapse(2_000);
+    run.deployment.kill(stray);
+    heal.run();
+  }
+}

@@ -1,0 +1,77 @@
+package io.pekkoraft.product;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The configuration that a node starts with. */
+final class NodeConfig {
+  private static final Config COMMON =
+      ConfigFactory.parseString(
+          """
+          include classpath("pekko-raft-application.conf")
+          pekko {
+            log-dead-letters = off
+            log-dead-letters-during-shutdown = off
+            coordinated-shutdown.default-phase-timeout = 1 s
+          }
+          pekko-raft {
+            heartbeat-interval = 100 ms
+            persistence.journal { segment-size = 32 KiB, rewrite-segments = 2, free-space-reserve = 0 }
+          }
+          """);
+
+  private final Run run;
+
+  /** The world prepares each configuration once, and recognizes it by identity. */
+  private final Map<String, Config> parsed = new HashMap<>();
+
+  NodeConfig(Run run) {
+    this.run = run;
+  }
+
+  Config of(Node node) {
+    return parsed.computeIfAbsent(
+        "pekko-raft {\n" + ofMix(run.mix) + ofNode(node) + "}",
+        text -> ConfigFactory.parseString(text).withFallback(COMMON));
+  }
+
+  private String ofMix(Mix mix) {
+    StringBuilder text = new StringBuilder();
+    if (mix.hasAutopilot()) {
+      text.append("autopilot.replace-after = 5 s\n");
+    }
+    if (mix.groups.contains(Group.COORDINATION)) {
+      text.append("coordination.start = at-once\n");
+    }
+    if (mix.has(Mix.Feature.FREQUENT_SNAPSHOTS)) {
+      text.append("snapshots.every-entries = 60\n");
+    }
+    if (mix.has(Mix.Feature.SCHEDULED_BACKUPS)) {
+      text.append(
+          "backup { every = 3 s, keep = 2, directory = \"%s\" }\n".formatted(run.files.schedule));
+    }
+    return text.toString();
+  }
+
+  private static String ofNode(Node node) {
+    String members = node.listed.stream().map(NodeConfig::entry).collect(Collectors.joining(", "));
+    if (node.kind == Node.Kind.CLIENT) {
+      return "node.members = [%s]\n".formatted(members);
+    }
+    return "node { id = %s, data-dir = /data, members = [%s], join = %b, learner = %b, witness = %b }\n"
+        .formatted(
+            node,
+            members,
+            node.joins,
+            node.kind == Node.Kind.LEARNER,
+            node.joins && node.kind == Node.Kind.WITNESS);
+  }
+
+  private static String entry(Node node) {
+    return "{ id = %s, host = \"%s\", port = 2551, witness = %b }"
+        .formatted(node, node.machine.name(), node.kind == Node.Kind.WITNESS);
+  }
+}

@@ -1,0 +1,69 @@
+package io.pekkoraft.product;
+
+import java.time.Duration;
+import java.util.List;
+
+/** Processes end, stand still, or give their leadership away. */
+final class ProcessFaults {
+  static final List<Fault> ALL =
+      List.of(
+          new Fault("kill", ProcessFaults::kill),
+          new Fault("power loss before the flush", ProcessFaults::losePowerBeforeFlush),
+          new Fault("orderly restart", ProcessFaults::terminate),
+          new Fault("pause", ProcessFaults::pause),
+          new Fault("hand-over", ProcessFaults::handOver),
+          new Fault("new leader with a slow state machine", ProcessFaults::leadSlowly));
+
+  private ProcessFaults() {}
+
+  private static Runnable kill(Run run, Node victim) {
+    victim.machine.kill();
+    return () -> run.deployment.start(victim);
+  }
+
+  private static Runnable losePowerBeforeFlush(Run run, Node victim) {
+    Runnable heal = DiskFaults.slow(run, victim);
+    run.elapse(run.random.nextInt(100, 400));
+    victim.machine.losePower();
+    heal.run();
+    return () -> run.deployment.start(victim);
+  }
+
+  private static Runnable terminate(Run run, Node victim) {
+    victim.process().stopWorkloads();
+    victim.machine.terminate();
+    return () -> run.deployment.start(victim);
+  }
+
+  private static Runnable pause(Run run, Node victim) {
+    victim.machine.pause();
+    return victim.machine::resume;
+  }
+
+  /** Asks the leaders of all groups to hand over to the victim. */
+  static Runnable handOver(Run run, Node victim) {
+    for (Group group : run.mix.groups) {
+      Node leader = run.deployment.leader(group);
+      if (leader != null && victim.hasState()) {
+        AppProcess process = leader.process();
+        Duration timeout = Duration.ofSeconds(1);
+        process.after(
+            0,
+            () ->
+                process.request(
+                    "a hand-over",
+                    timeout,
+                    process.member(group).transferLeadership(victim.id, timeout),
+                    outcome -> {}));
+      }
+    }
+    return () -> {};
+  }
+
+  private static Runnable leadSlowly(Run run, Node victim) {
+    victim.machine.hang("pekko-raft.state-machine-dispatcher"::equals);
+    run.elapse(run.random.nextInt(100, 600));
+    handOver(run, victim);
+    return victim.machine::hangNoMore;
+  }
+}

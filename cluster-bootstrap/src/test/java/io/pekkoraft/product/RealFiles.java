@@ -1,0 +1,60 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.testkit.fullstack.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** The real directory of a run. Backups and the offline tools do not work on simulated disks. */
+final class RealFiles implements AutoCloseable {
+  private final Path root = Files.createTempDirectory("product-swarm");
+  private int names;
+
+  /** Where the schedule writes. */
+  final Path schedule = Files.createDirectory(root.resolve("schedule"));
+
+  RealFiles() throws IOException {}
+
+  /** A path at which nothing exists yet. */
+  Path newPath() {
+    return root.resolve("file-" + names++);
+  }
+
+  /** Copies the disk of a stopped process, and returns the copy of its data directory. */
+  Path export(Node node) throws IOException {
+    Path copy = newPath();
+    node.machine.disk().settle();
+    node.machine.disk().copy().writeTo(copy);
+    return copy.resolve("data");
+  }
+
+  /** A path for a data directory that a tool is to write. */
+  Path newDataDirectory() throws IOException {
+    return Files.createDirectory(newPath()).resolve("data");
+  }
+
+  /** Replaces the disk of a stopped process with one that has this data directory. */
+  static void install(Path dataDirectory, Node node) throws IOException {
+    Path disk = Objects.requireNonNull(dataDirectory.getParent());
+    node.machine.disk().putBack(Disk.Copy.readFrom(disk));
+  }
+
+  List<Path> scheduledBackups() throws IOException {
+    try (Stream<Path> all = Files.list(schedule)) {
+      return all.filter(file -> file.toString().endsWith(".backup")).sorted().toList();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.cluster.LostMajority;
+import io.pekkoraft.cluster.OperatorException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Most members are lost, and the operator runs {@code recover} on what is left. */
+final class RecoveryOperation implements Operation {
+  private static final PrintStream NOWHERE = new PrintStream(OutputStream.nullOutputStream());
+
+  @Override
+  public String name() {
+    return "lost majority";
+  }
+
+  @Override
+  public double weight() {
+    return 2;
+  }
+
+  @Override
+  public void perform(Run run) throws IOException {
+    Node first = run.any(run.deployment.full());
+    List<Node> survivors =
+        run.chance(0.5) ? List.of(first) : List.of(first, run.deployment.anyMemberBut(first));
+    run.service.disturb();
+    Runnable heal = NetworkFaults.isolate(run, first);
+    run.story.tell(first + " is isolated");
+    run.elapse(run.chance(0.3) ? 0 : run.random.nextInt(2_500));
+    run.deployment.stopAllMembers();
+    heal.run();
+    List<Path> directories = new ArrayList<>();
+    for (Node survivor : survivors) {
+      directories.add(run.files.export(survivor));
+    }
+    Path recovered = run.files.newDataDirectory();
+    try (LostMajority lost = LostMajority.of(directories, NOWHERE)) {
+      List<String> plan = lost.describe();
+      run.story.tell("recover from " + survivors);
+      lost.startAnew(recovered, run.random::nextLong);
+      run.history.beginEra(admitsLoss(plan) ? State.EMPTY : run.history.era().confirmed);
+    } catch (OperatorException refused) {
+      run.story.tell("recover from " + survivors + " is refused: " + refused.getMessage());
+      serveWith(run, survivors);
+      return;
+    }
+    run.story.reached(Situation.RECOVERED);
+    if (run.chance(0.25)) {
+      run.deployment.move(first);
+      run.deployment.select(node -> node.kind == Node.Kind.CLIENT).forEach(run.deployment::restart);
+    }
+    RealFiles.install(recovered, first);
+    NewGroup.begin(run, first, run.chance(0.3) ? run.deployment.anyMemberBut(first) : null);
+  }
+
+  /** The plan is written for people, and this is how a person would read it. */
+  private static boolean admitsLoss(List<String> plan) {
+    return plan.stream().map(String::strip).anyMatch(line -> line.matches("(may be )?lost:.*"));
+  }
+
+  /** A refusal says that these need nothing but a start. The others turn up again later. */
+  private static void serveWith(Run run, List<Node> survivors) {
+    run.story.reached(Situation.RECOVERY_REFUSED);
+    List<Node> lost =
+        run.deployment.members().stream().filter(n -> !survivors.contains(n)).toList();
+    lost.forEach(node -> node.isAway = true);
+    survivors.forEach(run.deployment::start);
+    run.service.await();
+    for (Node node : lost) {
+      node.isAway = false;
+      run.deployment.start(node);
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.log.Configuration;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * An impatient operator removes a member while disks are slow or one hangs. The member has to stay
+ * out until it joins again with an empty data directory.
+ */
+final class RemovalOperation implements Operation {
+  private static final int ATTEMPTS = 40;
+
+  @Override
+  public String name() {
+    return "removal";
+  }
+
+  @Override
+  public double weight() {
+    return 2;
+  }
+
+  @Override
+  public void perform(Run run) {
+    run.service.disturb();
+    Node node = run.any(removable(run));
+    Node asked = run.deployment.anyFullBut(node);
+    run.story.tell(node + " is removed at " + asked);
+    if (run.chance(0.25)) {
+      removeBesideHungDisk(run, node, asked);
+    } else if (run.chance(0.7)) {
+      removeOnSlowDisks(run, node, asked);
+    }
+    node.isAway = true;
+    for (Group group : run.mix.groups) {
+      removeForSure(run, group, node, asked);
+    }
+    run.story.reached(Situation.MEMBER_REMOVED);
+    run.elapse(1_000);
+    if (run.chance(0.5)) {
+      run.story.tell(node + " restarts");
+      run.deployment.restart(node);
+    }
+    run.elapse(2_000);
+    for (Group group : run.mix.groups) {
+      run.require(
+          !isMember(group, node, asked),
+          Invariant.REMOVED_STAYS_OUT,
+          () -> node + " is a member of " + group.id + " again");
+    }
+    run.deployment.rejoin(node, asked);
+  }
+
+  /** Beside a witness the last two full members cannot be removed. */
+  private static List<Node> removable(Run run) {
+    boolean hasWitness = run.mix.founders == Mix.Founders.TWO_AND_A_WITNESS;
+    return run.deployment.members().stream()
+        .filter(
+            node ->
+                !hasWitness || node.kind != Node.Kind.FULL || run.mix.fourth == Mix.Fourth.VOTER)
+        .toList();
+  }
+
+  private static boolean isMember(Group group, Node node, Node asked) {
+    return asked.process().status(group).configuration().member(node.id) != null;
+  }
+
+  private static MembershipOutcome remove(Run run, Group group, Node node, Node asked, int millis) {
+    AppProcess process = asked.process();
+    Configuration present = process.status(group).configuration().settled();
+    MembershipOutcome outcome =
+        process.ask(
+            () ->
+                process
+                    .member(group)
+                    .changeMembers(present, present.without(node.id), Duration.ofMillis(millis)));
+    run.story.tell(
+        "removal from "
+            + group.id
+            + " within "
+            + millis
+            + " ms: "
+            + (outcome instanceof MembershipOutcome.Changed ? "done" : outcome));
+    if (outcome instanceof MembershipOutcome.Refused) {
+      run.story.reached(Situation.CHANGE_REFUSED);
+    } else if (outcome instanceof MembershipOutcome.Unknown) {
+      run.story.reached(Situation.CHANGE_UNKNOWN);
+    }
+    return outcome;
+  }
+
+  private static void removeOnSlowDisks(Run run, Node node, Node asked) {
+    List<Runnable> ends =
+        run.deployment.members().stream().map(each -> DiskFaults.slow(run, each)).toList();
+    List<Group> refused = new ArrayList<>();
+    for (Group group : run.mix.groups) {
+      int millis = run.random.nextInt(50, 900);
+      if (remove(run, group, node, asked, millis) instanceof MembershipOutcome.Refused) {
+        refused.add(group);
+      }
+    }
+    ends.forEach(Runnable::run);
+    run.elapse(1_000);
+    for (Group group : refused) {
+      run.require(
+          isMember(group, node, asked),
+          Invariant.TRUE_ANSWERS,
+          () -> "the removal of " + node + " from " + group.id + " was refused, and done");
+    }
+  }
+
+  /** Whether the removal is refused or not, writes have to go on while the disk hangs. */
+  private static void removeBesideHungDisk(Run run, Node node, Node asked) {
+    Node hung =
+        run.any(run.deployment.members().stream().filter(n -> n != node && n != asked).toList());
+    run.story.tell("the disk of " + hung + " hangs");
+    Runnable end = DiskFaults.hang(hung);
+    run.elapse(6_000);
+    remove(run, Group.LEDGER, node, asked, 1_000);
+    State before = run.history.era().confirmed;
+    run.elapse(500);
+    State after = run.history.era().confirmed;
+    if (!run.await(10_000, () -> run.history.era().confirmed != after)) {
+      run.fail(Invariant.SERVICE_RETURNS, "no write after " + before + Membership.describe(run));
+    }
+    end.run();
+  }
+
+  private static void removeForSure(Run run, Group group, Node node, Node asked) {
+    for (int i = 0; i < ATTEMPTS; i++) {
+      if (remove(run, group, node, asked, 3_000) instanceof MembershipOutcome.Changed) {
+        return;
+      }
+      run.elapse(500);
+    }
+    run.fail(Invariant.SERVICE_RETURNS, node + " cannot be removed" + Membership.describe(run));
+  }
+}

@@ -1,0 +1,74 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.cluster.BackedUpGroups;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The operator goes back to manual or scheduled backups, perhaps after a try on another machine.
+ */
+final class RestoreOperation implements Operation {
+
+  @Override
+  public String name() {
+    return "restore";
+  }
+
+  @Override
+  public double weight() {
+    return 1.5;
+  }
+
+  @Override
+  public void perform(Run run) throws IOException {
+    boolean isScheduled = hasOwnSchedule(run) && run.chance(0.7);
+    State kept = isScheduled ? State.EMPTY : run.history.era().confirmed;
+    List<Path> paths = isScheduled ? List.of(run.files.schedule) : backUp(run);
+    run.elapse(run.random.nextInt(2_000));
+    run.deployment.stopAllMembers();
+    BackedUpGroups backups = BackedUpGroups.of(paths, run.story::tell);
+    Node first = run.any(run.deployment.full());
+    Node stray = run.chance(0.5) ? run.deployment.anyMemberBut(first) : null;
+    if (stray != null && stray.kind == Node.Kind.FULL && run.deployment.full().size() > 2) {
+      restore(run, backups, stray);
+      stray.era = new Era(run, kept);
+      run.story.reached(Situation.EARLIER_RESTORE_STARTED);
+    }
+    restore(run, backups, first);
+    if (isScheduled) {
+      run.story.reached(Situation.RESTORED_FROM_SCHEDULE);
+    }
+    run.history.beginEra(kept);
+    NewGroup.begin(run, first, stray);
+  }
+
+  /** Whether the schedule has a backup of each group, and no other group has been there. */
+  private static boolean hasOwnSchedule(Run run) throws IOException {
+    String files = run.files.scheduledBackups().toString();
+    return run.mix.operations.stream().noneMatch(SecondFormationOperation.class::isInstance)
+        && run.mix.groups.stream().allMatch(group -> files.contains(group.id + "-"));
+  }
+
+  private static List<Path> backUp(Run run) {
+    List<Path> files = new ArrayList<>();
+    for (Group group : run.mix.groups) {
+      AppProcess process = run.any(run.deployment.select(Node::hasState)).process();
+      Path file = run.files.newPath();
+      long index = process.ask(() -> process.member(group).backup(file, Duration.ofSeconds(10)));
+      run.story.tell(process.node + " backs up " + group.id + " to entry " + index);
+      files.add(file);
+    }
+    return files;
+  }
+
+  private static void restore(Run run, BackedUpGroups backups, Node node) throws IOException {
+    run.story.tell("restore at " + node);
+    Path directory = run.files.newDataDirectory();
+    backups.restore(node.id, "", directory, false, run.random::nextLong);
+    RealFiles.install(directory, node);
+    node.store = new StoredLedger.Store();
+  }
+}

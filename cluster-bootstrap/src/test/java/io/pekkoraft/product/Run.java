@@ -1,0 +1,163 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.testkit.InvariantViolation;
+import io.pekkoraft.testkit.fullstack.VirtualWorld;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The run of one seed, and what its parts share. All of it happens on one thread. */
+final class Run {
+  final Mix mix;
+  final VirtualWorld world;
+  final SplittableRandom random;
+  final Story story;
+  final History history;
+  final EffectReceiver effects;
+  final RealFiles files;
+  final Deployment deployment;
+  final Service service;
+  final List<Workload> workloads = new ArrayList<>();
+
+  /**
+   * @param violated the name of the invariant; null if the run has passed
+   * @param report what went wrong, the story, and how to replay it
+   * @param hash equal in two runs that did the same
+   */
+  record Result(
+      long seed,
+      @Nullable String violated,
+      String report,
+      Map<String, Integer> counts,
+      long steps,
+      long hash) {}
+
+  private Run(long seed, RealFiles files) {
+    this.files = files;
+    mix = new Mix(seed);
+    world = VirtualWorld.of(seed);
+    random = mix.stream("run");
+    story = new Story(world);
+    history = new History(this);
+    effects = new EffectReceiver(this);
+    deployment = new Deployment(this);
+    service = new Service(this);
+  }
+
+  static Result of(long seed) {
+    try (RealFiles files = new RealFiles()) {
+      Run run = new Run(seed, files);
+      try {
+        run.play();
+        return run.result(null, "passed");
+      } catch (InvariantViolation violation) {
+        return run.result(violation.invariant(), withoutTrace(violation));
+      } catch (AssertionError | IOException | RuntimeException thrown) {
+        List<StackTraceElement> stack = Stream.of(thrown.getStackTrace()).limit(12).toList();
+        return run.result(
+            "threw " + thrown.getClass().getSimpleName(), withoutTrace(thrown) + "\n" + stack);
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  private void play() throws IOException {
+    story.tell("mix: " + String.join(", ", mix.names()));
+    mix.names().forEach(story::count);
+    mix.workloads.forEach(kind -> workloads.add(kind.factory().apply(this)));
+    deployment.nodes.forEach(deployment::start);
+    service.await();
+    for (Operation operation : mix.operations) {
+      story.tell("--- " + operation.name());
+      story.count(operation.name());
+      operation.perform(this);
+      Storm.blow(this);
+      service.await();
+    }
+  }
+
+  private static String withoutTrace(Throwable failure) {
+    return String.valueOf(failure.getMessage()).split("\nwhat led to it", 2)[0];
+  }
+
+  private Result result(@Nullable String violated, String what) {
+    String report =
+        """
+        seed %1$d: %2$s
+        %3$s
+        replay: mvn -pl cluster-bootstrap -am test -Dtest=ProductSwarmTest#replay -Draft.seed=%1$d
+        """
+            .formatted(mix.seed, what, story);
+    if (Boolean.getBoolean("raft.fullstack.log")) {
+      report += String.join("\n", world.lines());
+    }
+    return new Result(mix.seed, violated, report, story.counts(), world.steps(), world.traceHash());
+  }
+
+  // --- invariants
+
+  /** Ends the run unless it holds. Safe to call in an actor or a callback: it does not throw. */
+  void require(boolean holds, Invariant invariant, Supplier<String> otherwise) {
+    if (!holds) {
+      world.violation(invariant.title, otherwise.get());
+    }
+  }
+
+  /** For the test's own thread: ends the run at once. */
+  void fail(Invariant invariant, String what) {
+    world.violation(invariant.title, what);
+    world.check();
+  }
+
+  // --- time
+
+  long now() {
+    return world.nowNanos();
+  }
+
+  void elapse(long millis) {
+    world.elapse(Duration.ofMillis(millis));
+  }
+
+  /** Lets time pass until the condition holds, and returns false if it does not in time. */
+  boolean await(long millis, BooleanSupplier condition) {
+    return world.await(condition, Duration.ofMillis(millis));
+  }
+
+  // --- chance
+
+  boolean chance(double probability) {
+    return random.nextDouble() < probability;
+  }
+
+  <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  /** Called by user code: in some mixes it throws now and then. */
+  void maybeThrow() {
+    if (mix.has(Mix.Feature.THROWING_CODE) && chance(0.1)) {
+      throwChecked();
+    }
+  }
+
+  /** Throws a checked exception without declaring it, as Scala, Kotlin and Lombok do. */
+  void throwChecked() {
+    story.reached(Situation.USER_CODE_THREW);
+    Run.<RuntimeException>undeclared(new IOException("thrown by user code"));
+  }
+
+  @SuppressWarnings("unchecked") // the point of it
+  private static <T extends Throwable> void undeclared(Throwable checked) throws T {
+    throw (T) checked;
+  }
+}

@@ -1,0 +1,82 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.api.RaftStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks that, once nothing is wrong any more, every workload is served in every process. */
+final class Service {
+  private static final long LIMIT_NANOS = Duration.ofSeconds(25).toNanos();
+
+  private final Run run;
+  private long checkBegan = -1;
+  private boolean isDisturbed = true;
+
+  Service(Run run) {
+    this.run = run;
+  }
+
+  /** Lets time pass until all is served, and the members are as the operator wants them. */
+  void await() {
+    checkBegan = run.now();
+    while (true) {
+      run.elapse(200);
+      run.deployment.present().forEach(this::supervise);
+      List<String> missing = missing();
+      List<String> wrong = missing.isEmpty() ? Membership.problems(run) : List.of();
+      if (missing.isEmpty() && wrong.isEmpty()) {
+        break;
+      }
+      if (run.now() - checkBegan > LIMIT_NANOS) {
+        run.fail(
+            missing.isEmpty() ? Invariant.MEMBERS_RETURN : Invariant.SERVICE_RETURNS,
+            (missing.isEmpty() ? wrong : missing) + Membership.describe(run));
+      }
+    }
+    run.deployment.present().forEach(node -> node.store.isForeign = false);
+    checkBegan = -1;
+    isDisturbed = false;
+    run.story.tell("all is served; " + run.deployment.leader(Group.LEDGER) + " leads the ledger");
+  }
+
+  private List<String> missing() {
+    List<String> missing = new ArrayList<>();
+    run.deployment.present().forEach(node -> missing.addAll(node.process().missing(checkBegan)));
+    run.workloads.forEach(workload -> missing.addAll(workload.missing(checkBegan)));
+    return missing;
+  }
+
+  /** The two cases in which the manual has the operator restart a member that has stopped. */
+  private void supervise(Node node) {
+    AppProcess process = node.process();
+    if (node.kind == Node.Kind.CLIENT || !(process.hadFullDisk || node.store.isForeign)) {
+      return;
+    }
+    for (Group group : run.mix.groups) {
+      RaftStatus status = process.status(group);
+      if (status.role() == RaftStatus.Role.FAILED || status.stopped() != null) {
+        run.story.tell("the operator restarts " + node + ": " + status.reason());
+        if (node.store.isForeign) {
+          node.store = new StoredLedger.Store();
+        }
+        run.deployment.restart(node);
+        return;
+      }
+    }
+  }
+
+  /** When the present check began; negative if there is none. */
+  long checkBegan() {
+    return checkBegan;
+  }
+
+  void disturb() {
+    isDisturbed = true;
+  }
+
+  /** Whether a fault has struck, or a process was stopped, since all was last served. */
+  boolean isDisturbed() {
+    return isDisturbed;
+  }
+}

@@ -1,0 +1,54 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.singleton.RaftSingleton;
+import io.pekkoraft.singleton.RaftSingletonActor;
+import io.pekkoraft.testkit.fullstack.Instances;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** A singleton of which one instance acts at a time, and which every process has to reach. */
+final class SingletonWorkload implements Workload {
+  private static final String NAME = "singleton";
+  private static final String STOP = "stop";
+
+  private final Instances instances = Instances.of(NAME);
+  private final Run run;
+
+  /** A message is the number of what is done here when it arrives. */
+  private final List<Runnable> arrivals = new ArrayList<>();
+
+  SingletonWorkload(Run run) {
+    this.run = run;
+  }
+
+  @Override
+  public void start(AppProcess process) {
+    ActorRef<String> proxy =
+        RaftSingleton.get(process.system)
+            .init(
+                RaftSingletonActor.of(token -> instances.observed(token.value(), instance()), NAME)
+                    .withStopMessage(STOP));
+    process.expect(NAME);
+    process.every(
+        300,
+        () -> {
+          long sent = run.now();
+          arrivals.add(() -> process.served(NAME, sent));
+          proxy.tell(String.valueOf(arrivals.size() - 1));
+        });
+  }
+
+  private Behavior<String> instance() {
+    return Behaviors.receiveMessage(
+        message -> {
+          if (message.equals(STOP)) {
+            return Behaviors.stopped();
+          }
+          arrivals.get(Integer.parseInt(message)).run();
+          return Behaviors.same();
+        });
+  }
+}

@@ -1,0 +1,57 @@
+package io.pekkoraft.product;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** A few overlapping faults, each at another process. */
+final class Storm {
+  private final Run run;
+  private final Set<Node> struck = new HashSet<>();
+
+  private Storm(Run run) {
+    this.run = run;
+  }
+
+  /** Returns when all faults have ended. */
+  static void blow(Run run) {
+    Storm storm = new Storm(run);
+    for (int left = run.random.nextInt(1, 4); left > 0 && !run.mix.faults.isEmpty(); left--) {
+      run.elapse(run.random.nextInt(400));
+      storm.strike(run.any(run.mix.faults));
+    }
+    run.await(60_000, storm.struck::isEmpty);
+  }
+
+  private void strike(Fault fault) {
+    List<Node> free =
+        run.deployment.present().stream().filter(node -> !struck.contains(node)).toList();
+    if (free.isEmpty()) {
+      return;
+    }
+    Node leader = run.deployment.leader(run.any(run.mix.groups));
+    Node victim =
+        leader != null && free.contains(leader) && run.chance(0.5) ? leader : run.any(free);
+    int millis = duration();
+    run.story.count(fault.name());
+    run.story.tell(fault.name() + " at " + victim + " for " + millis + " ms");
+    run.service.disturb();
+    struck.add(victim);
+    Runnable end = fault.strike().at(run, victim);
+    run.world.schedule(
+        millis * 1_000_000L,
+        () -> {
+          end.run();
+          struck.remove(victim);
+        });
+  }
+
+  /** Shorter than an election timeout, longer than that, or longer than a session lives. */
+  private int duration() {
+    double kind = run.random.nextDouble();
+    if (kind < 0.35) {
+      return run.random.nextInt(1, 200);
+    }
+    return kind < 0.85 ? run.random.nextInt(200, 1_800) : run.random.nextInt(3_200, 4_500);
+  }
+}
