@@ -2,6 +2,7 @@ package io.pekkoraft.cluster;
 
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.callback.UserCode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,8 +37,12 @@ final class FirstState {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       stateMachine.writeSnapshot(out);
       state = out.toByteArray();
-    } catch (IOException | RuntimeException failed) {
-      LOG.debug("the first state cannot be written", failed);
+    } catch (Throwable failed) {
+      UserCode.rethrowIfFatal(failed);
+      LOG.warn(
+          "The state machine cannot write its empty state. If this member's files are damaged, its"
+              + " process has to be restarted.",
+          failed);
     }
   }
 
@@ -45,8 +50,14 @@ final class FirstState {
   synchronized void restore() throws IOException {
     byte[] first = state;
     if (first != null) {
-      stateMachine.useVersion(1); // the log is replayed from its first entry, by the first rules
-      stateMachine.restore(new ByteArrayInputStream(first));
+      try {
+        stateMachine.useVersion(1); // the log is replayed from its first entry, by the first rules
+        stateMachine.restore(new ByteArrayInputStream(first));
+      } catch (Throwable failed) {
+        UserCode.rethrowIfFatal(failed);
+        throw new IOException(
+            "the state machine cannot restore its first state: " + failed, failed);
+      }
     } else if (isUsed) {
       throw new IOException(
           "the state machine could not write its first state; start this process again");

@@ -8,15 +8,17 @@ import org.apache.pekko.annotation.DoNotInherit;
 /**
  * Commands to a group, and questions about its state: from a process with a member ({@link
  * RaftGroup}), or without. Safe to use from any thread.
+ *
+ * <p>Callbacks of all stages that a client, its sessions or a group return may block: they run on
+ * threads of their own, and hold up no member, other request or deadline. Those of different
+ * requests may run at the same time, in any order. With {@code pekko-raft.direct-completion = on}
+ * they run on the library's threads instead, and must not block.
  */
 @DoNotInherit
 public interface RaftClient {
 
   /**
    * Proposes a command. It finds its way to the leader.
-   *
-   * <p>The stage is completed by threads of the library: what depends on it must not block them, so
-   * give slow steps an executor ({@code thenApplyAsync}).
    *
    * @param command opaque to the protocol; must not be changed afterwards
    * @param timeout how long the answer is worth waiting for; if it is not positive, nothing is done

@@ -5,13 +5,14 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.Names;
 import io.pekkoraft.node.AskedAgain;
+import io.pekkoraft.node.Deadlines;
 import io.pekkoraft.node.EpochBinding;
 import io.pekkoraft.node.Gate;
 import io.pekkoraft.node.LocalRaftSession;
-import io.pekkoraft.node.RaftNode;
 import io.pekkoraft.node.RequestTracers;
 import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.role.ReadAnswer;
@@ -45,6 +46,7 @@ public final class DistantClient implements RaftClient, AutoCloseable {
   private final ActorSystem<?> system;
   private final TimeAndChance time;
   private final Duration timeToLive;
+  private final Completions completions;
   private final Gate gate;
   private final Runnable end;
   private final int maxRequests;
@@ -68,6 +70,7 @@ public final class DistantClient implements RaftClient, AutoCloseable {
     Names.check("a group's name", group);
     this.system = system;
     this.time = TimeAndChance.of(system);
+    this.completions = Completions.of(system);
     this.timeToLive = timeToLive;
     maxRequests = system.settings().config().getInt("pekko-raft.max-requests");
     gate =
@@ -84,7 +87,7 @@ public final class DistantClient implements RaftClient, AutoCloseable {
                 EXPIRY_INTERVAL,
                 EXPIRY_INTERVAL,
                 gate::expire,
-                system.dispatchers().lookup(DispatcherSelector.fromConfig(RaftNode.DISPATCHER)));
+                system.dispatchers().lookup(DispatcherSelector.fromConfig(Deadlines.DISPATCHER)));
     end =
         Courier.start(
             system,
@@ -120,10 +123,11 @@ public final class DistantClient implements RaftClient, AutoCloseable {
       waiting.decrementAndGet();
       return CompletableFuture.completedFuture(new Outcome.Overloaded(gate.retryAfter()));
     }
-    return request
-        .get()
-        .whenComplete((outcome, failure) -> waiting.decrementAndGet())
-        .thenApply(this::explained);
+    return completions.handOver(
+        request
+            .get()
+            .whenComplete((outcome, failure) -> waiting.decrementAndGet())
+            .thenApply(this::explained));
   }
 
   /** A command that is rejected because its session is over goes by another session. */

@@ -12,6 +12,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.Configuration;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The handle of a member that runs here. */
 final class LocalRaftGroup implements RaftGroup {
+  private static final String STOPPED = "this member has stopped";
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
   /** So many requests are asked about. */
@@ -51,6 +54,7 @@ final class LocalRaftGroup implements RaftGroup {
 
   private final ActorSystem<?> system;
   private final TimeAndChance time;
+  private final Completions completions;
   private final Gate gate;
   private final ActorRef<NodeCommand> node;
   private final History history;
@@ -82,6 +86,7 @@ final class LocalRaftGroup implements RaftGroup {
     this.backups = backups;
     this.system = system;
     this.time = TimeAndChance.of(system);
+    this.completions = Completions.of(system);
     this.leadership = leadership;
     this.listeners = listeners;
     this.stop = stop;
@@ -94,18 +99,19 @@ final class LocalRaftGroup implements RaftGroup {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return gate.submit(command, timeout);
+    return completions.handOver(gate.submit(command, timeout));
   }
 
   @Override
   public CompletionStage<Outcome> proposeInTerm(long term, byte[] command, Duration timeout) {
-    return gate.submit(command, timeout, term);
+    return completions.handOver(gate.submit(command, timeout, term));
   }
 
   @Override
   public CompletionStage<ReadOutcome> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
-    return gate.submitRead(query, consistency, timeout).thenApply(ReadAnswer::read);
+    return completions.handOver(
+        gate.submitRead(query, consistency, timeout).thenApply(ReadAnswer::read));
   }
 
   @Override
@@ -122,19 +128,21 @@ final class LocalRaftGroup implements RaftGroup {
   public CompletionStage<Outcome> proposeOnce(
       String key, Duration remembered, byte[] command, Duration timeout) {
     SessionRequest request = SessionRequest.Keyed.of(key, Gate.bounded(remembered), command);
-    return AskedAgain.until(system, gate, timeout, left -> gate.submitOnce(request, left));
+    return completions.handOver(
+        AskedAgain.until(system, gate, timeout, left -> gate.submitOnce(request, left)));
   }
 
   @Override
   public CompletionStage<Outcome> skip(long index, long chainHash, Duration timeout) {
-    return gate.submitSkip(new SkippedEntry(index, chainHash), timeout);
+    return completions.handOver(gate.submitSkip(new SkippedEntry(index, chainHash), timeout));
   }
 
   @Override
   public CompletionStage<MembershipOutcome> changeMembers(
       Configuration expected, Configuration wanted, Duration timeout) {
-    return gate.submitMembers(expected, book.completed(wanted), timeout)
-        .thenApply(MembershipAnswer::read);
+    return completions.handOver(
+        gate.submitMembers(expected, book.completed(wanted), timeout)
+            .thenApply(MembershipAnswer::read));
   }
 
   @Override
@@ -149,41 +157,42 @@ final class LocalRaftGroup implements RaftGroup {
     Duration atMost = timeout.compareTo(LONGEST) < 0 ? timeout : LONGEST;
     long deadline = time.monotonicNanos() + atMost.toNanos();
     node.tell(new NodeCommand.TransferLeadership(to, deadline, answer::complete));
-    return Deadlines.complete(
-        system,
-        answer,
-        atMost,
-        () ->
-            new TransferOutcome.Aborted(
-                "no new leader was heard within " + timeout.toMillis() + " ms"));
+    stop.ifEndedBefore(answer, () -> answer.complete(new TransferOutcome.Aborted(STOPPED)));
+    return completions.handOver(
+        Deadlines.complete(
+            system,
+            answer,
+            atMost,
+            () ->
+                new TransferOutcome.Aborted(
+                    "no new leader was heard within " + timeout.toMillis() + " ms")));
   }
 
   @Override
   public CompletionStage<Long> snapshot(Duration timeout) {
-    return take(false, null, timeout).thenApply(SnapshotDescriptor::index);
+    return completions.handOver(take(false, null, timeout).thenApply(SnapshotDescriptor::index));
   }
 
   @Override
   public CompletionStage<InputStream> backup(Duration timeout) {
-    return backups.open(unreadable -> take(true, unreadable, timeout));
+    return completions.handOver(backups.open(unreadable -> take(true, unreadable, timeout)));
   }
 
   @Override
   public CompletionStage<Long> backup(Path file, Duration timeout) {
-    return backups.save(backup(timeout), file);
+    return completions.handOver(backups.save(backup(timeout), file));
   }
 
   private CompletionStage<SnapshotDescriptor> take(
       boolean withState, @Nullable SnapshotDescriptor unreadable, Duration timeout) {
     CompletableFuture<SnapshotDescriptor> answer = new CompletableFuture<>();
     Duration atMost = timeout.compareTo(LONGEST) < 0 ? timeout : LONGEST;
+    Consumer<String> refused =
+        why -> answer.completeExceptionally(new IOException("no snapshot: " + why));
     node.tell(
         new NodeCommand.TakeSnapshot(
-            withState,
-            unreadable,
-            atMost.toNanos() / PATIENT_SHARE,
-            answer::complete,
-            why -> answer.completeExceptionally(new IOException("no snapshot: " + why))));
+            withState, unreadable, atMost.toNanos() / PATIENT_SHARE, answer::complete, refused));
+    stop.ifEndedBefore(answer, () -> refused.accept(STOPPED));
     return Deadlines.fail(
         system, answer, timeout, "no snapshot within " + timeout.toMillis() + " ms");
   }
@@ -217,10 +226,8 @@ final class LocalRaftGroup implements RaftGroup {
               }
               answer.complete(explained(status, unanswered.size(), requests, explained.queues()));
             }));
-    return Deadlines.complete(
-        system,
+    return orIfSilent(
         answer,
-        STATUS_TIMEOUT,
         () ->
             explained(
                 last.silent(),
@@ -274,6 +281,11 @@ final class LocalRaftGroup implements RaftGroup {
           answer.complete(status);
         };
     node.tell(new NodeCommand.GetStatus(replyTo));
-    return Deadlines.complete(system, answer, STATUS_TIMEOUT, last::silent);
+    return orIfSilent(answer, last::silent);
+  }
+
+  private <T> CompletionStage<T> orIfSilent(CompletableFuture<T> answer, Supplier<T> lastKnown) {
+    stop.ifEndedBefore(answer, () -> answer.complete(lastKnown.get()));
+    return completions.handOver(Deadlines.complete(system, answer, STATUS_TIMEOUT, lastKnown));
   }
 }

@@ -2,6 +2,7 @@ package io.pekkoraft.node;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.layout.SessionRequest;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +23,7 @@ public final class LocalRaftSession implements RaftSession {
 
   private final ActorSystem<?> system;
   private final TimeAndChance time;
+  private final Completions completions;
   private final Gate gate;
   private final Duration timeToLive;
   private final EpochBinding ofView;
@@ -52,6 +54,7 @@ public final class LocalRaftSession implements RaftSession {
     }
     this.system = system;
     this.time = TimeAndChance.of(system);
+    this.completions = Completions.of(system);
     this.gate = gate;
     this.timeToLive = Gate.bounded(timeToLive);
     this.ofView = ofView;
@@ -74,10 +77,13 @@ public final class LocalRaftSession implements RaftSession {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return propose(command, timeout, ofView);
+    // The caller gets a stage of its own: to cancel the inner one would skip the bookkeeping.
+    return completions.handOver(propose(command, timeout, ofView).thenApply(outcome -> outcome));
   }
 
   /**
+   * For the library: the stage is completed by its own threads.
+   *
    * @param ofCommand the epoch of the view that proposes the command
    */
   public CompletionStage<Outcome> propose(

@@ -47,6 +47,22 @@ final class OrderedStop {
     return present;
   }
 
+  /**
+   * Ends a wait for the member's actor when that is gone.
+   *
+   * @param giveUp completes {@code answer}; run at once if the actor is gone already
+   */
+  void ifEndedBefore(CompletableFuture<?> answer, Runnable giveUp) {
+    var unused =
+        CompletableFuture.anyOf(answer, ended) // unlike thenRun, leaves nothing behind in "ended"
+            .thenRun(
+                () -> {
+                  if (!answer.isDone()) {
+                    giveUp.run();
+                  }
+                });
+  }
+
   private CompletionStage<Done> drained(Duration atMost) {
     CompletableFuture<Done> drained = gate.drain(new Outcome.NoLeader("this member is stopping"));
     return Deadlines.complete(system, drained, atMost, Done::done);

@@ -339,7 +339,7 @@ public final class RaftNode {
                 unfinished,
                 self,
                 time::monotonicNanos,
-                settings.witness() || settings.stateMachine().appliesQuickly()),
+                settings.witness() || StateMachinePort.appliesQuickly(settings.stateMachine())),
             snapshotWriter,
             snapshotParts,
             budget,

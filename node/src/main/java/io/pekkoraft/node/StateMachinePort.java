@@ -1,5 +1,6 @@
 package io.pekkoraft.node;
 
+import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.Applier;
@@ -58,6 +59,16 @@ final class StateMachinePort {
     this.node = node;
     this.monotonicNanos = monotonicNanos;
     this.quick = quick;
+  }
+
+  /** What the state machine says; false if it throws, which is always safe. */
+  static boolean appliesQuickly(StateMachine stateMachine) {
+    return UserCode.call(
+        stateMachine::appliesQuickly,
+        thrown -> {
+          LOG.warn("appliesQuickly threw, so the state machine gets a thread of its own", thrown);
+          return false;
+        });
   }
 
   /** The newest version that the state machine knows. */

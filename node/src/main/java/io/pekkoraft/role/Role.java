@@ -6,6 +6,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.FetchSnapshot;
@@ -447,7 +448,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand>
   /** Raft needs no state machine: only what ends the process anyway ends this node. */
   @Override
   public Role onStateMachineFailed(NodeCommand.StateMachineFailed failed) {
-    if (Applier.isFatal(failed.cause())) {
+    if (UserCode.isFatal(failed.cause())) {
       return fail(
           "the state machine failed at entry " + failed.index() + ": " + failed.cause(),
           failed.cause());

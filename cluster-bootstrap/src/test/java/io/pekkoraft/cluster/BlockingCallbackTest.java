@@ -1,0 +1,189 @@
+package io.pekkoraft.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Codec;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.node.RaftNode;
+import io.pekkoraft.structures.RaftStructures;
+import io.pekkoraft.structures.Structures;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Callbacks that block, on real threads: virtual time has only one. */
+final class BlockingCallbackTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final byte[] COMMAND = "one".getBytes(UTF_8);
+
+  @TempDir Path directory;
+
+  /** Completed at the end, so that no thread stays blocked. */
+  private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+
+  private final List<Systems> started = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    over.complete(true);
+    started.forEach(Systems::close);
+  }
+
+  private ActorSystem<Void> start(String settings) {
+    Systems systems = new Systems(directory, "a");
+    started.add(systems);
+    return systems.start("a", settings);
+  }
+
+  private static RaftGroup led(RaftGroup group) {
+    Systems.await("a leader", () -> group.leadership() != null);
+    return group;
+  }
+
+  private static <T> T await(CompletionStage<T> stage) throws Exception {
+    return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), SECONDS);
+  }
+
+  /** Nothing is answered while {@code requests} runs, so its callbacks are there in time. */
+  private static void whileMembersWait(ActorSystem<?> system, Runnable requests) {
+    CompletableFuture<Boolean> held = new CompletableFuture<>();
+    CompletableFuture<Boolean> goOn = new CompletableFuture<>();
+    system
+        .dispatchers()
+        .lookup(DispatcherSelector.fromConfig(RaftNode.DISPATCHER))
+        .execute(
+            () -> {
+              held.complete(true);
+              goOn.join();
+            });
+    held.join();
+    try {
+      requests.run();
+    } finally {
+      goOn.complete(true);
+    }
+  }
+
+  @Test
+  void callbacks_of_all_kinds_of_requests_may_block_at_once() throws Exception {
+    ActorSystem<Void> system = start("");
+    PekkoRaft raft = PekkoRaft.get(system);
+    Structures structures = new Structures();
+    RaftGroup group = led(raft.start("counter", new Counter()));
+    RaftGroup shared = led(raft.start("shared", structures));
+    RaftGroup stopping = led(raft.start("stopping", new Counter()));
+    RaftStructures all = RaftStructures.of(system, shared, structures, TIMEOUT);
+    String address = system.address().toString();
+    DistantGroup distant = DistantGroup.at(system, "counter", address);
+    Configuration members = await(group.status()).configuration();
+
+    Map<String, CompletionStage<?>> stages = new LinkedHashMap<>();
+    Map<String, CompletableFuture<Outcome>> nested = new LinkedHashMap<>();
+    whileMembersWait(
+        system,
+        () -> {
+          request(stages, "member", group);
+          request(stages, "distant", distant);
+          request(stages, "distant without session", distant.withoutSession());
+          stages.put("proposeInTerm", group.proposeInTerm(1, COMMAND, TIMEOUT));
+          stages.put("skip", group.skip(1, 1, TIMEOUT));
+          stages.put("changeMembers", group.changeMembers(members, members, TIMEOUT));
+          stages.put("transferLeadership", group.transferLeadership(null, TIMEOUT));
+          stages.put("snapshot", group.snapshot(TIMEOUT));
+          stages.put("backup", group.backup(directory.resolve("backup"), TIMEOUT));
+          stages.put("stop", stopping.stop(TIMEOUT));
+          stages.put("map", all.map("m", Codec.text()).put("k", "v", TIMEOUT));
+          stages.put("lock", all.lock("l").acquire(TIMEOUT));
+          for (int i = 0; i < 200; i++) {
+            stages.put("one of many, " + i, group.propose(COMMAND, TIMEOUT));
+          }
+          stages.put("status", group.status());
+          stages.put("why", group.why());
+          stages.put("health", raft.health());
+          stages.put("distant status", DistantMember.at(system, address).status("shared", TIMEOUT));
+          Thread test = Thread.currentThread();
+          stages.forEach(
+              (name, stage) -> {
+                CompletableFuture<Outcome> inner = new CompletableFuture<>();
+                nested.put(name, inner);
+                var unused = stage.whenComplete((any, failure) -> block(test, group, inner));
+              });
+        });
+
+    for (Map.Entry<String, CompletableFuture<Outcome>> one : nested.entrySet()) {
+      assertThat(await(one.getValue())).as(one.getKey()).isInstanceOf(Outcome.Committed.class);
+    }
+    assertThat(await(shared.snapshot(TIMEOUT))).isPositive();
+    assertDeadlineComes(system, group);
+  }
+
+  private static void request(Map<String, CompletionStage<?>> to, String name, RaftClient client) {
+    RaftSession session = client.session(TIMEOUT);
+    to.put(name + " propose", client.propose(COMMAND, TIMEOUT));
+    to.put(name + " read", client.read(COMMAND, ReadConsistency.linearizable(), TIMEOUT));
+    to.put(name + " proposeOnce", client.proposeOnce(name, TIMEOUT, COMMAND, TIMEOUT));
+    to.put(name + " session", session.propose(COMMAND, TIMEOUT));
+  }
+
+  /** Joins another request, and then keeps its thread until the test is over. */
+  private void block(Thread test, RaftGroup group, CompletableFuture<Outcome> inner) {
+    Thread thread = Thread.currentThread();
+    if (thread.equals(test)) { // a slow machine: a status has given up after its one second
+      var unused = group.propose(COMMAND, TIMEOUT).thenAccept(inner::complete);
+    } else if (thread.getName().contains("callback-dispatcher")) {
+      inner.complete(group.propose(COMMAND, TIMEOUT).toCompletableFuture().join());
+      over.join();
+    } else {
+      inner.complete(new Outcome.Rejected("the callback ran on " + thread.getName()));
+    }
+  }
+
+  /** Also while the members' thread is blocked. */
+  private static void assertDeadlineComes(ActorSystem<?> system, RaftGroup group) {
+    whileMembersWait(
+        system,
+        () ->
+            assertThat(group.propose(COMMAND, Duration.ofMillis(20)))
+                .succeedsWithin(TIMEOUT)
+                .isInstanceOf(Outcome.TimedOut.class));
+  }
+
+  @Test
+  void direct_completion_runs_callbacks_on_the_thread_that_has_the_answer() throws Exception {
+    ActorSystem<Void> system = start("pekko-raft.direct-completion = on");
+    RaftGroup group = led(PekkoRaft.get(system).start("counter", new Counter()));
+    List<String> threads = new ArrayList<>();
+    CountDownLatch called = new CountDownLatch(1);
+    whileMembersWait(
+        system,
+        () ->
+            group
+                .propose(COMMAND, TIMEOUT)
+                .thenRun(
+                    () -> {
+                      threads.add(Thread.currentThread().getName());
+                      called.countDown();
+                    }));
+    assertThat(called.await(TIMEOUT.toSeconds(), SECONDS)).isTrue();
+    assertThat(threads).singleElement().asString().contains("state-machine-dispatcher");
+    assertDeadlineComes(system, group);
+  }
+}
