@@ -31,7 +31,7 @@ final class GroupAnew {
    * The new group begins in the next multiple of it. A term takes an election, which takes half a
    * second: the members of the earlier one would need years to get there.
    */
-  static final long TERMS = 1_000_000_000;
+  static final long TERMS = GroupIdentity.TERMS;
 
   private static final int BATCH_ENTRIES = 10_000;
   private static final int BATCH_BYTES = 1 << 20;

@@ -208,6 +208,13 @@ final class MessageExamples {
         "view",
         new ClientMessage.View(
             8, 300, "pekko://shop@h:1", "why", List.of("pekko://shop@h:2"), List.of(17L, 19L)));
+    long epoch = HEADER.group().incarnation();
+    examples.put(
+        "requests-in-epoch",
+        new ClientMessage.Requests("orders", List.of(read(21, ReadConsistency.local())), epoch));
+    examples.put(
+        "view-in-epoch",
+        new ClientMessage.View(8, 300, "pekko://shop@h:1", "", List.of(), List.of(), epoch));
     return examples;
   }
 

@@ -139,6 +139,21 @@ class EpochTest {
   }
 
   @Test
+  void effects_of_a_group_that_was_formed_again_have_new_ids() {
+    for (int formation = 1; formation <= 2; formation++) {
+      String leader = tallies.leader();
+      for (int i = 0; i < 2; i++) {
+        int before = tallies.effects.size();
+        tallies.in(leader, () -> tallies.member(leader).propose(bytes("mail"), PATIENCE));
+        tallies.cluster.await("its effect", PATIENCE, () -> tallies.effects.size() > before);
+      }
+      tallies.formAgain();
+    }
+
+    assertThat(tallies.effects).hasSize(4).doesNotHaveDuplicates();
+  }
+
+  @Test
   void a_client_opens_another_session_when_its_own_has_expired() {
     DistantGroup client = tallies.client();
     assertThat(count(add(client))).isEqualTo(1);

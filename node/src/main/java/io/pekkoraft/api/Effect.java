@@ -9,13 +9,23 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param index the place in the log of the command that led to it
  * @param number among the effects of that place, from 0
  * @param content what {@link CommandContext#effect} was given; shared, not to be changed
+ * @param epoch the {@linkplain RaftClient#epoch epoch} in which it arose; 0 if not all members were
+ *     known to understand epochs then
  */
 @ApiMayChange
 @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
-public record Effect(long index, int number, byte[] content) {
+public record Effect(long index, int number, byte[] content, long epoch) {
 
-  /** No other effect of the group has it; the same however often this one is carried out. */
+  /** One without an epoch. */
+  public Effect(long index, int number, byte[] content) {
+    this(index, number, content, 0);
+  }
+
+  /**
+   * No other effect of the group has it; the same however often this one is carried out. That holds
+   * across a recovery, a restore or a second formation too, if the effect has an epoch.
+   */
   public String id() {
-    return index + "-" + number;
+    return (epoch == 0 ? "" : Long.toHexString(epoch) + "-") + index + "-" + number;
   }
 }

@@ -15,7 +15,10 @@ public enum Feature {
   /** {@link PeerMessage.Heartbeat#results}. */
   RESULTS(0),
   /** {@link PeerMessage.AboutSnapshots}. */
-  FETCHED_SNAPSHOTS(1);
+  FETCHED_SNAPSHOTS(1),
+
+  /** The entry {@link io.pekkoraft.layout.SessionRequest.NameEpoch}, and snapshots behind it. */
+  EPOCHS(2);
 
   /** All that this version understands, as in {@link Header#features}. */
   public static final long ALL = bits(EnumSet.allOf(Feature.class));

@@ -218,6 +218,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param heldIndex a state in a store of its own is ahead, and holds all up to here: that much
    *     was committed once, whatever this member knows now; 0 if it is not ahead
    * @param heldHash the chain hash of that entry
+   * @param epoch the one that the log has named last; 0 if it has named none
+   * @param needsEpoch whether the state has a use for the present epoch's name
    */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Applied(
@@ -228,8 +230,34 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
       int version,
       int[] results,
       long heldIndex,
-      long heldHash)
+      long heldHash,
+      long epoch,
+      boolean needsEpoch)
       implements NodeCommand {
+
+    /** Of a state without an epoch. */
+    public Applied(
+        long index,
+        long logTimeNanos,
+        long dueNanos,
+        long effectIndex,
+        int version,
+        int[] results,
+        long heldIndex,
+        long heldHash) {
+      this(
+          index,
+          logTimeNanos,
+          dueNanos,
+          effectIndex,
+          version,
+          results,
+          heldIndex,
+          heldHash,
+          0,
+          false);
+    }
+
     /** Of a state that holds nothing else. */
     public Applied(
         long index,

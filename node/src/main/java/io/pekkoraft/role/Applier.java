@@ -441,7 +441,9 @@ public final class Applier {
         own.version(),
         results,
         ahead == null ? 0 : ahead.index(),
-        ahead == null ? 0 : ahead.hash());
+        ahead == null ? 0 : ahead.hash(),
+        own.epoch(),
+        own.needsEpoch());
   }
 
   private static Outcome skippedOutcome(LogEntry entry) {

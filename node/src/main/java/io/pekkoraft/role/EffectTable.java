@@ -34,17 +34,30 @@ final class EffectTable {
     return waiting.values();
   }
 
-  void add(long index, byte[] content) {
+  void add(long index, byte[] content, long epoch) {
     if (waiting.size() >= MAX_EFFECTS || bytes + content.length > MAX_BYTES) {
       throw new IllegalStateException(
           "%d effects with %d bytes wait to be carried out: there is no room for another of %d"
               .formatted(waiting.size(), bytes, content.length));
     }
-    put(new Effect(index, index == newestIndex ? numberThere + 1 : 0, content));
+    put(new Effect(index, index == newestIndex ? numberThere + 1 : 0, content, epoch));
+  }
+
+  /** Gives an epoch to the effects without one, from this entry on. */
+  void name(long fromIndex, long epoch) {
+    waiting.replaceAll(
+        (place, effect) ->
+            effect.epoch() == 0 && effect.index() >= fromIndex
+                ? new Effect(effect.index(), effect.number(), effect.content(), epoch)
+                : effect);
+  }
+
+  private static String place(long index, long number) {
+    return index + "-" + number;
   }
 
   private void put(Effect effect) {
-    waiting.put(effect.id(), effect);
+    waiting.put(place(effect.index(), effect.number()), effect);
     newestIndex = effect.index();
     numberThere = effect.number();
     bytes += effect.content().length;
@@ -52,7 +65,7 @@ final class EffectTable {
 
   /** If it is done already, nothing happens. */
   void done(long index, long number) {
-    Effect effect = waiting.remove(index + "-" + number);
+    Effect effect = waiting.remove(place(index, number));
     if (effect != null) {
       bytes -= effect.content().length;
     }
@@ -60,20 +73,28 @@ final class EffectTable {
 
   // --- snapshots
 
-  void write(DataOutputStream out) throws IOException {
+  void write(DataOutputStream out, boolean withEpochs) throws IOException {
     out.writeInt(waiting.size());
     for (Effect effect : waiting.values()) {
       out.writeLong(effect.index());
       out.writeInt(effect.number());
       out.writeInt(effect.content().length);
       out.write(effect.content());
+      if (withEpochs) {
+        out.writeLong(effect.epoch());
+      }
     }
   }
 
-  static EffectTable read(DataInputStream in) throws IOException {
+  static EffectTable read(DataInputStream in, boolean withEpochs) throws IOException {
     EffectTable table = new EffectTable();
     for (int count = in.readInt(); count > 0; count--) {
-      table.put(new Effect(in.readLong(), in.readInt(), in.readNBytes(in.readInt())));
+      table.put(
+          new Effect(
+              in.readLong(),
+              in.readInt(),
+              in.readNBytes(in.readInt()),
+              withEpochs ? in.readLong() : 0));
     }
     return table;
   }

@@ -51,6 +51,7 @@ public final class Leader extends Role {
   private final TimedCommand timed;
   private final TracedCommands traced = new TracedCommands();
   private final NextVersion version;
+  private final EpochNaming epoch;
   private long uncommittedBytes;
 
   /** The newest entry with an effect that waits; 0 if none does. */
@@ -71,6 +72,7 @@ public final class Leader extends Role {
     this.transfer = new LeadershipTransfer(node, clock, replication, leadership, this::goOn);
     this.attendance = new Attendance(node, replication, quorum);
     this.version = new NextVersion(node, replication, attendance);
+    this.epoch = new EpochNaming(node, replication);
     this.membership =
         new MembershipChange(node, replication, attendance, transfer, version, this::append);
     this.admission = new Admission(node, replication);
@@ -150,6 +152,7 @@ public final class Leader extends Role {
     boolean isPresent = logTime.isKnown() && !node.applying().isPast(applied.index());
     if (isPresent) {
       version.applied(applied);
+      epoch.applied(applied);
     }
     long before = effectIndex;
     effectIndex = isPresent ? applied.effectIndex() : 0;
@@ -161,7 +164,7 @@ public final class Leader extends Role {
   }
 
   private void carryOutEffects() {
-    if (!node.applying().isPast(node.applying().handedIndex())) {
+    if (!node.applying().isPast(node.applying().handedIndex()) && epoch.releasesEffects()) {
       node.carryOutEffects();
     }
   }
@@ -237,6 +240,7 @@ public final class Leader extends Role {
     }
     take(logTime.tick());
     take(version.raise());
+    take(epoch.name());
     node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
     return this;
   }

@@ -4,6 +4,7 @@ import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,9 @@ final class NextVersion {
   /** 0 until all that earlier leaders have left is applied here. */
   private int inForce;
 
+  /** The log has named an epoch, which a member must understand to apply it. */
+  private boolean hasEpoch;
+
   NextVersion(NodeContext node, Replication replication, Attendance attendance) {
     this.node = node;
     this.replication = replication;
@@ -30,6 +34,7 @@ final class NextVersion {
 
   void applied(NodeCommand.Applied applied) {
     inForce = applied.version();
+    hasEpoch = applied.epoch() != 0;
   }
 
   /**
@@ -50,7 +55,16 @@ final class NextVersion {
    * it a part of the group's safety from failures, without having the state.
    */
   boolean canApply(Member newcomer) {
-    return newcomer.witness() || (inForce != 0 && replication.version(newcomer.id()) >= inForce);
+    return newcomer.witness()
+        || (inForce != 0
+            && replication.version(newcomer.id()) >= inForce
+            && !lacksEpochs(newcomer));
+  }
+
+  private boolean lacksEpochs(Member member) {
+    return hasEpoch
+        && !member.id().equals(node.self())
+        && !node.isUnderstoodBy(member.id(), Feature.EPOCHS);
   }
 
   /**
@@ -65,8 +79,11 @@ final class NextVersion {
       int known = replication.version(member.id());
       if (known != 0 && wanted.isVoter(member.id()) && !canApply(member)) {
         lacking.append(
-            "; version %d of the state machine is in force, and the one of %s knows %d: start %s with a newer one"
-                .formatted(inForce, member.id(), known, member.id()));
+            lacksEpochs(member)
+                ? "; the log uses the feature '%s': start %s with a pekko-raft that has it"
+                    .formatted(Feature.EPOCHS, member.id())
+                : "; version %d of the state machine is in force, and the one of %s knows %d: start %s with a newer one"
+                    .formatted(inForce, member.id(), known, member.id()));
       }
     }
     return lacking.toString();

@@ -196,6 +196,11 @@ public final class NodeContext {
     return isHeard && feature.isIn(own.features() & lives.featuresOf(peer));
   }
 
+  /** Whether this node understands it; the configuration may have switched it off. */
+  boolean understands(Feature feature) {
+    return feature.isIn(own.features());
+  }
+
   /** Who sent the message that is being handled. */
   NodeId sender() {
     return sender;

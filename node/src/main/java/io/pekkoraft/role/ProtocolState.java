@@ -23,7 +23,8 @@ public final class ProtocolState {
   private static final int VERSION_WITHOUT_TIMERS = 1;
   private static final int VERSION_WITHOUT_EFFECTS = 2;
   private static final int VERSION_WITHOUT_MACHINE = 3;
-  private static final int VERSION = 4;
+  private static final int VERSION_WITHOUT_EPOCH = 4;
+  private static final int VERSION = 5;
 
   /** Of a state machine, before any other has come into force. */
   private static final int FIRST = 1;
@@ -35,9 +36,10 @@ public final class ProtocolState {
   private final EffectTable effects;
   private long logTimeNanos;
   private int machineVersion;
+  private NamedEpoch named;
 
   public ProtocolState() {
-    this(0, new SessionTable(), new TimerTable(), new EffectTable(), FIRST);
+    this(0, new SessionTable(), new TimerTable(), new EffectTable(), FIRST, NamedEpoch.NONE);
   }
 
   private ProtocolState(
@@ -45,7 +47,9 @@ public final class ProtocolState {
       SessionTable sessions,
       TimerTable timers,
       EffectTable effects,
-      int machineVersion) {
+      int machineVersion,
+      NamedEpoch named) {
+    this.named = named;
     this.machineVersion = machineVersion;
     this.effects = effects;
     this.logTimeNanos = logTimeNanos;
@@ -84,6 +88,16 @@ public final class ProtocolState {
     return effects.newestIndex();
   }
 
+  /** The epoch that the log has named last; 0 if it has named none. */
+  long epoch() {
+    return named.epoch();
+  }
+
+  /** Whether there is a reason for the log to name the present epoch, if it has not yet. */
+  boolean needsEpoch() {
+    return !effects.isEmpty() || (!named.exists() && sessions.hasRefused());
+  }
+
   EffectTable effects() {
     return effects;
   }
@@ -98,7 +112,8 @@ public final class ProtocolState {
         && sessions.isEmpty()
         && timers.isEmpty()
         && effects.isEmpty()
-        && machineVersion == FIRST;
+        && machineVersion == FIRST
+        && !named.exists();
   }
 
   // --- entries
@@ -151,7 +166,12 @@ public final class ProtocolState {
       }
       return new Outcome.Committed(call.index(), new byte[0]);
     }
-    return sessions.apply(call.index(), request, logTimeNanos, call);
+    if (request instanceof SessionRequest.NameEpoch name) {
+      named = new NamedEpoch(name.epoch(), call.term());
+      effects.name(name.fromIndex(), name.epoch());
+      return new Outcome.Committed(call.index(), new byte[0]);
+    }
+    return sessions.apply(call.index(), request, logTimeNanos, named.exists(), call);
   }
 
   private static Outcome applyTimed(SessionRequest.Timed timed, Call call) {
@@ -267,7 +287,7 @@ public final class ProtocolState {
     @Override
     public void effect(byte[] content) {
       checkIsValid();
-      effects.add(entry.index(), content.clone());
+      effects.add(entry.index(), content.clone(), named.at(entry.term()));
     }
 
     private void checkIsValid() {
@@ -284,7 +304,7 @@ public final class ProtocolState {
   public void write(OutputStream to) throws IOException {
     DataOutputStream out = new DataOutputStream(to);
     out.writeLong(SnapshotFiles.PROTOCOLS_OWN);
-    int version = version(timers, effects, machineVersion);
+    int version = named.exists() ? VERSION : version(timers, effects, machineVersion);
     out.writeInt(version);
     out.writeLong(logTimeNanos);
     sessions.write(out);
@@ -292,10 +312,13 @@ public final class ProtocolState {
       timers.write(out);
     }
     if (version >= VERSION_WITHOUT_MACHINE) {
-      effects.write(out);
+      effects.write(out, version >= VERSION);
+    }
+    if (version >= VERSION_WITHOUT_EPOCH) {
+      out.writeInt(machineVersion);
     }
     if (version >= VERSION) {
-      out.writeInt(machineVersion);
+      named.write(out);
     }
     out.flush();
   }
@@ -303,7 +326,7 @@ public final class ProtocolState {
   /** The oldest that says all. */
   private static int version(TimerTable timers, EffectTable effects, int machineVersion) {
     if (machineVersion != FIRST) {
-      return VERSION;
+      return VERSION_WITHOUT_EPOCH;
     }
     if (!effects.isEmpty()) {
       return VERSION_WITHOUT_MACHINE;
@@ -320,11 +343,13 @@ public final class ProtocolState {
           "this snapshot holds sessions in format version %d, this library reads up to %d; upgrade it"
               .formatted(version, VERSION));
     }
+    boolean hasEpoch = version >= VERSION;
     return new ProtocolState(
         in.readLong(),
         SessionTable.read(in),
         version >= VERSION_WITHOUT_EFFECTS ? TimerTable.read(in) : new TimerTable(),
-        version >= VERSION_WITHOUT_MACHINE ? EffectTable.read(in) : new EffectTable(),
-        version >= VERSION ? in.readInt() : FIRST);
+        version >= VERSION_WITHOUT_MACHINE ? EffectTable.read(in, hasEpoch) : new EffectTable(),
+        version >= VERSION_WITHOUT_EPOCH ? in.readInt() : FIRST,
+        hasEpoch ? NamedEpoch.read(in) : NamedEpoch.NONE);
   }
 }

@@ -29,8 +29,14 @@ public final class SessionTable {
   /** Their bytes; a single answer may have more. */
   public static final long MAX_SESSION_BYTES = 4L << 20;
 
-  /** All sessions with their answers. */
+  /** All sessions and keys with their answers. */
   public static final long MAX_BYTES = 64L << 20;
+
+  /**
+   * Room above {@link #MAX_BYTES} that keys cannot take, once the log has named an epoch. As much
+   * again is kept for the lowest unanswered command of each session.
+   */
+  static final long RESERVED_BYTES = 8L << 20;
 
   private static final long SESSION_BYTES = 256;
   private static final long ANSWER_BYTES = 128;
@@ -99,6 +105,14 @@ public final class SessionTable {
 
   private long bytes;
 
+  /** Not replicated: only a reason for a leader to have the reserves opened. */
+  private boolean hasRefused;
+
+  /** Whether a request was refused for lack of room, since this was made or read. */
+  boolean hasRefused() {
+    return hasRefused;
+  }
+
   long bytes() {
     return bytes;
   }
@@ -127,11 +141,17 @@ public final class SessionTable {
   /**
    * Applies what was asked, after all that is over by then has ended.
    *
+   * @param hasReserves false for entries before the log has named an epoch, which all versions have
+   *     to apply alike
    * @return what whoever asked is told
    */
-  Outcome apply(long index, SessionRequest request, long logTimeNanos, Calls calls) {
+  Outcome apply(
+      long index, SessionRequest request, long logTimeNanos, boolean hasReserves, Calls calls) {
+    long reserve = hasReserves ? RESERVED_BYTES : 0;
     if (request instanceof SessionRequest.Open open) {
-      return open(index, open.timeToLiveNanos(), logTimeNanos);
+      return bytes < MAX_BYTES + reserve
+          ? open(index, open.timeToLiveNanos(), logTimeNanos)
+          : refuse();
     }
     if (request instanceof SessionRequest.Keyed command) {
       return answer(index, command, logTimeNanos, calls);
@@ -161,7 +181,7 @@ public final class SessionTable {
     byEnd.add(session);
     if (request instanceof SessionRequest.Command command) {
       confirm(session, command.unanswered());
-      return answer(index, session, command, calls);
+      return answer(index, session, command, reserve, calls);
     }
     confirm(session, ((SessionRequest.KeepAlive) request).unanswered());
     return done(index);
@@ -172,9 +192,6 @@ public final class SessionTable {
   }
 
   private Outcome open(long index, long timeToLiveNanos, long logTimeNanos) {
-    if (bytes >= MAX_BYTES) {
-      return new Outcome.Overloaded(RETRY_AFTER);
-    }
     add(new Session(index, "", 0, timeToLiveNanos, logTimeNanos + timeToLiveNanos));
     return done(index);
   }
@@ -207,7 +224,8 @@ public final class SessionTable {
     confirmed.clear();
   }
 
-  private Outcome answer(long index, Session session, SessionRequest.Command command, Calls calls) {
+  private Outcome answer(
+      long index, Session session, SessionRequest.Command command, long reserve, Calls calls) {
     Answer known = session.answers.get(command.number());
     if (known != null) {
       return known.outcome();
@@ -215,15 +233,31 @@ public final class SessionTable {
     if (command.number() < session.unanswered) {
       return new Outcome.Rejected("the client has had the answer to this command");
     }
-    if (session.answers.size() >= MAX_ANSWERS
-        || session.bytes >= MAX_SESSION_BYTES
-        || bytes >= MAX_BYTES) {
-      return new Outcome.Overloaded(RETRY_AFTER);
+    if (!hasRoom(session, command.number(), reserve)) {
+      return refuse();
     }
     Answer first = act(index, command.command(), session.id, calls);
     session.answers.put(command.number(), first);
     count(session, first.bytes());
     return first.outcome();
+  }
+
+  /**
+   * The client can confirm no later answer before it has that of its lowest command. So that one is
+   * admitted however full its session is, or the room would never be freed.
+   */
+  private boolean hasRoom(Session session, long number, long reserve) {
+    if (reserve > 0 && number == session.unanswered) {
+      return bytes < MAX_BYTES + 2 * reserve;
+    }
+    return session.answers.size() < MAX_ANSWERS
+        && session.bytes < MAX_SESSION_BYTES
+        && bytes < MAX_BYTES + reserve;
+  }
+
+  private Outcome refuse() {
+    hasRefused = true;
+    return new Outcome.Overloaded(RETRY_AFTER);
   }
 
   private Outcome answer(long index, SessionRequest.Keyed command, long logTimeNanos, Calls calls) {
@@ -235,7 +269,7 @@ public final class SessionTable {
           : new Outcome.Rejected("the key was used for another command, at index " + known.id);
     }
     if (bytes >= MAX_BYTES) {
-      return new Outcome.Overloaded(RETRY_AFTER);
+      return refuse();
     }
     Answer first = act(index, command.command(), 0, calls);
     long end = logTimeNanos + command.timeToLiveNanos();

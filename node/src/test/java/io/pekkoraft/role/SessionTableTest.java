@@ -203,6 +203,54 @@ class SessionTableTest {
     committed(keyed("k", "x"));
   }
 
+  private Outcome answeredWithOneMebibyte(SessionRequest request) {
+    byte[] payload = SessionEntry.toPayload(request.toBytes(), 0);
+    LogEntry entry = LogEntry.following(0, ++index, 1, LogEntry.Kind.SESSION, payload);
+    return table.apply(entry, false, machine(command -> new byte[1 << 20]));
+  }
+
+  @Test
+  void the_lowest_command_of_a_full_session_is_admitted_once_the_log_has_named_an_epoch() {
+    long session = open(10);
+    for (int number = 2; number <= 5; number++) {
+      committed(
+          answeredWithOneMebibyte(new SessionRequest.Command(session, number, 1, new byte[0])));
+    }
+    assertThat(table.needsEpoch()).isFalse();
+    assertThat(command(session, 1, 1, "x")).isInstanceOf(Outcome.Overloaded.class);
+    assertThat(table.needsEpoch()).isTrue();
+
+    ask(new SessionRequest.NameEpoch(0, 7));
+    table = again(table);
+
+    assertThat(command(session, 6, 1, "y")).isInstanceOf(Outcome.Overloaded.class);
+    committed(command(session, 1, 1, "x"));
+    committed(command(session, 6, 6, "y"));
+  }
+
+  @Test
+  void a_table_that_is_full_of_keys_has_bounded_room_for_sessions() {
+    long holder = open(10);
+    for (int key = 0; table.sessions().bytes() < SessionTable.MAX_BYTES; key++) {
+      committed(answeredWithOneMebibyte(new SessionRequest.Keyed("k" + key, SECOND, new byte[0])));
+    }
+    assertThat(command(holder, 1, 1, "proof")).isInstanceOf(Outcome.Overloaded.class);
+
+    ask(new SessionRequest.NameEpoch(0, 7));
+
+    assertThat(keyed("one more", "x")).isInstanceOf(Outcome.Overloaded.class);
+    committed(command(holder, 1, 1, "proof"));
+    committed(command(holder, 2, 1, "another"));
+    List<Long> others = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      others.add(open(10));
+    }
+    assertThat(others)
+        .map(one -> answeredWithOneMebibyte(new SessionRequest.Command(one, 1, 1, new byte[0])))
+        .filteredOn(Outcome.Committed.class::isInstance)
+        .hasSize((int) ((2 * SessionTable.RESERVED_BYTES) >> 20));
+  }
+
   // --- snapshots
 
   private static byte[] snapshot(ProtocolState table, byte[] state) {
@@ -276,9 +324,9 @@ class SessionTableTest {
     second = 1;
     open(10);
     byte[] written = snapshot(table, new byte[0]);
-    written[11] = 5;
+    written[11] = 6;
     assertThatThrownBy(() -> SessionSnapshot.read(new ByteArrayInputStream(written)))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("format version 5");
+        .hasMessageContaining("format version 6");
   }
 }

@@ -129,6 +129,20 @@ public sealed interface SessionRequest {
     }
   }
 
+  /**
+   * The log names its epoch: effects carry it in their ids, and sessions have room of their own.
+   *
+   * @param fromIndex waiting effects from this entry on have not been carried out, and get it too
+   */
+  record NameEpoch(long fromIndex, long epoch) implements SessionRequest {
+    @Override
+    public byte[] toBytes() {
+      Output output = begin(10, Long.BYTES, fromIndex);
+      output.writeLong(epoch);
+      return output.toBytes();
+    }
+  }
+
   byte[] toBytes();
 
   /** Whether these are the bytes of a {@link Timed}. */
@@ -173,6 +187,7 @@ public sealed interface SessionRequest {
             case TIMED -> new Timed(rest(input));
             case 8 -> new EffectDone(counter(input), counter(input));
             case 9 -> new RaiseVersion(Fields.readVersion(input));
+            case 10 -> new NameEpoch(counter(input), input.readLong());
             default ->
                 throw new MalformedBytesException("no session knows the operation " + operation);
           };

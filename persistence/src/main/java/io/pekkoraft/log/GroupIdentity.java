@@ -15,6 +15,9 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @ApiMayChange
 public record GroupIdentity(String cluster, String group, long incarnation) {
+  /** A group that takes the place of another begins at the next multiple of so many terms. */
+  @InternalApi public static final long TERMS = 1_000_000_000;
+
   private static final int UPPER = 32;
 
   /** The upper half of a later incarnation is its time in seconds, modulo this: 17 years. */

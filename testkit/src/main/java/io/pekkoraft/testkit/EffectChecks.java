@@ -25,7 +25,7 @@ final class EffectChecks {
   }
 
   void worked(Effect effect) {
-    done.add(effect.id());
+    done.add(effect.index() + "-" + effect.number());
   }
 
   /** A member has applied an entry of the kind {@code SESSION}. */

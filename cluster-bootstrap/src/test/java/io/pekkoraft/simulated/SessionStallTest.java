@@ -1,0 +1,111 @@
+package io.pekkoraft.simulated;
+
+import static io.pekkoraft.simulated.Tallies.PATIENCE;
+import static io.pekkoraft.simulated.Tallies.bytes;
+import static io.pekkoraft.simulated.Tallies.count;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.message.ClientEnvelope;
+import io.pekkoraft.message.ClientMessage;
+import io.pekkoraft.role.SessionTable;
+import io.pekkoraft.testkit.fullstack.Network;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The group has limited room for answers, and a session gets on all the same. */
+@ExtendWith(QuietLog.class)
+class SessionStallTest {
+
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final Tallies tallies = new Tallies();
+  private final List<CompletableFuture<Outcome>> answers = new ArrayList<>();
+
+  @AfterEach
+  void end() {
+    tallies.close();
+  }
+
+  private void propose(
+      BiFunction<byte[], Duration, CompletionStage<Outcome>> by, String command, int times) {
+    tallies
+        .cluster
+        .machine("d")
+        .run(
+            () -> {
+              for (int i = 0; i < times; i++) {
+                answers.add(by.apply(bytes(command), PATIENCE).toCompletableFuture());
+              }
+            });
+    tallies.cluster.elapse(Duration.ofMillis(100));
+  }
+
+  /** Opens the session with one command, and proposes a second that the network loses. */
+  private void loseOne(BiFunction<byte[], Duration, CompletionStage<Outcome>> by) {
+    assertThat(count(tallies.in("d", () -> by.apply(bytes("add"), PATIENCE)))).isEqualTo(1);
+    Network network = tallies.cluster.network();
+    network.hold(
+        flight ->
+            flight.message() instanceof ClientEnvelope envelope
+                && envelope.message() instanceof ClientMessage.Requests);
+    propose(by, "add", 1);
+    assertThat(network.held()).hasSize(1);
+    network.dropHeld();
+    network.holdNothing();
+  }
+
+  /** The index of the last of them. */
+  private long allAreCommittedSoon() {
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]));
+    tallies.cluster.await("all answers", Duration.ofSeconds(10), all);
+    List<Outcome> outcomes = answers.stream().map(CompletableFuture::join).toList();
+    assertThat(outcomes).hasOnlyElementsOfType(Outcome.Committed.class);
+    return outcomes.stream().mapToLong(one -> ((Outcome.Committed) one).index()).max().orElse(0);
+  }
+
+  @Test
+  void later_answers_leave_room_for_a_lost_command_and_nothing_is_refused() {
+    RaftSession session = tallies.client().session(MINUTE);
+    loseOne(session::propose);
+
+    propose(session::propose, "add", SessionTable.MAX_ANSWERS * 6 / 10);
+    propose(session::propose, "add", SessionTable.MAX_ANSWERS * 6 / 10);
+
+    assertThat(allAreCommittedSoon()).isLessThan(answers.size() + 10);
+  }
+
+  @Test
+  void a_client_goes_on_by_another_session_while_a_command_is_lost() {
+    RaftClient client = tallies.client();
+    loseOne(client::propose);
+
+    propose(client::propose, "add", SessionTable.MAX_ANSWERS * 6 / 10);
+    propose(client::propose, "add", SessionTable.MAX_ANSWERS * 6 / 10);
+
+    assertThat(answers.get(0)).isNotDone();
+    assertThat(answers.subList(1, answers.size())).allMatch(CompletableFuture::isDone);
+    allAreCommittedSoon();
+  }
+
+  @Test
+  void large_answers_leave_room_for_a_lost_command_and_few_refusals_reach_the_log() {
+    RaftSession session = tallies.client().session(MINUTE);
+    loseOne(session::propose);
+
+    propose(session::propose, "large", 5);
+    propose(session::propose, "add", 100);
+
+    assertThat(allAreCommittedSoon()).isLessThan(answers.size() + 20);
+  }
+}
