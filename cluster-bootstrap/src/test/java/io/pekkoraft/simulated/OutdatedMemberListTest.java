@@ -2,7 +2,11 @@ package io.pekkoraft.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.log.Configuration;
@@ -10,6 +14,8 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.singleton.RaftSingleton;
 import io.pekkoraft.singleton.RaftSingletonActor;
+import io.pekkoraft.structures.RaftMap;
+import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
@@ -134,5 +140,37 @@ class OutdatedMemberListTest {
             "e",
             system -> LeaseProvider.get(system).getLease("l", "pekko-raft.lease", "e").acquire());
     assertThat(acquired).isTrue();
+  }
+
+  @Test
+  void a_remote_client_follows_a_group_that_was_formed_again_with_lower_terms() {
+    for (int i = 0; i < 8; i++) {
+      cluster.await("a leads", LIMIT, () -> member("a", SHARED).leadership() != null);
+      cluster.crash("a");
+      cluster.start("a");
+    }
+    RaftMap<String> map =
+        cluster.on(
+            "d",
+            system ->
+                RaftStructures.of(
+                        system,
+                        DistantGroup.at(system, SHARED, "pekko://application@a:2551"),
+                        LIMIT)
+                    .map("m", Codec.text()));
+    assertIsRead(map, ReadConsistency.linearizable());
+
+    cluster.crash("a");
+    cluster.machine("a").disk().wipe();
+    cluster.start("a");
+    replace(SHARED, "a", "b");
+
+    assertIsRead(map, ReadConsistency.linearizable());
+    assertIsRead(map, ReadConsistency.local());
+  }
+
+  private void assertIsRead(RaftMap<String> map, ReadConsistency consistency) {
+    TypedOutcome<?> read = answer("d", system -> map.get("k", consistency, LIMIT));
+    assertThat(read).isInstanceOf(TypedOutcome.Answered.class);
   }
 }

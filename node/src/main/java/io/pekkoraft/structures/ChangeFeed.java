@@ -1,13 +1,20 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.callback.Completions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Wakes the watches and lock waiters of one {@link RaftStructures}, and reads for them. */
+/**
+ * Wakes the watches and lock waiters of one {@link RaftStructures}, and reads for them. Beside a
+ * member the state machine wakes them. Otherwise the leader is asked at intervals, since any other
+ * member may be cut off.
+ */
 final class ChangeFeed {
   /** How often a process without a member asks whether anything has changed, if it waits. */
   private static final Duration POLL = Duration.ofMillis(200);
@@ -16,38 +23,50 @@ final class ChangeFeed {
 
   private final RaftStructures structures;
   private final Changes changes;
-  private final boolean isHere;
+  private final WatchReader.Origin origin;
   private boolean isPolling;
 
-  ChangeFeed(RaftStructures structures, @Nullable Structures here) {
+  /** The epoch of {@link Changes#index} after the last poll. */
+  private volatile long polledEpoch;
+
+  ChangeFeed(
+      RaftStructures structures,
+      ActorSystem<?> system,
+      RaftClient client,
+      @Nullable Structures here) {
     this.structures = structures;
     this.changes = here == null ? new Changes() : here.changes();
-    this.isHere = here != null;
+    this.origin =
+        new WatchReader.Origin(
+            system, client, here != null, this::next, Completions.of(system).executor());
   }
 
-  /** Lets it look at once, and whenever something that begins so may have changed. */
+  WatchReader.Origin origin() {
+    return origin;
+  }
+
+  /** Lets it look at once, and whenever something with this prefix may have changed. */
   void follow(Following one, String prefix) {
     one.begin(changes, prefix);
-    synchronized (this) {
-      if (isHere || isPolling) {
-        return;
-      }
-      isPolling = true;
-    }
-    poll();
+    keepPolling();
+  }
+
+  private CompletableFuture<Boolean> next(String prefix) {
+    CompletableFuture<Boolean> next = changes.next(prefix);
+    keepPolling();
+    return next;
   }
 
   /**
-   * Reads what is known to have changed.
+   * Reads a state that has the last known change, and the entry at {@code notBefore}.
    *
    * @return if it is not {@code Answered}, after a pause; never, if the actor system has ended
    */
   CompletionStage<TypedOutcome<Answer>> look(Query query, long notBefore) {
-    return look(query, ReadConsistency.notBefore(Math.max(notBefore, changes.index())));
-  }
-
-  /** As {@link #look(Query, long)}. */
-  CompletionStage<TypedOutcome<Answer>> look(Query query, ReadConsistency consistency) {
+    ReadConsistency consistency =
+        origin.isHere()
+            ? ReadConsistency.notBefore(Math.max(notBefore, changes.index()))
+            : ReadConsistency.lease(); // needs no index, which might be of an earlier epoch
     return structures
         .ask(query, consistency, LOOK)
         .thenCompose(
@@ -65,6 +84,16 @@ final class ChangeFeed {
             });
   }
 
+  private void keepPolling() {
+    synchronized (this) {
+      if (origin.isHere() || isPolling) {
+        return;
+      }
+      isPolling = true;
+    }
+    structures.schedule(POLL, this::poll);
+  }
+
   /** One small read for all who wait in this process. */
   private void poll() {
     synchronized (this) {
@@ -75,14 +104,22 @@ final class ChangeFeed {
     }
     var unused =
         structures
-            .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.local(), LOOK)
+            .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), LOOK)
             .thenAccept(
                 result -> {
-                  if (result instanceof TypedOutcome.Answered<Answer> done
-                      && done.answer().numbers().get(0) > changes.index()) {
-                    changes.tellAll(done.answer().numbers().get(0));
+                  if (result instanceof TypedOutcome.Answered<Answer> done) {
+                    polled(done.answer().numbers().get(0));
                   }
                   structures.schedule(POLL, this::poll);
                 });
+  }
+
+  /** In a new epoch the index of the last change may be lower, or the same. */
+  private void polled(long changed) {
+    long epoch = origin.client().epoch();
+    if (changed != changes.index() || epoch != polledEpoch) {
+      polledEpoch = epoch;
+      changes.tellAll(changed);
+    }
   }
 }

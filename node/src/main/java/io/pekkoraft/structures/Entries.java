@@ -38,6 +38,8 @@ final class Entries {
   /** Events up to this revision are not known any more, or not all. */
   long forgotten;
 
+  private final ForgottenChanges forgottenOfMaps = new ForgottenChanges();
+
   private final Ends<String> ends = new Ends<>();
   private final Consumer<String> changed;
   private long bytes;
@@ -195,6 +197,12 @@ final class Entries {
 
   // --- what has happened
 
+  /** For a snapshot, which does not say to which maps the dropped events belonged. */
+  void forgetUpTo(long revision) {
+    forgotten = revision;
+    forgottenOfMaps.allUpTo(revision);
+  }
+
   /** Of a revision that is none of an earlier one. */
   void remember(long revision, Item event) {
     events.computeIfAbsent(revision, any -> new ArrayList<>()).add(event);
@@ -205,7 +213,10 @@ final class Entries {
       Map.Entry<Long, List<Item>> oldest = events.pollFirstEntry();
       forgotten = oldest.getKey();
       eventCount -= oldest.getValue().size();
-      oldest.getValue().forEach(item -> eventBytes -= bytes(item));
+      for (Item item : oldest.getValue()) {
+        eventBytes -= bytes(item);
+        forgottenOfMaps.dropped(item.key(), forgotten);
+      }
     }
     changed.accept(event.key());
   }
@@ -254,7 +265,7 @@ final class Entries {
 
   /** All events of a revision, or none of them. */
   Answer events(String prefix, long after, long index) {
-    if (after < forgotten) {
+    if (after < forgotten && !forgottenOfMaps.isNoneAfter(prefix, after)) {
       return Answer.of(Status.FORGOTTEN, 0L, forgotten);
     }
     List<Item> items = new ArrayList<>();

@@ -134,20 +134,33 @@ public final class RaftMap<V> {
    */
   public CompletionStage<TypedOutcome<Entries<V>>> entries(
       String keyPrefix, String after, Duration timeout) {
+    Query query =
+        new Query(Query.Kind.ENTRIES, prefix + keyPrefix, after.isEmpty() ? "" : prefix + after, 0);
+    return entries(query, timeout, structures.deadlineNanos(timeout));
+  }
+
+  /** Reads again if the epoch changes meanwhile, since the answer could then belong to either. */
+  private CompletionStage<TypedOutcome<Entries<V>>> entries(
+      Query query, Duration timeout, long deadlineNanos) {
+    long before = structures.epoch();
     return structures
-        .ask(
-            new Query(
-                Query.Kind.ENTRIES, prefix + keyPrefix, after.isEmpty() ? "" : prefix + after, 0),
-            timeout)
-        .thenApply(
-            result ->
-                RaftStructures.map(
-                    result,
-                    answer ->
-                        new Entries<>(
-                            answer.items().stream().map(this::entry).toList(),
-                            answer.numbers().get(1),
-                            answer.numbers().get(0) > 0)));
+        .ask(query, timeout)
+        .thenCompose(
+            result -> {
+              long epoch = structures.epoch();
+              return before != 0 && before != epoch
+                  ? entries(query, structures.until(deadlineNanos), deadlineNanos)
+                  : CompletableFuture.completedFuture(
+                      RaftStructures.map(result, answer -> entries(answer, epoch)));
+            });
+  }
+
+  private Entries<V> entries(Answer answer, long epoch) {
+    return new Entries<>(
+        answer.items().stream().map(this::entry).toList(),
+        answer.numbers().get(1),
+        answer.numbers().get(0) > 0,
+        epoch);
   }
 
   /**
@@ -156,43 +169,84 @@ public final class RaftMap<V> {
    * @param entries up to 1000, and some 4 MiB
    * @param revision up to where changes are included: {@link #watch} from there
    * @param hasMore whether there are others behind the last
+   * @param epoch the {@linkplain io.pekkoraft.api.RaftClient#epoch epoch} that the revision belongs
+   *     to; 0 if it is unknown
    */
   @DoNotInherit
-  public record Entries<V>(List<RaftEntry<V>> entries, long revision, boolean hasMore) {}
+  public record Entries<V>(List<RaftEntry<V>> entries, long revision, boolean hasMore, long epoch) {
 
-  /** Is told what happens to the keys of a map. */
+    /** Entries of an unknown epoch. */
+    public Entries(List<RaftEntry<V>> entries, long revision, boolean hasMore) {
+      this(entries, revision, hasMore, 0);
+    }
+  }
+
+  /**
+   * Receives the changes of a map. Its methods are called one at a time, and may block. A watch
+   * that is not cancelled ends with {@link #forgotten} or {@link #failed}.
+   */
   @ApiMayChange
   public interface Watcher<V> {
 
     /**
-     * What has happened, in that order. Changes of one step come together.
+     * The next changes, in their order. The changes of one step have the same revision, and come in
+     * one call.
      *
      * @param changes with null in place of the value of a key that is gone
-     * @param revision up to where this goes: a later watch can go on from there
-     * @return completed when it has been dealt with; until then nothing more is told, and never
-     *     again if it fails
+     * @param revision up to which they go. To resume later, store this once all of them are
+     *     handled, not the revision of a single entry
+     * @return completed when they are handled; no method is called until then. If it fails, the
+     *     watch ends
      */
     CompletionStage<?> changed(List<RaftEntry<V>> changes, long revision);
 
     /**
-     * What came next is not known: the group remembers the last 10,000 changes, or 16 MiB; or it
-     * has begun anew, and not come so far. This is the end of the watch. Read the entries, and
-     * watch from their revision.
+     * The watch has ended because the next changes are not known. Either the watcher has fallen
+     * behind, and changes of its map are no longer among the group's last 10,000 changes (or 16
+     * MiB), or the group was recovered, restored or formed again. Read the entries, and watch from
+     * their revision.
      */
     void forgotten();
+
+    /**
+     * The watch has ended without losing a change. It can be {@linkplain WatchFailure#resume
+     * resumed}, or started again in another process. The failure has been logged.
+     *
+     * <p>By default the watch is resumed while the group is only unavailable, and {@link
+     * #forgotten} is called if the member is gone or a value cannot be decoded. Nothing is done if
+     * the application itself has failed or closed.
+     */
+    default void failed(WatchFailure failure) {
+      switch (failure.reason()) {
+        case UNAVAILABLE -> failure.resume();
+        case MEMBER_GONE, UNREADABLE_VALUE -> forgotten();
+        case WATCHER_FAILED, CLOSED -> {}
+      }
+    }
   }
 
   /**
-   * Tells what happens to keys that begin so, without a gap.
+   * Delivers every change of the keys with a prefix, or ends with an error. The revision is taken
+   * to be of the epoch that this process knows now. For a revision that was stored or comes from
+   * another process, use {@link #watch(String, long, long, Watcher)}.
    *
    * @param keyPrefix empty for all
-   * @param after the revision after which to begin, as {@link Entries#revision} or an earlier watch
-   *     have it
-   * @return ends it
-   * @throws IllegalArgumentException if no key can begin so, or no revision is {@code after}
+   * @param after the revision after which to begin, as {@link Entries#revision} has it
+   * @return cancels the watch; the watcher is not told of that
+   * @throws IllegalArgumentException if no key can have that prefix, or {@code after} is negative
    */
   public Runnable watch(String keyPrefix, long after, Watcher<V> watcher) {
-    return new Watch<>(structures, prefix + keyPrefix, after, this::entry, watcher).begin();
+    return watch(keyPrefix, after == 0 ? 0 : structures.epoch(), after, watcher);
+  }
+
+  /**
+   * The same from a revision of a given epoch. In another epoch the watcher is told {@link
+   * Watcher#forgotten}.
+   *
+   * @param epoch from {@link Entries#epoch} or {@link WatchFailure#epoch}; 0 accepts any
+   */
+  public Runnable watch(String keyPrefix, long epoch, long after, Watcher<V> watcher) {
+    return new Watch<>(structures, prefix + keyPrefix, epoch, after, this::entry, watcher).begin();
   }
 
   private RaftEntry<V> entry(Item item) {

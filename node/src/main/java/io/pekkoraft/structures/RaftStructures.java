@@ -61,7 +61,7 @@ public final class RaftStructures implements AutoCloseable {
     this.time = TimeAndChance.of(system);
     this.client = client;
     this.timeToLive = Gate.bounded(timeToLive);
-    this.feed = new ChangeFeed(this, here);
+    this.feed = new ChangeFeed(this, system, client, here);
     this.callbacks = Completions.of(system).executor();
     this.owner = system.address().toString();
   }
@@ -173,6 +173,10 @@ public final class RaftStructures implements AutoCloseable {
   /** Runs the application's code, which may block. */
   Executor callbacks() {
     return callbacks;
+  }
+
+  long epoch() {
+    return client.epoch();
   }
 
   Duration timeToLive() {

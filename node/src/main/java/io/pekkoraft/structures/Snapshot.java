@@ -176,7 +176,7 @@ record Snapshot(Entries entries, Claims claims, long changed) {
                   byte found = input.readByte();
                   if (found == BEGIN) {
                     changed[0] = Fields.readCounter(input, "index");
-                    entries.forgotten = Fields.readCounter(input, "revision");
+                    entries.forgetUpTo(Fields.readCounter(input, "revision"));
                     claims.lastToken = Fields.readCounter(input, "token");
                   } else {
                     read(found, input, entries, claims);

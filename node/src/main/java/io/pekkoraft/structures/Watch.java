@@ -1,88 +1,186 @@
 package io.pekkoraft.structures;
 
-import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.structures.Answer.Item;
-import io.pekkoraft.structures.Answer.Status;
+import io.pekkoraft.structures.WatchFailure.Reason;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
-/** One watch of a map: reads the changes after its revision, and gives them to its watcher. */
+/**
+ * One watch of a map: decodes what its {@link WatchReader} finds, and calls the watcher. It does
+ * one thing at a time, on an executor whose threads may block.
+ */
 final class Watch<V> {
+  private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
+
   private final RaftStructures structures;
   private final String watched;
+  private final WatchReader reader;
+  private final Executor executor;
   private final Function<Item, RaftEntry<V>> decode;
   private final RaftMap.Watcher<V> watcher;
-  private final Following following = new Following(this::look);
-  private volatile long after;
 
+  /** The watcher has handled all changes up to this revision. */
+  private long after;
+
+  /** A watch that is resumed and fails again in the same way is logged once. */
+  private String lastLogged = "";
+
+  private volatile boolean isCancelled;
+
+  /**
+   * @throws IllegalArgumentException if no key can have that prefix, or {@code after} is no
+   *     revision
+   */
   Watch(
       RaftStructures structures,
       String watched,
+      long epoch,
       long after,
       Function<Item, RaftEntry<V>> decode,
       RaftMap.Watcher<V> watcher) {
     var unused = Layout.query(new Query(Query.Kind.EVENTS, watched, "", after));
+    WatchReader.Origin origin = structures.feed().origin();
     this.structures = structures;
     this.watched = watched;
+    this.reader = new WatchReader(origin, watched, epoch);
+    this.executor = origin.executor();
     this.after = after;
     this.decode = decode;
-    this.watcher = watcher;
+    this.watcher = Objects.requireNonNull(watcher, "watcher");
   }
 
   /** Starts the watch, and returns the action that ends it. */
   Runnable begin() {
-    structures.follow(following, watched);
-    return following::end;
+    executor.execute(this::read);
+    return () -> isCancelled = true;
   }
 
-  private CompletionStage<Boolean> look() {
-    Query query = new Query(Query.Kind.EVENTS, watched, "", after);
-    return structures
-        .look(query, 0)
-        .thenCompose(
-            result ->
-                isBefore(result)
-                    ? structures
-                        .feed()
-                        .look(query, ReadConsistency.linearizable())
-                        .thenCompose(this::newest)
-                    : seen(result));
-  }
-
-  /** The member that answered is behind; or the group has begun anew since, with less. */
-  private boolean isBefore(TypedOutcome<Answer> result) {
-    return result instanceof TypedOutcome.Answered<Answer> done && done.index() < after;
-  }
-
-  private CompletionStage<Boolean> newest(TypedOutcome<Answer> result) {
-    return isBefore(result) ? forgotten() : seen(result);
-  }
-
-  private CompletionStage<Boolean> seen(TypedOutcome<Answer> result) {
-    return result instanceof TypedOutcome.Answered<Answer> done
-        ? seen(done.answer())
-        : CompletableFuture.completedFuture(true);
-  }
-
-  private CompletionStage<Boolean> seen(Answer answer) {
-    if (answer.status() == Status.FORGOTTEN) {
-      return forgotten();
+  private void read() {
+    if (goesOn()) {
+      var unused =
+          reader
+              .next(after)
+              .whenCompleteAsync(
+                  (result, failure) -> {
+                    if (failure == null) {
+                      onResult(result);
+                    } else {
+                      fail(Reason.MEMBER_GONE, "changes cannot be read", failure);
+                    }
+                  },
+                  executor);
     }
-    boolean hasMore = answer.numbers().get(0) > 0;
-    after = answer.numbers().get(1);
-    if (answer.items().isEmpty()) {
-      return CompletableFuture.completedFuture(hasMore);
-    }
-    List<RaftEntry<V>> changes = answer.items().stream().map(decode).toList();
-    return watcher.changed(changes, after).thenApply(dealtWith -> hasMore);
   }
 
-  private CompletionStage<Boolean> forgotten() {
-    following.end();
-    watcher.forgotten();
-    return CompletableFuture.completedFuture(false);
+  private boolean goesOn() {
+    if (structures.isClosed()) {
+      fail(Reason.CLOSED, "the RaftStructures was closed", null);
+      return false;
+    }
+    return !isCancelled;
+  }
+
+  private void onResult(WatchReader.Result result) {
+    if (!goesOn()) {
+      return;
+    }
+    if (result instanceof WatchReader.Batch batch) {
+      onBatch(batch);
+    } else if (result instanceof WatchReader.Failed failed) {
+      fail(failed.reason(), failed.message(), null);
+    } else {
+      tellEnd(watcher::forgotten);
+    }
+  }
+
+  /** If a value cannot be decoded, the steps before it are still delivered. */
+  private void onBatch(WatchReader.Batch batch) {
+    List<RaftEntry<V>> changes = new ArrayList<>();
+    for (Item item : batch.items()) {
+      try {
+        changes.add(decoded(item));
+      } catch (Throwable unreadable) {
+        UserCode.rethrowIfFatal(unreadable);
+        changes.removeIf(change -> change.revision() == item.revision());
+        String message =
+            "the value of '%s' at revision %d cannot be decoded"
+                .formatted(item.key(), item.revision());
+        deliver(
+            changes, item.revision() - 1, () -> fail(Reason.UNREADABLE_VALUE, message, unreadable));
+        return;
+      }
+    }
+    deliver(changes, batch.revision(), this::read);
+  }
+
+  private RaftEntry<V> decoded(Item item) {
+    RaftEntry<V> entry = decode.apply(item);
+    if (item.value() != null) { // null would tell the watcher that the key is gone
+      Objects.requireNonNull(entry.value(), "the codec returned null");
+    }
+    return entry;
+  }
+
+  private void deliver(List<RaftEntry<V>> changes, long revision, Runnable then) {
+    if (changes.isEmpty()) {
+      after = revision;
+      then.run();
+      return;
+    }
+    CompletionStage<?> handled =
+        UserCode.<CompletionStage<?>>call(
+            () -> watcher.changed(List.copyOf(changes), revision), CompletableFuture::failedFuture);
+    var unused =
+        handled.whenCompleteAsync(
+            (any, failure) -> {
+              if (failure == null) {
+                after = revision;
+                then.run();
+              } else {
+                fail(Reason.WATCHER_FAILED, "the watcher failed", failure);
+              }
+            },
+            executor);
+  }
+
+  private void fail(Reason reason, String message, @Nullable Throwable thrown) {
+    if (isCancelled) {
+      return;
+    }
+    Throwable cause =
+        thrown instanceof CompletionException && thrown.getCause() != null
+            ? thrown.getCause()
+            : thrown;
+    WatchFailure failure =
+        new WatchFailure(
+            reason,
+            cause == null ? message : message + ": " + cause,
+            cause,
+            reader.epoch(),
+            after,
+            () -> structures.schedule(WatchReader.PAUSE, () -> executor.execute(this::read)));
+    String logged = reason + " " + after;
+    LOG.atLevel(reason == Reason.CLOSED || logged.equals(lastLogged) ? Level.DEBUG : Level.WARN)
+        .setCause(cause)
+        .log("the watch of '{}' was interrupted: {}", watched, failure);
+    lastLogged = logged;
+    tellEnd(() -> watcher.failed(failure));
+  }
+
+  private void tellEnd(Runnable tell) {
+    var unused =
+        UserCode.run(
+            tell, thrown -> LOG.error("the watcher of '{}' threw at its end", watched, thrown));
   }
 }

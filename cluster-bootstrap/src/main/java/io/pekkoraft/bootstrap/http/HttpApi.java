@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -111,7 +112,8 @@ public final class HttpApi {
     this.room =
         HeapRoom.ofThisProcess(() -> node.store().view().bytes() + node.structures().bytes());
     this.members = new MembersRoute(node, timeout, changesMembers);
-    this.structures = new StructuresRoute(node, timeout, waiting, materializer.executionContext());
+    this.structures =
+        new StructuresRoute(node, timeout, waiting, Adapter.toTyped(materializer.system()));
     this.bodies = new Bodies(materializer, timeout, room);
   }
 

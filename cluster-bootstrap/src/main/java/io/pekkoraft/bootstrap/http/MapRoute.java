@@ -88,6 +88,7 @@ final class MapRoute {
     }
     asked.allow(List.of("prefix", "after"));
     String after = asked.parameter("after", "");
+    long epoch = asked.group().epoch(); // before the read: if it changes, the cursor is refused
     return calls.read(
         asked,
         new Query(
@@ -106,6 +107,8 @@ final class MapRoute {
                             .toList(),
                         "revision",
                         answer.numbers().get(1),
+                        "cursor",
+                        new WatchCursor(epoch, answer.numbers().get(1), 0).toString(),
                         "more",
                         answer.numbers().get(0) > 0))));
   }

@@ -3,7 +3,7 @@ package io.pekkoraft.bootstrap.http;
 import io.pekkoraft.api.RaftGroup;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -15,8 +15,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  *       it is absent), {@code ?ttl=30s}
  *   <li>{@code GET /map/MAP}: all keys, or {@code ?prefix=}, from {@code ?after=} on
  *   <li>{@code POST /map/MAP}: several keys in one step
- *   <li>{@code GET /watch/MAP}: what happens there, a line each; {@code ?prefix=}, {@code
- *       ?after=REVISION}
+ *   <li>{@code GET /watch/MAP}: what happens there, a line each; {@code ?prefix=}, {@code ?cursor=}
+ *       or {@code ?after=REVISION}
  *   <li>{@code GET}, {@code POST /counters/NAME?add=}
  *   <li>{@code GET}, {@code POST}, {@code DELETE /locks/NAME?owner=}; {@code POST} with {@code
  *       ttl=}, {@code wait=}, {@code permits=}; {@code DELETE} with {@code token=}
@@ -33,14 +33,12 @@ final class StructuresRoute {
   private final WatchRoute watches;
   private final LockRoute locks;
 
-  /**
-   * @param executor makes text of long answers, so that the member's own thread does not
-   */
-  StructuresRoute(ServedNode node, Duration timeout, WaitingRequests waiting, Executor executor) {
-    StructureCalls calls = new StructureCalls(timeout, waiting, executor);
+  StructuresRoute(
+      ServedNode node, Duration timeout, WaitingRequests waiting, ActorSystem<?> system) {
+    StructureCalls calls = new StructureCalls(timeout, waiting, system.executionContext());
     this.node = node;
     this.maps = new MapRoute(calls);
-    this.watches = new WatchRoute(node.structures(), calls, timeout, executor);
+    this.watches = new WatchRoute(node.structures(), calls, system);
     this.locks = new LockRoute(node.structures(), calls, timeout, waiting);
   }
 

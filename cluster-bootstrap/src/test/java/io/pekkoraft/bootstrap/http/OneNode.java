@@ -47,6 +47,10 @@ final class OneNode implements ServedNode, RaftGroup {
   volatile String leaderHttp = "127.0.0.1:8082";
   volatile RaftStatus.Role role = RaftStatus.Role.FOLLOWER;
   @Nullable Outcome refusal;
+  volatile long epoch = 1;
+
+  /** If it is set, the answer to every read that is not local. */
+  volatile @Nullable Outcome cutOff;
 
   /** What becomes of the next proposals; empty for those that are committed. */
   final Queue<Optional<Outcome>> refusals = new ArrayDeque<>();
@@ -86,6 +90,10 @@ final class OneNode implements ServedNode, RaftGroup {
       byte[] query, ReadConsistency consistency, Duration timeout) {
     offered = timeout;
     asked = consistency;
+    Outcome alone = cutOff;
+    if (alone != null && !(consistency instanceof ReadConsistency.Local)) {
+      return CompletableFuture.completedFuture(new ReadOutcome.Refused(alone));
+    }
     if (silent) {
       return new CompletableFuture<>();
     }
@@ -224,6 +232,11 @@ final class OneNode implements ServedNode, RaftGroup {
             removed,
             age,
             1));
+  }
+
+  @Override
+  public long epoch() {
+    return epoch;
   }
 
   @Override

@@ -1,0 +1,51 @@
+package io.pekkoraft.structures;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * For each map, the revision up to which its changes have been dropped from the history. So a busy
+ * map does not end the watches of a quiet one.
+ *
+ * <p>Only queries use this, and snapshots do not contain it. A member that has restored a snapshot
+ * assumes that every map had changes among the dropped ones.
+ */
+final class ForgottenChanges {
+  static final int MOST_MAPS = 10_000;
+
+  /** Oldest revision first. */
+  private final Map<String, Long> byMap = new LinkedHashMap<>();
+
+  /** Applies to all maps that are not listed. */
+  private long ofOtherMaps;
+
+  /** Changes of any map may have been dropped up to this revision. */
+  void allUpTo(long revision) {
+    byMap.clear();
+    ofOtherMaps = revision;
+  }
+
+  /** Called in the order of revisions. */
+  void dropped(String key, long revision) {
+    String map = mapOf(key);
+    byMap.remove(map);
+    byMap.put(map, revision);
+    if (byMap.size() > MOST_MAPS) {
+      Iterator<Long> oldest = byMap.values().iterator();
+      ofOtherMaps = oldest.next();
+      oldest.remove();
+    }
+  }
+
+  /** Whether the history has all changes after this revision of the keys with this prefix. */
+  boolean isNoneAfter(String prefix, long revision) {
+    String map = mapOf(prefix);
+    return !map.isEmpty() && revision >= byMap.getOrDefault(map, ofOtherMaps);
+  }
+
+  /** The map's name with its slash; empty if there is no slash. */
+  private static String mapOf(String key) {
+    return key.substring(0, key.indexOf('/') + 1);
+  }
+}

@@ -1,0 +1,99 @@
+package io.pekkoraft.structures;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.annotation.DoNotInherit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a watch has ended, and where it can be resumed without losing a change. Given to {@link
+ * RaftMap.Watcher#failed}.
+ */
+@DoNotInherit
+public final class WatchFailure {
+
+  /** What ended the watch. */
+  public enum Reason {
+    /**
+     * No up-to-date member has answered for several election timeouts: there is no leader, or this
+     * process is cut off from it or overloaded. This may pass.
+     */
+    UNAVAILABLE,
+    /**
+     * The member was removed, has failed or was stopped, or the client rejects reads. Continue at
+     * another member.
+     */
+    MEMBER_GONE,
+    /** The map's codec cannot decode a value that was written at the next revision. */
+    UNREADABLE_VALUE,
+    /** {@link RaftMap.Watcher#changed} threw, returned null, or returned a stage that failed. */
+    WATCHER_FAILED,
+    /** The {@link RaftStructures} was closed, or the actor system is terminating. */
+    CLOSED
+  }
+
+  private final Reason reason;
+  private final String message;
+  private final @Nullable Throwable cause;
+  private final long epoch;
+  private final long revision;
+  private final Runnable resume;
+  private final AtomicBoolean isResumed = new AtomicBoolean();
+
+  WatchFailure(
+      Reason reason,
+      String message,
+      @Nullable Throwable cause,
+      long epoch,
+      long revision,
+      Runnable resume) {
+    this.reason = reason;
+    this.message = message;
+    this.cause = cause;
+    this.epoch = epoch;
+    this.revision = revision;
+    this.resume = resume;
+  }
+
+  public Reason reason() {
+    return reason;
+  }
+
+  /** The details, for people. */
+  public String message() {
+    return message;
+  }
+
+  /** What the watcher or the codec threw; otherwise null. */
+  public @Nullable Throwable cause() {
+    return cause;
+  }
+
+  /** The epoch that {@link #revision} belongs to; 0 if it is unknown. */
+  public long epoch() {
+    return epoch;
+  }
+
+  /**
+   * The watcher has handled all changes up to this revision. A watch that starts after it, in any
+   * process, misses nothing. It repeats the changes of a call of the watcher that failed.
+   */
+  public long revision() {
+    return revision;
+  }
+
+  /**
+   * Continues the same watch after {@link #revision}, following a short pause. The action that
+   * {@link RaftMap#watch} returned still ends it. Does nothing when called a second time, or if the
+   * reason is {@link Reason#CLOSED}.
+   */
+  public void resume() {
+    if (reason != Reason.CLOSED && isResumed.compareAndSet(false, true)) {
+      resume.run();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return reason + " after revision " + revision + ": " + message;
+  }
+}

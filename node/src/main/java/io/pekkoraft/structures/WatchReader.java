@@ -1,0 +1,215 @@
+package io.pekkoraft.structures;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.node.Deadlines;
+import io.pekkoraft.node.TimeAndChance;
+import io.pekkoraft.structures.Answer.Item;
+import io.pekkoraft.structures.WatchFailure.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * Reads the changes of one watch, for Java and for HTTP. It also reads at intervals while nothing
+ * changes. That keeps the watch's revision recent, and shows whether the member is still up to date
+ * and the epoch still the same. One call of {@link #next} at a time, from any thread.
+ */
+@InternalApi
+public final class WatchReader {
+  /** In election timeouts: how long an idle watch waits until it reads again. */
+  private static final int INTERVAL = 2;
+
+  /** In election timeouts: how old the state of a member may be. */
+  private static final int STALENESS = 2;
+
+  /** In election timeouts: how long reads may be refused until the watch ends. */
+  private static final int PATIENCE = 4;
+
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Before a read that was refused is repeated. */
+  static final Duration PAUSE = Duration.ofMillis(200);
+
+  /** What {@link #next} has found. */
+  public sealed interface Result {}
+
+  /**
+   * @param items whole steps in their order; none if nothing has changed for a while
+   * @param revision up to which they go
+   */
+  public record Batch(List<Item> items, long revision) implements Result {}
+
+  /** The changes after that revision are no longer known, or the revision is of another epoch. */
+  public record Forgotten() implements Result {}
+
+  /** Nothing can be read here. No change is lost by that. */
+  public record Failed(Reason reason, String message) implements Result {}
+
+  /**
+   * Where changes are read.
+   *
+   * @param isHere whether {@code changes} is told by the state machine that answers {@code client}
+   * @param changes given a prefix, completes with true when a key with that prefix may have changed
+   * @param executor completes the results
+   */
+  public record Origin(
+      ActorSystem<?> system,
+      RaftClient client,
+      boolean isHere,
+      Function<String, CompletableFuture<Boolean>> changes,
+      Executor executor) {}
+
+  private final Origin origin;
+  private final RaftClient inEpoch;
+  private final String watched;
+  private final TimeAndChance time;
+  private final Duration electionTimeout;
+  private final ReadConsistency recent;
+  private boolean isRefused;
+  private long refusedSinceNanos;
+
+  /**
+   * @param watched the prefix of the keys, with the name of their map
+   * @param epoch of the revisions; 0: the one that answers first
+   */
+  public WatchReader(Origin origin, String watched, long epoch) {
+    this.origin = origin;
+    this.inEpoch = origin.client().inEpoch(epoch);
+    this.watched = watched;
+    this.time = TimeAndChance.of(origin.system());
+    this.electionTimeout =
+        origin.system().settings().config().getDuration("pekko-raft.election-timeout");
+    this.recent =
+        origin.isHere()
+            ? ReadConsistency.atMost(electionTimeout.multipliedBy(STALENESS))
+            : ReadConsistency.lease();
+  }
+
+  /** The epoch of the revisions; 0 while it is unknown. */
+  public long epoch() {
+    return inEpoch.epoch();
+  }
+
+  /** The consistency of its reads: a member that has lost touch with the leader refuses them. */
+  public ReadConsistency consistency() {
+    return recent;
+  }
+
+  /** Waits for the changes after a revision, but only for a few election timeouts. */
+  public CompletionStage<Result> next(long after) {
+    CompletableFuture<Boolean> change = origin.changes().apply(watched); // before the read
+    long askedNanos = time.monotonicNanos();
+    return read(after, recent)
+        .thenCompose(
+            outcome ->
+                isBefore(
+                        outcome, after) // the member lags, or the log was replaced by a shorter one
+                    ? read(after, ReadConsistency.linearizable())
+                    : CompletableFuture.completedFuture(outcome))
+        .thenComposeAsync(
+            outcome ->
+                outcome instanceof ReadOutcome.Answered answered
+                    ? answered(answered, after, change)
+                    : refused(((ReadOutcome.Refused) outcome).why(), after, askedNanos),
+            origin.executor())
+        .whenComplete((result, failure) -> change.cancel(false));
+  }
+
+  private CompletionStage<ReadOutcome> read(long after, ReadConsistency consistency) {
+    byte[] query = Layout.query(new Query(Query.Kind.EVENTS, watched, "", after));
+    return inEpoch.read(query, consistency, READ_TIMEOUT);
+  }
+
+  private static boolean isBefore(ReadOutcome outcome, long revision) {
+    return outcome instanceof ReadOutcome.Answered answered && answered.index() < revision;
+  }
+
+  private CompletionStage<Result> answered(
+      ReadOutcome.Answered answered, long after, CompletableFuture<Boolean> change) {
+    isRefused = false;
+    Answer answer = Layout.answer(answered.answer());
+    if (answer.status() == Answer.Status.FORGOTTEN || isBefore(answered, after)) {
+      return now(new Forgotten());
+    }
+    Batch batch = new Batch(answer.items(), answer.numbers().get(1));
+    return batch.items().isEmpty()
+        ? await(change, electionTimeout.multipliedBy(INTERVAL), batch)
+        : now(batch);
+  }
+
+  private CompletionStage<Result> refused(Outcome why, long after, long askedNanos) {
+    long present = origin.client().epoch();
+    if (present != 0 && epoch() != 0 && present != epoch()) {
+      return now(new Forgotten());
+    }
+    if (CoordinatedShutdown.get(origin.system()).getShutdownReason().isPresent()) {
+      return now(terminating());
+    }
+    if (why instanceof Outcome.Rejected rejected) {
+      return now(new Failed(Reason.MEMBER_GONE, rejected.reason()));
+    }
+    if (!(origin.client() instanceof RaftGroup member)) {
+      return unavailable(why, after, askedNanos); // a remote client tries the other members
+    }
+    if (why instanceof Outcome.MemberFailed failed) {
+      return now(new Failed(Reason.MEMBER_GONE, failed.reason()));
+    }
+    return member
+        .status()
+        .thenComposeAsync(
+            status ->
+                status.removed() || status.role() == RaftStatus.Role.FAILED
+                    ? now(new Failed(Reason.MEMBER_GONE, status.reason()))
+                    : unavailable(why, after, askedNanos),
+            origin.executor());
+  }
+
+  private CompletionStage<Result> unavailable(Outcome why, long after, long askedNanos) {
+    if (!isRefused) {
+      isRefused = true;
+      refusedSinceNanos = askedNanos;
+    }
+    long refusedNanos = time.monotonicNanos() - refusedSinceNanos;
+    if (refusedNanos < electionTimeout.multipliedBy(PATIENCE).toNanos()) {
+      return await(new CompletableFuture<>(), PAUSE, new Batch(List.of(), after));
+    }
+    isRefused = false;
+    return now(
+        new Failed(
+            Reason.UNAVAILABLE,
+            "changes could not be read for %d ms: %s".formatted(refusedNanos / 1_000_000, why)));
+  }
+
+  /** Completes with {@code result} at the change, or when the time is over. */
+  private CompletionStage<Result> await(
+      CompletableFuture<Boolean> change, Duration longest, Result result) {
+    long fromNanos = time.monotonicNanos();
+    return Deadlines.complete(origin.system(), change, longest, () -> false)
+        .thenApplyAsync(
+            changed -> {
+              boolean schedulerHasStopped =
+                  !changed && time.monotonicNanos() - fromNanos < longest.toNanos() / 2;
+              return schedulerHasStopped ? terminating() : result;
+            },
+            origin.executor());
+  }
+
+  private static Result terminating() {
+    return new Failed(Reason.CLOSED, "the actor system is terminating");
+  }
+
+  private static CompletionStage<Result> now(Result result) {
+    return CompletableFuture.completedFuture(result);
+  }
+}

@@ -1,0 +1,46 @@
+package io.pekkoraft.structures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class ForgottenChangesTest {
+  private final ForgottenChanges forgotten = new ForgottenChanges();
+
+  @Test
+  void a_dropped_change_concerns_its_own_map_only() {
+    forgotten.dropped("quiet/a", 3);
+    forgotten.dropped("busy/a/b", 9);
+    assertThat(forgotten.isNoneAfter("quiet/", 2)).isFalse();
+    assertThat(forgotten.isNoneAfter("quiet/x", 3)).isTrue();
+    assertThat(forgotten.isNoneAfter("busy/c", 8)).isFalse();
+    assertThat(forgotten.isNoneAfter("unused/", 0)).isTrue();
+    assertThat(forgotten.isNoneAfter("bu", 8)).as("a prefix of several maps").isFalse();
+  }
+
+  @Test
+  void a_map_for_which_there_is_no_room_still_counts_as_changed() {
+    forgotten.dropped("busy/a", 1);
+    forgotten.dropped("quiet/a", 2);
+    forgotten.dropped("busy/a", 3);
+    for (int i = 0; i < ForgottenChanges.MOST_MAPS - 1; i++) {
+      forgotten.dropped(i + "/a", 4 + i);
+    }
+    assertThat(forgotten.isNoneAfter("quiet/", 1)).isFalse();
+    assertThat(forgotten.isNoneAfter("quiet/", 2)).isTrue();
+    assertThat(forgotten.isNoneAfter("busy/", 2)).isFalse();
+  }
+
+  @Test
+  void after_a_snapshot_any_map_may_have_had_the_dropped_changes() {
+    Log log = new Log();
+    log.put("quiet/a", "1");
+    for (int i = 0; i < StructuresLimits.MAX_EVENTS + 5; i++) {
+      log.put("busy/a", "1");
+    }
+    assertThat(log.ask(Query.Kind.EVENTS, "quiet/", "", 1).status()).isEqualTo(Answer.Status.DONE);
+    log.restart();
+    assertThat(log.ask(Query.Kind.EVENTS, "quiet/", "", 0).status())
+        .isEqualTo(Answer.Status.FORGOTTEN);
+  }
+}
