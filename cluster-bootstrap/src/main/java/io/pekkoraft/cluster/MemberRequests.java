@@ -154,6 +154,16 @@ abstract class MemberRequests implements RaftMember {
     return asked(running -> running.backup(file, timeout));
   }
 
+  @Override
+  public CompletionStage<InputStream> staleBackup(Duration timeout) {
+    return asked(running -> running.staleBackup(timeout));
+  }
+
+  @Override
+  public CompletionStage<Long> staleBackup(Path file, Duration timeout) {
+    return asked(running -> running.staleBackup(file, timeout));
+  }
+
   private <T> CompletionStage<T> asked(Function<RaftGroup, CompletionStage<T>> question) {
     RaftGroup running = running();
     return running == null

@@ -105,6 +105,9 @@ public interface RaftGroup extends RaftClient {
    * sessions, timers and versions that belong to it. {@code bin/raft restore} begins a new group
    * with it.
    *
+   * <p>The backup begins with a linearizable read. So it holds every write that was confirmed
+   * before this call, and fails if no majority answers within {@code timeout}.
+   *
    * @param timeout for how long to wait for the state, as for a {@link #snapshot}; to write the
    *     backup takes what it takes
    * @return completed with the bytes of a backup, as {@code docs/format.md} has them. Reading them
@@ -122,6 +125,22 @@ public interface RaftGroup extends RaftClient {
    * @return completed with the index of the last entry that it has
    */
   default CompletionStage<Long> backup(Path file, Duration timeout) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException(getClass().getName() + " makes no backups"));
+  }
+
+  /**
+   * As {@link #backup(Duration)}, but without asking the other members, so it works without a
+   * majority. It holds what this member has applied: <b>confirmed writes may be missing</b>. {@code
+   * bin/raft restore} shows it as possibly stale.
+   */
+  default CompletionStage<InputStream> staleBackup(Duration timeout) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException(getClass().getName() + " makes no backups"));
+  }
+
+  /** As {@link #staleBackup(Duration)}, into a file like {@link #backup(Path, Duration)}. */
+  default CompletionStage<Long> staleBackup(Path file, Duration timeout) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException(getClass().getName() + " makes no backups"));
   }

@@ -167,6 +167,16 @@ final class ObservedGroup implements RaftGroup {
   }
 
   @Override
+  public CompletionStage<InputStream> staleBackup(Duration timeout) {
+    return ask(() -> inner.staleBackup(timeout));
+  }
+
+  @Override
+  public CompletionStage<Long> staleBackup(Path file, Duration timeout) {
+    return ask(() -> inner.staleBackup(file, timeout));
+  }
+
+  @Override
   public Runnable subscribe(Consumer<? super GroupEvent> listener) {
     return inner.subscribe(listener);
   }
