@@ -124,7 +124,21 @@ final class ThrowingCodeTest {
       if (text.equals("effect")) {
         context.effect(command);
       }
+      if (text.equals("start a timer")) {
+        context.startTimer("timer", Duration.ofMillis(100));
+      }
       return command;
+    }
+
+    @Override
+    public void timer(CommandContext context, String name) {
+      enter("timer");
+    }
+
+    @Override
+    public int newestVersion() {
+      enter("newestVersion");
+      return 1;
     }
 
     @Override
@@ -221,6 +235,52 @@ final class ThrowingCodeTest {
     group.cluster.await("a second attempt", TIMEOUT, () -> threw.size() > 1);
     broken.clear();
     group.cluster.await("the effect", TIMEOUT, () -> carriedOut.size() == 1);
+  }
+
+  @Test
+  void a_timer_that_throws_stops_applying_until_the_code_is_corrected() {
+    broken.add("timer");
+    propose("start a timer");
+    group.cluster.elapse(Duration.ofSeconds(1));
+    assertStoppedApplying();
+  }
+
+  @Test
+  void a_restore_that_throws_stops_applying_until_the_code_is_corrected() {
+    propose("something to write");
+    snapshot();
+    group.cluster.elapse(Duration.ofMillis(100)); // for the log to be cut
+    broken.add("restore");
+    group.cluster.crash("a");
+    group.cluster.start("a");
+    group.cluster.elapse(Duration.ofSeconds(1));
+    assertStoppedApplying();
+  }
+
+  private void assertStoppedApplying() {
+    RaftStatus status = group.status("a");
+    assertThat(status.role()).isNotEqualTo(RaftStatus.Role.FAILED);
+    assertThat(String.valueOf(status.stopped())).as("%s", status).contains("of the application");
+    broken.clear();
+    group.restartAll();
+  }
+
+  @Test
+  void a_state_machine_that_cannot_say_its_version_is_not_started_and_the_status_says_why() {
+    broken.add("newestVersion");
+    group.cluster.crash("a");
+    group.cluster.start("a");
+    group.cluster.elapse(Duration.ofSeconds(1));
+    assertThat(group.status("a").reason()).contains("cannot start", "of the application");
+    broken.clear();
+    group.restartAll();
+  }
+
+  @Test
+  void a_member_starts_though_optional_methods_throw() {
+    broken.addAll(List.of("appliesQuickly", "writeSnapshot"));
+    group.restartAll();
+    assertThat(threw).contains("appliesQuickly", "writeSnapshot");
   }
 
   @Test
