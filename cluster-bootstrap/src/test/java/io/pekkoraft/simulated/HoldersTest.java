@@ -8,6 +8,9 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.structures.Command;
+import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.LeaderLatch;
 import io.pekkoraft.structures.RaftHolding;
 import io.pekkoraft.structures.RaftMap;
@@ -55,7 +58,7 @@ class HoldersTest {
 
   @AfterEach
   void heal() {
-    cluster.heal();
+    cluster.calm();
   }
 
   @AfterAll
@@ -95,13 +98,15 @@ class HoldersTest {
 
   private String follower() {
     done(a, one -> one.counter("a leader is known").add(1, LIMIT));
-    return cluster.names().stream()
-        .filter(
-            name ->
-                PekkoRaft.get(cluster.system(name)).group("shared").orElseThrow().leadership()
-                    == null)
-        .findFirst()
-        .orElseThrow();
+    return cluster.names().stream().filter(name -> !leads(name)).findFirst().orElseThrow();
+  }
+
+  private RaftGroup member(String process) {
+    return PekkoRaft.get(cluster.system(process)).group("shared").orElseThrow();
+  }
+
+  private boolean leads(String process) {
+    return member(process).leadership() != null;
   }
 
   private static RaftMap<String> services(RaftStructures structures) {
@@ -161,6 +166,27 @@ class HoldersTest {
     cluster.elapse(SECOND); // version 2 comes into force with a heartbeat
     Outcome refused = why(b, one -> one.semaphore("permits", 3).tryAcquire(LIMIT));
     assertThat(refused.toString()).contains("is held with permits=1");
+  }
+
+  /** As the HTTP route asks for it: with a time to live, and without a session. */
+  @Test
+  void a_lock_lasts_its_time_to_live_though_a_new_leader_took_long_to_apply_its_first_entry() {
+    String asker = follower();
+    String old = cluster.names().stream().filter(this::leads).findFirst().orElseThrow();
+    cluster.hold(PeerMessage.AppendEntries.class);
+    cluster.isolate(old);
+    cluster.elapse(Duration.ofSeconds(5));
+    long timeToLive = Duration.ofSeconds(5).toNanos();
+    byte[] acquire = Layout.command(new Command.Acquire("timed", "ann", 1, timeToLive, 0, 0));
+    CompletableFuture<Outcome> asked = ask(asker, any -> member(asker).propose(acquire, LIMIT));
+    cluster.elapse(Duration.ofMillis(100));
+    cluster.calm();
+    Outcome outcome = cluster.await("the lock", LIMIT, asked);
+    assertThat(outcome).isInstanceOf(Outcome.Committed.class);
+    cluster.elapse(Duration.ofSeconds(4));
+    assertThat(why(asker, one -> one.lock("timed").tryAcquire(LIMIT)))
+        .isEqualTo(new Outcome.Rejected("others have it"));
+    assertThat(done(asker, one -> one.lock("timed").acquire(LIMIT)).isHeld()).isTrue();
   }
 
   // --- ephemeral keys

@@ -133,7 +133,8 @@ public final class DistantClient implements RaftClient, AutoCloseable {
   /** A command that is rejected because its session is over goes by another session. */
   private CompletionStage<Outcome> proposed(byte[] command, Duration timeout, EpochBinding epoch) {
     long askedNanos = time.monotonicNanos();
-    Supplier<Duration> left = () -> timeout.minusNanos(time.monotonicNanos() - askedNanos);
+    Supplier<Duration> left =
+        () -> Gate.bounded(timeout).minusNanos(time.monotonicNanos() - askedNanos);
     LocalRaftSession session;
     CompletionStage<Outcome> proposed;
     synchronized (sessions) { // or others take the room meanwhile

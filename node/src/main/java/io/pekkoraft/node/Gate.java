@@ -214,16 +214,16 @@ public final class Gate {
     return closed != null || draining != null;
   }
 
-  /** At most what is as good as forever. */
+  /** At least zero, and at most what is as good as forever: so its nanoseconds can be added. */
   public static Duration bounded(Duration time) {
-    return time.compareTo(LONGEST) < 0 ? time : LONGEST;
+    return time.isNegative() ? Duration.ZERO : time.compareTo(LONGEST) < 0 ? time : LONGEST;
   }
 
   /** Asks for other members; the leader says why not before the time is over, if it can. */
   CompletionStage<Outcome> submitMembers(
       Configuration expected, Configuration wanted, Duration timeout) {
     long patienceNanos = bounded(timeout).multipliedBy(9).dividedBy(10).toNanos();
-    byte[] asked = new WantedMembers(expected, wanted, Math.max(0, patienceNanos)).toBytes();
+    byte[] asked = new WantedMembers(expected, wanted, patienceNanos).toBytes();
     return submit(asked, timeout, 0, LogEntry.Kind.CONFIGURATION);
   }
 
@@ -539,7 +539,8 @@ public final class Gate {
       if (done.compareAndSet(false, true)) {
         finish(
             taken.get()
-                ? new Outcome.Indeterminate("no answer within " + timeout.toMillis() + " ms")
+                ? new Outcome.Indeterminate(
+                    "no answer within " + bounded(timeout).toMillis() + " ms")
                 : new Outcome.TimedOut(timeout));
       }
     }

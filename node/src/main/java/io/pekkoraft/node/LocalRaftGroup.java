@@ -154,7 +154,7 @@ final class LocalRaftGroup implements RaftGroup {
   public CompletionStage<TransferOutcome> transferLeadership(
       @Nullable NodeId to, Duration timeout) {
     CompletableFuture<TransferOutcome> answer = new CompletableFuture<>();
-    Duration atMost = timeout.compareTo(LONGEST) < 0 ? timeout : LONGEST;
+    Duration atMost = timeout.compareTo(LONGEST) < 0 ? Gate.bounded(timeout) : LONGEST;
     long deadline = time.monotonicNanos() + atMost.toNanos();
     node.tell(new NodeCommand.TransferLeadership(to, deadline, answer::complete));
     stop.ifEndedBefore(answer, () -> answer.complete(new TransferOutcome.Aborted(STOPPED)));
@@ -165,7 +165,7 @@ final class LocalRaftGroup implements RaftGroup {
             atMost,
             () ->
                 new TransferOutcome.Aborted(
-                    "no new leader was heard within " + timeout.toMillis() + " ms")));
+                    "no new leader was heard within " + atMost.toMillis() + " ms")));
   }
 
   @Override
@@ -186,7 +186,7 @@ final class LocalRaftGroup implements RaftGroup {
   private CompletionStage<SnapshotDescriptor> take(
       boolean withState, @Nullable SnapshotDescriptor unreadable, Duration timeout) {
     CompletableFuture<SnapshotDescriptor> answer = new CompletableFuture<>();
-    Duration atMost = timeout.compareTo(LONGEST) < 0 ? timeout : LONGEST;
+    Duration atMost = timeout.compareTo(LONGEST) < 0 ? Gate.bounded(timeout) : LONGEST;
     Consumer<String> refused =
         why -> answer.completeExceptionally(new IOException("no snapshot: " + why));
     node.tell(
@@ -194,7 +194,7 @@ final class LocalRaftGroup implements RaftGroup {
             withState, unreadable, atMost.toNanos() / PATIENT_SHARE, answer::complete, refused));
     stop.ifEndedBefore(answer, () -> refused.accept(STOPPED));
     return Deadlines.fail(
-        system, answer, timeout, "no snapshot within " + timeout.toMillis() + " ms");
+        system, answer, timeout, "no snapshot within " + Gate.bounded(timeout).toMillis() + " ms");
   }
 
   @Override

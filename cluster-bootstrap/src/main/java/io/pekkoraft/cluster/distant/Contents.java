@@ -16,6 +16,7 @@ import io.pekkoraft.layout.LogValues;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Bytes;
+import io.pekkoraft.node.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,7 +114,7 @@ final class Contents {
   }
 
   private static void writeTimeout(Output output, Duration timeout) {
-    Fields.writeCounter(output, "timeout", Math.max(0, timeout.toMillis()));
+    Fields.writeCounter(output, "timeout", Gate.bounded(timeout).toMillis());
   }
 
   private static Duration readTimeout(Input input) {
