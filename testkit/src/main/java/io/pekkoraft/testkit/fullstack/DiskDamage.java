@@ -87,7 +87,7 @@ final class DiskDamage {
           .visit(new Batches(batches, Integer.MAX_VALUE));
       for (Target batch : batches) {
         if (batch.file().equals(batches.get(0).file())) {
-          disk.flip(batch.path(), batch.file(), batch.to() - 1);
+          disk.flip(batch.path(), batch.file(), batch.from() + BATCH_HEADER);
         }
       }
     } catch (IOException e) {
