@@ -25,6 +25,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.coordination.lease.javadsl.Lease;
+import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +93,10 @@ final class BlockingCallbackTest {
     RaftGroup shared = led(raft.start("shared", structures));
     RaftGroup stopping = led(raft.start("stopping", new Counter()));
     RaftStructures all = RaftStructures.of(system, shared, structures, TIMEOUT);
+    RaftGroup stopped = led(raft.start("stopped", new Structures()));
+    await(stopped.stop(TIMEOUT));
+    RaftStructures leaderless = RaftStructures.of(system, stopped, TIMEOUT);
+    Lease lease = LeaseProvider.get(system).getLease("lease", "pekko-raft.lease", "a");
     String address = system.address().toString();
     DistantGroup distant = DistantGroup.at(system, "counter", address);
     Configuration members = await(group.status()).configuration();
@@ -115,6 +121,8 @@ final class BlockingCallbackTest {
           for (int i = 0; i < 200; i++) {
             stages.put("one of many, " + i, group.propose(COMMAND, TIMEOUT));
           }
+          stages.put("lease", lease.acquire());
+          stages.put("no leader", leaderless.counter("c").get(Duration.ofMillis(500)));
           stages.put("status", group.status());
           stages.put("why", group.why());
           stages.put("health", raft.health());
@@ -146,7 +154,7 @@ final class BlockingCallbackTest {
   /** Joins another request, and then keeps its thread until the test is over. */
   private void block(Thread test, RaftGroup group, CompletableFuture<Outcome> inner) {
     Thread thread = Thread.currentThread();
-    if (thread.equals(test)) { // a slow machine: a status has given up after its one second
+    if (thread.equals(test)) { // a slow machine: a request with a short deadline has ended
       var unused = group.propose(COMMAND, TIMEOUT).thenAccept(inner::complete);
     } else if (thread.getName().contains("callback-dispatcher")) {
       inner.complete(group.propose(COMMAND, TIMEOUT).toCompletableFuture().join());

@@ -93,7 +93,7 @@ public interface RaftGroup extends RaftClient {
    *
    * @return completed with the index of the last entry that the snapshot has: all that was applied
    *     here when it was asked for; fails with an exception that says why there is none, at the
-   *     latest when {@code timeout} is over
+   *     latest when {@code timeout} is over, and at once if the member has stopped
    */
   default CompletionStage<Long> snapshot(Duration timeout) {
     return CompletableFuture.failedFuture(
@@ -162,9 +162,9 @@ public interface RaftGroup extends RaftClient {
    * to the actor system, stays open for others. A second call returns the first one's stage.
    *
    * @param timeout how long all of this may take; what still waits then is answered as unknown
-   * @return completed when the member's actors have ended, and it may be started again;
-   *     exceptionally, with a {@link java.util.concurrent.TimeoutException}, if they have not
-   *     within {@code timeout}, as when the state machine blocks
+   * @return completed when the member's actors have ended; to start it again takes a new actor
+   *     system; exceptionally, with a {@link java.util.concurrent.TimeoutException}, if they have
+   *     not within {@code timeout}, as when the state machine blocks
    */
   CompletionStage<Done> stop(Duration timeout);
 

@@ -179,11 +179,6 @@ public final class Applier {
     return own;
   }
 
-  /** Errors that the whole process cannot survive, as a lack of memory. */
-  public static boolean isFatal(Throwable cause) {
-    return UserCode.isFatal(cause);
-  }
-
   /**
    * Applies committed entries, and answers the requests that wait for them. Those entries that one
    * of them has skipped have no effect.

@@ -258,7 +258,9 @@ public final class RaftStructures implements AutoCloseable {
     long fromNanos = time.monotonicNanos();
     CompletableFuture<Boolean> passed = new CompletableFuture<>();
     complete(passed, duration, () -> true);
-    return passed.thenApply(over -> time.monotonicNanos() - fromNanos >= duration.toNanos() / 2);
+    // The attempt after it may be refused at once, and so complete the caller's stage.
+    return passed.thenApplyAsync(
+        over -> time.monotonicNanos() - fromNanos >= duration.toNanos() / 2, callbacks);
   }
 
   CompletionStage<TypedOutcome<Answer>> ask(Command command, Duration timeout) {
