@@ -1,0 +1,237 @@
+package io.pekkoraft.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.failover.Board;
+import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.Report;
+import io.pekkoraft.linearizability.MemberProcesses;
+import io.pekkoraft.structures.Structures;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Members of the previous release are upgraded one by one, while they and a client of each version
+ * write, count, lock and watch ({@link UpgradedApplication}). Each version leads the other one for
+ * a while. The log is short, so a member that returns needs a snapshot from the other version.
+ */
+@Tag("slow")
+class UpgradeIT {
+  private static final String PREVIOUS = "f2333219";
+  private static final List<String> MEMBERS = List.of("a", "b", "c");
+  private static final List<String> ALL = List.of("a", "b", "c", "old-client", "new-client");
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  /** Of each process, between two steps. Together they fill the retained log. */
+  private static final int ROUNDS = 10;
+
+  /** Kept after a failure, with the logs of the processes. */
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  private final List<Integer> ports = FreePorts.take(ALL.size());
+  private final Map<String, Running> running = new TreeMap<>();
+
+  /** Guards all reports and failures. */
+  private final Board board = new Board();
+
+  private final List<Report> rounds = new ArrayList<>();
+  private final List<String> failures = new ArrayList<>();
+
+  private record Running(ChildProcess process, List<Report> reports) {
+    List<Report> said(String kind) {
+      return reports.stream().filter(report -> report.kind().equals(kind)).toList();
+    }
+
+    boolean lastStatusHas(int field, Object value) {
+      List<Report> all = said("status");
+      return !all.isEmpty() && all.get(all.size() - 1).text(field).equals(value.toString());
+    }
+  }
+
+  @AfterEach
+  void endAll() {
+    running.values().forEach(one -> one.process().end());
+  }
+
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES) // about a minute, unless the machine is busy
+  void members_are_upgraded_one_by_one_and_nothing_is_lost() throws Exception {
+    String previous = Release.build(PREVIOUS, directory.resolve(PREVIOUS));
+    String present = System.getProperty("java.class.path");
+    for (String id : ALL) {
+      start(id, id.equals("new-client") ? present : previous);
+    }
+    letLead("b");
+    restart("a", present);
+    letLead("a");
+    restart("b", present);
+    restart("c", previous);
+    letLead("c");
+    restart("c", present);
+    int newest = new Structures().newestVersion();
+    for (String id : MEMBERS) {
+      await(id + " uses the newest version", () -> process(id).lastStatusHas(1, newest));
+    }
+    awaitRounds();
+
+    running.values().forEach(one -> one.process().tell("pause"));
+    for (String id : ALL) {
+      await(id + " pauses", () -> !process(id).said("paused").isEmpty());
+    }
+    checkRounds();
+    for (String id : ALL) {
+      checkWatch(id);
+    }
+    for (String id : List.of("old-client", "new-client")) {
+      stop(id); // it checks that it kept its lock and its key all the time
+    }
+    for (String id : ALL) {
+      assertThat(Files.readAllLines(log(id)))
+          .as("the log of %s", id)
+          .noneMatch(line -> line.contains("is dropped") || line.contains("cannot be read"));
+    }
+  }
+
+  /** Each addition took effect once, and the lock had one holder at a time. */
+  private void checkRounds() {
+    assertThat(rounds.stream().map(round -> round.number(0)).sorted())
+        .as("the values of the counter")
+        .containsExactlyElementsOf(LongStream.rangeClosed(1, rounds.size()).boxed().toList());
+    assertThat(
+            rounds.stream()
+                .sorted(Comparator.comparingLong(round -> round.number(1)))
+                .map(round -> round.number(2)))
+        .as("what the holders of the lock read, in the order of their tokens")
+        .containsExactlyElementsOf(LongStream.range(0, rounds.size()).boxed().toList());
+  }
+
+  private void checkWatch(String id) throws InterruptedException {
+    await(id + " sees all keys", () -> process(id).said("saw").size() >= rounds.size());
+    List<String> written = rounds.stream().map(round -> "key-" + round.number(0)).toList();
+    board.change(
+        () ->
+            assertThat(process(id).said("saw").stream().map(saw -> saw.text(0)))
+                .as("what %s saw", id)
+                .containsExactlyInAnyOrderElementsOf(written));
+  }
+
+  private void letLead(String id) throws InterruptedException {
+    MEMBERS.forEach(member -> process(member).process().tell("leader " + id));
+    await(id + " leads", () -> process(id).lastStatusHas(0, true));
+    awaitRounds();
+  }
+
+  private void restart(String id, String classPath) throws IOException, InterruptedException {
+    stop(id);
+    awaitRounds();
+    start(id, classPath);
+    awaitRounds();
+  }
+
+  private void awaitRounds() throws InterruptedException {
+    Map<String, Integer> before = new TreeMap<>();
+    board.change(() -> running.forEach((id, one) -> before.put(id, one.said("round").size())));
+    for (Map.Entry<String, Integer> one : before.entrySet()) {
+      await(
+          one.getKey() + " makes progress",
+          () -> process(one.getKey()).said("round").size() >= one.getValue() + ROUNDS);
+    }
+  }
+
+  private void stop(String id) throws InterruptedException {
+    Running one = process(id);
+    board.change(() -> assertThat(one.said("forgotten")).as("watch of %s", id).isEmpty());
+    one.process().tell("stop");
+    await(id + " stops", () -> !one.said("stopped").isEmpty());
+    one.process().awaitEnd(PATIENCE);
+    running.remove(id);
+  }
+
+  private void start(String id, String classPath) throws IOException, InterruptedException {
+    Path file = Files.writeString(directory.resolve(id + ".conf"), configuration(id));
+    List<Report> reports = new ArrayList<>();
+    ChildProcess process =
+        ChildProcess.start(
+            List.of(),
+            Stream.concat(MemberProcesses.SHORT_LIVED.stream(), Stream.of("-cp", classPath))
+                .toList(),
+            UpgradedApplication.class,
+            List.of(id, file.toString()),
+            log(id),
+            report -> board.change(() -> note(id, report, reports)));
+    running.put(id, new Running(process, reports));
+    await(id + " starts", () -> !process(id).said("code").isEmpty());
+    String release = directory.resolve(PREVIOUS).toString();
+    board.change(
+        () ->
+            assertThat(Path.of(URI.create(reports.get(0).text(0))).startsWith(release))
+                .as("%s runs the previous release", id)
+                .isEqualTo(classPath.startsWith(release)));
+  }
+
+  private void note(String id, Report report, List<Report> reports) {
+    reports.add(report);
+    if (report.kind().equals("round")) {
+      rounds.add(report);
+    } else if (report.kind().equals("failed")) {
+      failures.add(id + ": " + String.join(" ", report.fields()));
+    }
+  }
+
+  private String configuration(String id) {
+    boolean isMember = MEMBERS.contains(id);
+    String members =
+        MEMBERS.stream()
+            .map(one -> "{ id = %s, host = \"127.0.0.1\", port = %d }".formatted(one, port(one)))
+            .collect(Collectors.joining(", "));
+    return """
+    include classpath("pekko-raft-application.conf")
+    pekko.actor.provider = remote
+    pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
+    pekko-raft.node { id = "%s", data-dir = "%s", members = [ %s ] }
+    pekko-raft.retained-log-bytes = 8 KiB
+    pekko-raft.persistence.journal.segment-size = 1 MiB
+    """
+        .formatted(port(id), isMember ? id : "", isMember ? directory.resolve(id) : "", members);
+  }
+
+  private int port(String id) {
+    return ports.get(ALL.indexOf(id));
+  }
+
+  private Path log(String id) {
+    return directory.resolve(id + ".log");
+  }
+
+  private Running process(String id) {
+    return Objects.requireNonNull(running.get(id), id);
+  }
+
+  private void await(String what, BooleanSupplier condition) throws InterruptedException {
+    boolean reached = board.await(() -> !failures.isEmpty() || condition.getAsBoolean(), PATIENCE);
+    board.change(() -> assertThat(failures).as("until %s; logs in %s", what, directory).isEmpty());
+    assertThat(reached).as("%s; logs in %s", what, directory).isTrue();
+  }
+}
