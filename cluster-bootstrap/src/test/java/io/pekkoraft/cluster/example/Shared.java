@@ -56,13 +56,16 @@ final class Shared {
 
   /** Keeps {@code hosts} as the group has it; returns what ends that. */
   static CompletionStage<Runnable> follow(RaftMap<String> services, Map<String, String> hosts) {
+    // docs: begin watch
     return services
         .entries("mail/", "", TIMEOUT)
         .thenApply(
-            found -> {
-              found.answer().entries().forEach(entry -> hosts.put(entry.key(), entry.value()));
-              return services.watch("mail/", found.answer().revision(), new Hosts(hosts));
+            read -> {
+              RaftMap.Entries<String> found = read.answer();
+              found.entries().forEach(entry -> hosts.put(entry.key(), entry.value()));
+              return services.watch("mail/", found.epoch(), found.revision(), new Hosts(hosts));
             });
+    // docs: end
   }
 
   record Hosts(Map<String, String> hosts) implements RaftMap.Watcher<String> {

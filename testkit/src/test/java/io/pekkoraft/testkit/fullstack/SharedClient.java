@@ -3,6 +3,7 @@ package io.pekkoraft.testkit.fullstack;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
@@ -14,6 +15,7 @@ import io.pekkoraft.structures.RaftHolding;
 import io.pekkoraft.structures.RaftLock;
 import io.pekkoraft.structures.RaftMap;
 import io.pekkoraft.structures.RaftStructures;
+import io.pekkoraft.structures.WatchFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -395,6 +397,19 @@ final class SharedClient {
           @Override
           public void forgotten() {
             check(false, "a watch has no gap", "forgotten");
+          }
+
+          /** Members are cut off, removed and added again: the watch waits for that. */
+          @Override
+          public void failed(WatchFailure failure) {
+            WatchFailure.Reason reason = failure.reason();
+            check(
+                reason == WatchFailure.Reason.UNAVAILABLE
+                    || reason == WatchFailure.Reason.CLOSED
+                    || (reason == WatchFailure.Reason.MEMBER_GONE && client instanceof RaftGroup),
+                "a watch ends only with its member or its process",
+                failure);
+            failure.resume();
           }
         };
     var unused = prices.watch("", swarm.told(machine.name()), watcher);
