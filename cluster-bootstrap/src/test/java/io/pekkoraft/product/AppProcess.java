@@ -1,6 +1,7 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.DistantGroup;
@@ -67,9 +68,21 @@ final class AppProcess {
         run.mix.has(Mix.Feature.DURABLE_STATE)
             ? new StoredLedger(run, node)
             : new Ledger(run, node);
+    if (node.kind != Node.Kind.CLIENT) {
+      requireNotReady(run, node, system);
+    }
     client = connect(Group.LEDGER, ledger);
     structures = run.mix.groups.contains(Group.STRUCTURES) ? startStructures() : null;
     every(TICK_MILLIS, this::tick, false);
+  }
+
+  /** A probe may come before the application has started its groups. */
+  private static void requireNotReady(Run run, Node node, ActorSystem<?> system) {
+    RaftHealth health = PekkoRaft.get(system).health().toCompletableFuture().getNow(null);
+    run.require(
+        health == null || !health.ready(),
+        Invariant.READY_IS_CURRENT,
+        () -> node + " is ready before its groups are started");
   }
 
   private RaftClient connect(Group group, StateMachine stateMachine) {

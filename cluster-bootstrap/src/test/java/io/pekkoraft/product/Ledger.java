@@ -48,7 +48,7 @@ class Ledger implements StateMachine {
       case ENDLESS_TIMER ->
           context.startTimer(Long.MAX_VALUE + "/" + command.id(), ChronoUnit.FOREVER.getDuration());
       case EFFECT -> context.effect(bytes);
-      case POISON -> run.throwChecked();
+      case POISON -> run.throwNow();
     }
     state = run.history.apply(state, command.id(), version);
     era.add(state, node);

@@ -1,24 +1,62 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.structures.RaftHolding;
 import io.pekkoraft.structures.RaftLock;
+import io.pekkoraft.structures.RaftStructures;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
-/** All processes compete for a lock or a semaphore. Some waits time out, and some are cancelled. */
+/**
+ * All processes compete for a lock, a semaphore or one ephemeral key. Some waits time out, and some
+ * are cancelled.
+ */
 final class LockWorkload implements Workload {
   private final Run run;
   private final String name;
-  private final int permits;
+  private final Acquire acquire;
   private final Holders holders;
 
-  LockWorkload(Run run, int permits) {
+  private interface Acquire {
+    CompletionStage<TypedOutcome<RaftHolding>> in(RaftStructures structures, Duration timeout);
+  }
+
+  private LockWorkload(Run run, String name, int permits, Acquire acquire) {
     this.run = run;
-    this.name = permits == 1 ? "the lock" : "the semaphore";
-    this.permits = permits;
+    this.name = name;
+    this.acquire = acquire;
     this.holders = new Holders(run, name, permits);
+  }
+
+  static Workload lock(Run run) {
+    return new LockWorkload(
+        run,
+        "the lock",
+        1,
+        (structures, timeout) -> {
+          RaftLock lock = structures.lock("lock");
+          return run.chance(0.1) ? lock.tryAcquire(timeout) : lock.acquire(timeout);
+        });
+  }
+
+  static Workload semaphore(Run run) {
+    return new LockWorkload(
+        run,
+        "the semaphore",
+        2,
+        (structures, timeout) -> structures.semaphore("semaphore", 2).acquire(timeout));
+  }
+
+  static Workload contestedKey(Run run) {
+    return new LockWorkload(
+        run,
+        "the contested key",
+        1,
+        (structures, timeout) ->
+            structures.map("contested", Codec.text()).register("key", "mine", timeout));
   }
 
   @Override
@@ -32,13 +70,10 @@ final class LockWorkload implements Workload {
   }
 
   private void acquire(AppProcess process) {
-    RaftLock lock =
-        permits == 1
-            ? process.structures().lock(name)
-            : process.structures().semaphore(name, permits);
+
     Duration timeout = Duration.ofMillis(run.random.nextInt(1, 4_000));
     CompletableFuture<TypedOutcome<RaftHolding>> asked =
-        (run.chance(0.1) ? lock.tryAcquire(timeout) : lock.acquire(timeout)).toCompletableFuture();
+        acquire.in(process.structures(), timeout).toCompletableFuture();
     if (run.chance(0.15)) {
       process.after(run.random.nextInt(200), () -> cancel(asked));
     }

@@ -38,7 +38,7 @@ final class Membership {
   }
 
   private static List<Node> present(Run run) {
-    return run.deployment.members().stream().filter(node -> !node.isAway).toList();
+    return run.deployment.select(node -> !node.isAway && node.kind != Node.Kind.CLIENT);
   }
 
   private static boolean areIntended(Run run, Group group, Configuration members) {

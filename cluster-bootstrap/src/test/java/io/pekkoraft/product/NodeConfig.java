@@ -19,7 +19,12 @@ final class NodeConfig {
           }
           pekko-raft {
             heartbeat-interval = 100 ms
-            persistence.journal { segment-size = 32 KiB, rewrite-segments = 2, free-space-reserve = 0 }
+            persistence.journal {
+              segment-size = 32 KiB
+              rewrite-segments = 2
+              rewrite-below = 0.5
+              free-space-reserve = 0
+            }
           }
           """);
 

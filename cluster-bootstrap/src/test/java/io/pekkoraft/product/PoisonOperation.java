@@ -5,7 +5,7 @@ import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.cluster.RaftMember;
 import java.time.Duration;
 
-/** The state machine throws a checked exception at a command, and the operator skips it. */
+/** The state machine throws at a command, and the operator skips it. */
 final class PoisonOperation implements Operation {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

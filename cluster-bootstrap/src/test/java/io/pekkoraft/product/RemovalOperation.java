@@ -120,11 +120,11 @@ final class RemovalOperation implements Operation {
     Runnable end = DiskFaults.hang(hung);
     run.elapse(6_000);
     remove(run, Group.LEDGER, node, asked, 1_000);
-    State before = run.history.era().confirmed;
+
     run.elapse(500);
     State after = run.history.era().confirmed;
     if (!run.await(10_000, () -> run.history.era().confirmed != after)) {
-      run.fail(Invariant.SERVICE_RETURNS, "no write after " + before + Membership.describe(run));
+      run.fail(Invariant.SERVICE_RETURNS, "no write is confirmed" + Membership.describe(run));
     }
     end.run();
   }

@@ -35,6 +35,7 @@ final class RestoreOperation implements Operation {
     if (stray != null && stray.kind == Node.Kind.FULL && run.deployment.full().size() > 2) {
       restore(run, backups, stray);
       stray.era = new Era(run, kept);
+      run.elapse(2_000);
       run.story.reached(Situation.EARLIER_RESTORE_STARTED);
     }
     restore(run, backups, first);
@@ -67,7 +68,7 @@ final class RestoreOperation implements Operation {
   private static void restore(Run run, BackedUpGroups backups, Node node) throws IOException {
     run.story.tell("restore at " + node);
     Path directory = run.files.newDataDirectory();
-    backups.restore(node.id, "", directory, false, run.random::nextLong);
+    backups.restore(node.id, "", directory, false, run.random::nextLong, run.timeOfDay());
     RealFiles.install(directory, node);
     node.store = new StoredLedger.Store();
   }

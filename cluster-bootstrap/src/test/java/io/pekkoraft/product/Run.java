@@ -5,6 +5,7 @@ import io.pekkoraft.testkit.fullstack.VirtualWorld;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +125,11 @@ final class Run {
     return world.nowNanos();
   }
 
+  /** What the operator's clock shows. */
+  Instant timeOfDay() {
+    return Instant.parse("2026-01-01T00:00:00Z").plusNanos(now());
+  }
+
   void elapse(long millis) {
     world.elapse(Duration.ofMillis(millis));
   }
@@ -146,14 +152,15 @@ final class Run {
   /** Called by user code: in some mixes it throws now and then. */
   void maybeThrow() {
     if (mix.has(Mix.Feature.THROWING_CODE) && chance(0.1)) {
-      throwChecked();
+      throwNow();
     }
   }
 
-  /** Throws a checked exception without declaring it, as Scala, Kotlin and Lombok do. */
-  void throwChecked() {
+  /** Throws an error, or an undeclared checked exception as Scala, Kotlin and Lombok do. */
+  void throwNow() {
     story.reached(Situation.USER_CODE_THREW);
-    Run.<RuntimeException>undeclared(new IOException("thrown by user code"));
+    Run.<RuntimeException>undeclared(
+        chance(0.8) ? new IOException("of user code") : new NoClassDefFoundError("of user code"));
   }
 
   @SuppressWarnings("unchecked") // the point of it

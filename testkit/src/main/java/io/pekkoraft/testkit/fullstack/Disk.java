@@ -108,7 +108,7 @@ public final class Disk {
   }
 
   /**
-   * Flips a bit in each batch of the oldest file of the log, also while a process runs. A member
+   * Flips a bit in each event of the oldest file of the log, also while a process runs. A member
    * finds out when it reads one of them again.
    */
   public void damageOldestSegment() {

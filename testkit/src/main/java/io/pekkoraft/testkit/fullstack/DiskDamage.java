@@ -21,6 +21,7 @@ final class DiskDamage {
   private static final int SECTOR = 512;
   private static final int FILE_HEADER = 64;
   private static final int BATCH_HEADER = 80;
+  private static final int INSIDE_EVENT = 40;
   private static final int MOST_BITS = 8;
   private static final int CLOSE = 64;
 
@@ -79,20 +80,34 @@ final class DiskDamage {
     }
   }
 
-  /** Damages the last byte of each batch in the oldest file of the log. */
+  /** Damages each event in the oldest file of the log. */
   static void flipInOldestSegment(Disk disk) {
     try {
-      List<Target> batches = new ArrayList<>();
-      LogInspection.of(disk.durable(FullStackMember.JOURNAL))
-          .visit(new Batches(batches, Integer.MAX_VALUE));
-      for (Target batch : batches) {
-        if (batch.file().equals(batches.get(0).file())) {
-          disk.flip(batch.path(), batch.file(), batch.from() + BATCH_HEADER);
+      List<LogInspection.Entry> events = new ArrayList<>();
+      LogInspection.of(disk.durable(FullStackMember.JOURNAL)).visit(new Events(events));
+      for (LogInspection.Entry event : events) {
+        if (event.file().equals(events.get(0).file())) {
+          disk.flip(FullStackMember.JOURNAL, event.file(), (int) event.offset() + INSIDE_EVENT);
         }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private record Events(List<LogInspection.Entry> found) implements LogInspection.Visitor {
+    @Override
+    public void batch(LogInspection.Batch batch) {}
+
+    @Override
+    public void record(LogInspection.Entry entry) {
+      if (entry.payload().length > 0) {
+        found.add(entry);
+      }
+    }
+
+    @Override
+    public void unreadable(WalException problem) {}
   }
 
   private @Nullable String strike() throws IOException {
