@@ -22,6 +22,7 @@ spec:
   serviceName: raft
   replicas: 3
   podManagementPolicy: Parallel # no node is ready before a majority is there
+  minReadySeconds: 10 # a rollout stops the next pod only after this one has stayed ready for so long
   selector: { matchLabels: { app: raft } }
   template:
     metadata: { labels: { app: raft } }

@@ -181,7 +181,7 @@ public final class BackedUpGroups {
           "group '%s' of %s, entries to %d, %d bytes%s: %s"
               .formatted(
                   header.group().group(),
-                  header.time(),
+                  header.when(),
                   header.last().index(),
                   header.length(),
                   version == 1 ? "" : ", version " + version + " of its state machine",

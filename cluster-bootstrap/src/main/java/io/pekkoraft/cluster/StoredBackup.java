@@ -65,7 +65,7 @@ record StoredBackup(Path file, BackupHeader header) {
   /** Names the file and says what it holds, so that a person can choose among several. */
   @Override
   public String toString() {
-    return "%s (%s, %s, entries to %d)"
-        .formatted(file, group(), header.time(), header.last().index());
+    return "%s (%s of %s, entries to %d)"
+        .formatted(file, group(), header.when(), header.last().index());
   }
 }

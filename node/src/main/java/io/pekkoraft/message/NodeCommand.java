@@ -368,14 +368,26 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param patienceNanos for so long its writing may give way to requests
    * @param taken told when it is durable
    * @param refused told why there is none
+   * @param leastIndex the snapshot also has to hold this entry, which may not be applied yet
    */
   record TakeSnapshot(
       boolean withState,
       @Nullable SnapshotDescriptor unreadable,
       long patienceNanos,
       Consumer<SnapshotDescriptor> taken,
-      Consumer<String> refused)
+      Consumer<String> refused,
+      long leastIndex)
       implements NodeCommand {
+    /** Asks for a snapshot of what is applied now. */
+    public TakeSnapshot(
+        boolean withState,
+        @Nullable SnapshotDescriptor unreadable,
+        long patienceNanos,
+        Consumer<SnapshotDescriptor> taken,
+        Consumer<String> refused) {
+      this(withState, unreadable, patienceNanos, taken, refused, 0);
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.onTakeSnapshot(this);

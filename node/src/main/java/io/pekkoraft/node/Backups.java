@@ -1,5 +1,6 @@
 package io.pekkoraft.node;
 
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.snapshot.BackupFile;
@@ -29,9 +30,11 @@ final class Backups {
   interface Snapshots {
 
     /**
+     * @param leastIndex an entry that the snapshot has to hold
      * @param unreadable the one that was given before, if its file was damaged or gone
      */
-    CompletionStage<SnapshotDescriptor> take(@Nullable SnapshotDescriptor unreadable);
+    CompletionStage<SnapshotDescriptor> take(
+        long leastIndex, @Nullable SnapshotDescriptor unreadable);
   }
 
   private final ActorSystem<?> system;
@@ -48,26 +51,51 @@ final class Backups {
     return system.dispatchers().lookup(DispatcherSelector.blocking());
   }
 
-  CompletionStage<InputStream> open(Snapshots snapshots) {
-    return open(snapshots, null, ATTEMPTS);
-  }
-
-  private CompletionStage<InputStream> open(
-      Snapshots snapshots, @Nullable SnapshotDescriptor unreadable, int attempts) {
+  /**
+   * Opens a backup that holds all that was confirmed before this call.
+   *
+   * @param barrier a linearizable read that has just begun
+   */
+  CompletionStage<InputStream> open(CompletionStage<Outcome> barrier, Snapshots snapshots) {
     Instant now =
         Instant.EPOCH
             .plus(TimeAndChance.of(system).timeOfDayMicros(), ChronoUnit.MICROS)
             .truncatedTo(ChronoUnit.SECONDS);
+    return barrier.thenCompose(
+        read ->
+            read instanceof Outcome.Committed done
+                ? open(snapshots, done.index(), now, null, ATTEMPTS)
+                : CompletableFuture.failedFuture(new IOException(whyNotCurrent(read))));
+  }
+
+  private static String whyNotCurrent(Outcome read) {
+    return read instanceof Outcome.MemberFailed failed
+        ? "no backup: " + failed.reason()
+        : "no backup: a majority has not confirmed that this member has all writes (%s). For a possibly stale one, use bin/raft backup --stale or RaftGroup.staleBackup"
+            .formatted(read);
+  }
+
+  /** Opens a backup of what this member has applied, which is marked as possibly stale. */
+  CompletionStage<InputStream> openStale(Snapshots snapshots) {
+    return open(snapshots, 0, BackupHeader.STALE, null, ATTEMPTS);
+  }
+
+  private CompletionStage<InputStream> open(
+      Snapshots snapshots,
+      long leastIndex,
+      Instant time,
+      @Nullable SnapshotDescriptor unreadable,
+      int attempts) {
     return snapshots
-        .take(unreadable)
+        .take(leastIndex, unreadable)
         .thenComposeAsync(
             snapshot -> {
               try {
                 return CompletableFuture.completedFuture(
-                    BackupFile.of(BackupHeader.of(group, snapshot, now), state(snapshot)));
+                    BackupFile.of(BackupHeader.of(group, snapshot, time), state(snapshot)));
               } catch (SnapshotDamagedException gone) {
                 return attempts > 1
-                    ? open(snapshots, snapshot, attempts - 1)
+                    ? open(snapshots, leastIndex, time, snapshot, attempts - 1)
                     : CompletableFuture.failedFuture(gone);
               } catch (IOException failed) {
                 return CompletableFuture.failedFuture(failed);

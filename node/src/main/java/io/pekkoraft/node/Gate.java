@@ -169,6 +169,20 @@ public final class Gate {
     return submit(query, timeout, 0, LogEntry.Kind.COMMAND, consistency, inEpoch);
   }
 
+  /**
+   * A linearizable read that asks the state machine nothing. It ends once the state machine has
+   * been given all that was committed.
+   */
+  CompletionStage<Outcome> submitReadBarrier(Duration timeout) {
+    return submit(
+        new byte[0],
+        timeout,
+        0,
+        LogEntry.Kind.NO_OP,
+        ReadConsistency.linearizable(),
+        EpochBinding.NONE::admits);
+  }
+
   /** Asks for a committed command to be skipped. */
   CompletionStage<Outcome> submitSkip(SkippedEntry skip, Duration timeout) {
     return submit(skip.toPayload(), timeout, 0, LogEntry.Kind.SKIP);

@@ -170,12 +170,35 @@ final class LocalRaftGroup implements RaftGroup {
 
   @Override
   public CompletionStage<Long> snapshot(Duration timeout) {
-    return completions.handOver(take(false, null, timeout).thenApply(SnapshotDescriptor::index));
+    return completions.handOver(take(false, 0, null, timeout).thenApply(SnapshotDescriptor::index));
   }
 
   @Override
   public CompletionStage<InputStream> backup(Duration timeout) {
-    return completions.handOver(backups.open(unreadable -> take(true, unreadable, timeout)));
+    return completions.handOver(
+        backups.open(
+            AskedAgain.until(system, gate, timeout, gate::submitReadBarrier), within(timeout)));
+  }
+
+  @Override
+  public CompletionStage<InputStream> staleBackup(Duration timeout) {
+    return completions.handOver(backups.openStale(within(timeout)));
+  }
+
+  @Override
+  public CompletionStage<Long> staleBackup(Path file, Duration timeout) {
+    return completions.handOver(backups.save(staleBackup(timeout), file));
+  }
+
+  /** All snapshots of one backup share its timeout, which begins now. */
+  private Backups.Snapshots within(Duration timeout) {
+    long deadline = time.monotonicNanos() + Gate.bounded(timeout).toNanos();
+    return (leastIndex, unreadable) ->
+        take(
+            true,
+            leastIndex,
+            unreadable,
+            Duration.ofNanos(Math.max(0, deadline - time.monotonicNanos())));
   }
 
   @Override
@@ -184,14 +207,22 @@ final class LocalRaftGroup implements RaftGroup {
   }
 
   private CompletionStage<SnapshotDescriptor> take(
-      boolean withState, @Nullable SnapshotDescriptor unreadable, Duration timeout) {
+      boolean withState,
+      long leastIndex,
+      @Nullable SnapshotDescriptor unreadable,
+      Duration timeout) {
     CompletableFuture<SnapshotDescriptor> answer = new CompletableFuture<>();
     Duration atMost = timeout.compareTo(LONGEST) < 0 ? Gate.bounded(timeout) : LONGEST;
     Consumer<String> refused =
         why -> answer.completeExceptionally(new IOException("no snapshot: " + why));
     node.tell(
         new NodeCommand.TakeSnapshot(
-            withState, unreadable, atMost.toNanos() / PATIENT_SHARE, answer::complete, refused));
+            withState,
+            unreadable,
+            atMost.toNanos() / PATIENT_SHARE,
+            answer::complete,
+            refused,
+            leastIndex));
     stop.ifEndedBefore(answer, () -> refused.accept(STOPPED));
     return Deadlines.fail(
         system, answer, timeout, "no snapshot within " + Gate.bounded(timeout).toMillis() + " ms");

@@ -2,6 +2,7 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,7 +54,12 @@ final class Reads {
     }
     List<ClientRequest> ready = new ArrayList<>();
     while (!waiting.isEmpty() && waiting.element().index() <= handed) {
-      ready.add(waiting.remove().read());
+      ClientRequest read = waiting.remove().read();
+      if (read.kind() == LogEntry.Kind.NO_OP) { // a barrier, which has no query
+        read.complete(new Outcome.Committed(handed, new byte[0]));
+      } else {
+        ready.add(read);
+      }
     }
     if (!ready.isEmpty()) {
       ports.query(ready);

@@ -176,7 +176,8 @@ final class SnapshotKeeper {
       if (asked.unreadable() != null) {
         unreadable(asked.unreadable());
       }
-      unanswered.add(new Wanted(Math.max(1, appliedIndex), asked, node.monotonicNanos()));
+      long index = Math.max(asked.leastIndex(), appliedIndex);
+      unanswered.add(new Wanted(Math.max(1, index), asked, node.monotonicNanos()));
       answerWanted();
     }
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code POST /snapshot} has the state machine write a snapshot; {@code GET /backup} is a backup of
  * the group. Both cost as much as there is state, so they are for whoever may have a command
- * skipped.
+ * skipped. A backup needs a majority, unless it is asked for with {@code ?consistency=local}.
  */
 final class BackupRoute {
   static final String SNAPSHOT = "/snapshot";
@@ -26,6 +26,12 @@ final class BackupRoute {
 
   /** Less than a connection may be idle. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private static final String STALE = "consistency=local";
+  private static final String NO_LEADER =
+      "a backup needs a leader. For a possibly stale one, use bin/raft backup --stale, or ?"
+          + STALE
+          + ". There is no leader: ";
 
   private static final int CHUNK = 64 << 10;
 
@@ -50,9 +56,19 @@ final class BackupRoute {
     if (group == null) {
       return now(Problem.unavailable("NoGroup", node.whyNotStarted()));
     }
-    return isBackup
-        ? group.backup(TIMEOUT).handle(BackupRoute::backup)
-        : group.snapshot(TIMEOUT).handle(BackupRoute::snapshot);
+    if (!isBackup) {
+      return group.snapshot(TIMEOUT).handle(BackupRoute::snapshot);
+    }
+    if (request.getUri().rawQueryString().filter(STALE::equals).isPresent()) {
+      return group.staleBackup(TIMEOUT).handle(BackupRoute::backup);
+    }
+    return group
+        .status()
+        .thenCompose(
+            status ->
+                status.leader() == null
+                    ? now(Problem.unavailable("NoSnapshot", NO_LEADER + status.reason()))
+                    : group.backup(TIMEOUT).handle(BackupRoute::backup));
   }
 
   private static HttpResponse snapshot(@Nullable Long index, @Nullable Throwable failure) {

@@ -146,7 +146,7 @@ final class DistantNode implements GroupNode {
   }
 
   @Override
-  public Optional<Reply> backup(Path file) {
+  public Optional<Reply> backup(Path file, boolean stale) {
     return OVER_HTTP;
   }
 

@@ -48,10 +48,11 @@ interface GroupNode {
    * Has it back the group up, which may take longer.
    *
    * @param file does not exist yet
+   * @param stale whether the node gives its own state without asking a majority
    * @throws Download.BrokenOffException if the node does not give all of it
    * @throws IOException if the file cannot be written, or is no whole backup
    */
-  Optional<Reply> backup(Path file) throws IOException;
+  Optional<Reply> backup(Path file, boolean stale) throws IOException;
 
   /** The member that leads, as far as this one knows. */
   Optional<GroupNode> leader();

@@ -157,11 +157,17 @@ public final class NodeClient implements GroupNode {
     return ask(request("/snapshot").timeout(OF_A_STATE), "POST", "");
   }
 
-  @Override
+  /** Saves a backup that holds all confirmed writes. */
   public Optional<Reply> backup(Path file) throws IOException {
+    return backup(file, false);
+  }
+
+  @Override
+  public Optional<Reply> backup(Path file, boolean stale) throws IOException {
+    String path = stale ? "/backup?consistency=local" : "/backup";
     HttpResponse<InputStream> response;
     try {
-      response = send(request("/backup").timeout(OF_A_STATE).build(), BodyHandlers.ofInputStream());
+      response = send(request(path).timeout(OF_A_STATE).build(), BodyHandlers.ofInputStream());
     } catch (IOException notThere) {
       return Optional.empty();
     } catch (InterruptedException interrupted) {

@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,7 @@ public final class RaftTool {
       Set.of("--data", "--node", "--member", "--group", "--config", "--wait");
 
   private static final String LEARNER = "--learner";
+  private static final String STALE = "--stale";
 
   private final Console console;
   private final HttpAccess access;
@@ -68,7 +70,7 @@ public final class RaftTool {
   private RaftTool(Console console, HttpAccess access, String... words) {
     this.console = console;
     this.access = access;
-    this.arguments = Arguments.read(VALUED, Set.of(LEARNER), words);
+    this.arguments = Arguments.read(VALUED, Set.of(LEARNER, STALE), words);
     check(arguments);
     int seconds = seconds(arguments.options().getOrDefault("--wait", USUAL_WAIT));
     this.endNanos = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
@@ -125,6 +127,9 @@ public final class RaftTool {
       throw new IllegalArgumentException(
           "%s takes %s; see raft --help"
               .formatted(command, most == 1 ? "a name" : most + " names"));
+    }
+    if (arguments.has(STALE) && !command.equals("backup")) {
+      throw new IllegalArgumentException(STALE + " goes with backup");
     }
     if (!arguments.has("--member") && (arguments.has("--group") || arguments.has("--config"))) {
       throw new IllegalArgumentException("--group and --config go with --member HOST:PORT");
@@ -212,7 +217,7 @@ public final class RaftTool {
     return any && all ? 0 : REFUSED;
   }
 
-  /** Of the leader, if there is one: it has the newest state. */
+  /** Asks the leader first, or for a stale backup the member that has applied the most. */
   private int backup(AskedGroup group, Path file) {
     if (Files.exists(file)) {
       throw new IllegalArgumentException(file + " exists already");
@@ -221,12 +226,13 @@ public final class RaftTool {
     if (directory != null && !Files.isDirectory(directory)) {
       throw new IllegalArgumentException("there is no directory " + directory);
     }
-    List<GroupNode> nodes = group.leaderFirst();
+    boolean stale = arguments.has(STALE);
+    List<GroupNode> nodes = stale ? fullestFirst(group) : group.leaderFirst();
     Set<String> reasons = new LinkedHashSet<>();
     for (GroupNode node : nodes) {
       Optional<Reply> answer;
       try {
-        answer = node.backup(file);
+        answer = node.backup(file, stale);
       } catch (Download.BrokenOffException | SnapshotDamagedException failed) {
         reasons.add(named(node) + "the backup broke off: " + failed.getMessage());
         continue;
@@ -239,8 +245,12 @@ public final class RaftTool {
         console.say(
             "%s has all up to entry %d, %d bytes"
                 .formatted(file, done.getLong("index"), done.getLong("bytes")));
-        if (node.status().filter(NodeStatus::leads).isEmpty()) {
-          console.say("It is of a member that does not lead: later writes may be missing.");
+        if (stale) {
+          console.say("It is possibly stale: no majority has confirmed that it holds all writes.");
+        } else if (node.status().filter(NodeStatus::leads).isEmpty()) {
+          console.say(
+              "It is of a member that does not lead. If that runs an older build, later writes may"
+                  + " be missing.");
         }
         return 0;
       }
@@ -248,6 +258,16 @@ public final class RaftTool {
     }
     console.say("not done: " + (reasons.isEmpty() ? group.noAnswer() : String.join("; ", reasons)));
     return REFUSED;
+  }
+
+  private static List<GroupNode> fullestFirst(AskedGroup group) {
+    Statuses statuses = Statuses.ask(group.listed());
+    Comparator<String> byApplied =
+        Comparator.comparing(id -> statuses.of(id).map(NodeStatus::appliedIndex).orElse(0L));
+    return group.listed().entrySet().stream()
+        .sorted(Map.Entry.comparingByKey(byApplied.reversed()))
+        .<GroupNode>map(Map.Entry::getValue)
+        .toList();
   }
 
   private static String named(GroupNode node) {

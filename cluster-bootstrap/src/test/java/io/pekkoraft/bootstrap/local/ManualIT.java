@@ -304,6 +304,10 @@ class ManualIT {
       end(b);
       assertThat(refused(manual, RaftTool.REFUSED, "bin/raft snapshot"))
           .contains("a  has a snapshot", "b  does not answer\n");
+      assertThat(refused(manual, RaftTool.REFUSED, "bin/raft backup stale.backup"))
+          .contains("--stale");
+      assertThat(manual.type("Back up without a majority", "bin/raft backup stale.backup --stale"))
+          .contains("possibly stale");
       end(a);
 
       String standby = "A standby elsewhere";

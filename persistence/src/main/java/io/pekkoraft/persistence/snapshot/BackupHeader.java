@@ -33,7 +33,7 @@ import java.util.List;
  * @param group whose state it is
  * @param last the last entry that it includes
  * @param chainHash chain hash of that entry
- * @param time when it was asked for
+ * @param time when it was asked for, or {@link #STALE}
  * @param length its bytes
  * @param contentHash SHA-256 of them, hexadecimal
  */
@@ -44,6 +44,9 @@ public record BackupHeader(
     Instant time,
     long length,
     String contentHash) {
+  /** The time of a backup that no majority has confirmed to be current. */
+  public static final Instant STALE = Instant.EPOCH;
+
   private static final String HEAD = "pekko-raft backup, format ";
   private static final String FORMAT = "1";
   private static final int MAX_BYTES = 4096;
@@ -69,6 +72,11 @@ public record BackupHeader(
         time,
         snapshot.length(),
         snapshot.contentHash());
+  }
+
+  /** Returns the time, or a warning if the backup may lack confirmed writes. */
+  public String when() {
+    return time.equals(STALE) ? "an unknown time (possibly stale)" : time.toString();
   }
 
   byte[] toBytes() {
