@@ -79,6 +79,7 @@ public final class RecoverTool {
         lost.startAnew(target, random::nextLong);
       }
       console.say("");
+      console.say(StoppedGroups.OLD_HOLDERS);
       console.say(
           "done: start '"
               + lost.node()

@@ -49,6 +49,7 @@ public final class RestoreTool {
     groups.restore(
         node, arguments.value(CLUSTER), into, arguments.has(REPLACE), new SecureRandom()::nextLong);
     kept.ifPresent(before -> console.say("the data directory before is kept as " + before));
+    console.say(StoppedGroups.OLD_HOLDERS);
     console.say(
         "done: start '%s' with %s as its data directory. It leads at once, alone; the others join"
                 .formatted(node, into)

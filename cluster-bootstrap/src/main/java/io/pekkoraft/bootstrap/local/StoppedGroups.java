@@ -9,6 +9,11 @@ final class StoppedGroups {
   static final int REFUSED = 1;
   private static final int WRONG_USE = 2;
 
+  /** Said when a group has been prepared to take the place of another. */
+  static final String OLD_HOLDERS =
+      "Clients may still rely on locks and leases that the new group does not know. Start it no"
+          + " sooner than their longest time to live after the old group has stopped.";
+
   private StoppedGroups() {}
 
   /** Returns the exit code. */
