@@ -57,12 +57,15 @@ final class Door {
         });
   }
 
-  /** The same of a message that has been made bytes already. */
+  /**
+   * The same of a message that has been made bytes already. It names its process as the sender, so
+   * that the receiver checks who speaks, as it does on a real connection.
+   */
   Parcel wrap(String recipient, Letter letter) {
     Serializer serializer = serialization().findSerializerFor(letter.message());
     return new Parcel(
         recipient,
-        null,
+        provider.getDefaultAddress() + "/system",
         serializer.identifier(),
         Serializers.manifestFor(serializer, letter.message()),
         letter.body().toArray());
