@@ -27,7 +27,10 @@ public interface MembershipOutcome {
    */
   record Refused(Refusal why, String explanation) implements MembershipOutcome {}
 
-  /** May be done now, later or never. The status of any member says who the members are. */
+  /**
+   * The change may be done now, later or never, or it is done in part: a voter that is to be
+   * replaced may have been removed already. The status of any member says who the members are.
+   */
   record Unknown(String reason) implements MembershipOutcome {}
 
   /** Why the members do not change. Others may come. */
@@ -36,7 +39,7 @@ public interface MembershipOutcome {
     OTHER_MEMBERS,
     /** Another change is not finished. */
     CHANGE_UNDER_WAY,
-    /** Of the old voters or the new ones, no majority answers. */
+    /** Of the old voters or the new ones, no majority answers and stores the log. */
     NO_LIVE_MAJORITY,
     /** Newcomers have not caught up in time. */
     NOT_CAUGHT_UP,

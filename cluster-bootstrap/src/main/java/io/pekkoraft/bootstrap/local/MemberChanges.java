@@ -99,12 +99,14 @@ final class MemberChanges {
       throws InterruptedException {
     String why = "";
     boolean begun = false;
+    boolean unanswered = false;
     boolean forbidden;
     do {
       forbidden = false;
       for (GroupNode node : group.leaderFirst()) {
         Optional<Reply> answer = request.apply(node);
         if (answer.isEmpty()) {
+          unanswered = true;
           continue;
         }
         Reply reply = answer.get();
@@ -125,21 +127,29 @@ final class MemberChanges {
                     + " directory"
                 : reply.detail();
         if (!PASSING.contains(reply.outcome())) {
-          console.say("not done: " + why);
-          return RaftTool.REFUSED;
+          return giveUp("not done", why, begun || unanswered);
         }
         begun |= reply.done().equals(Reply.MAY_BE_DONE);
         break;
       }
       if (forbidden) {
-        console.say("not done: " + why);
-        return RaftTool.REFUSED;
+        return giveUp("not done", why, begun || unanswered);
       }
       why = why.isEmpty() ? group.noAnswer() : why;
       progress("waiting: " + why + progressOf(newcomer));
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     } while (System.nanoTime() - endNanos < 0);
-    console.say("not done in time: " + why + ". To wait longer, repeat it, or give --wait SECONDS");
+    return giveUp(
+        "not done in time",
+        why + ". To wait longer, repeat it, or give --wait SECONDS",
+        begun || unanswered);
+  }
+
+  /**
+   * @param mayTakeEffect true if the outcome of one of the attempts is not known
+   */
+  private int giveUp(String verdict, String why, boolean mayTakeEffect) {
+    console.say((mayTakeEffect ? "outcome unknown (see raft members)" : verdict) + ": " + why);
     return RaftTool.REFUSED;
   }
 
