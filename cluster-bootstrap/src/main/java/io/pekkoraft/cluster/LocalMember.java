@@ -11,6 +11,7 @@ import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.cluster.formation.Formation;
 import io.pekkoraft.cluster.formation.FormationListener;
+import io.pekkoraft.cluster.formation.FormerMembers;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.formation.Proposal;
 import io.pekkoraft.log.Configuration;
@@ -28,6 +29,7 @@ import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.OtherProcessStaysException;
+import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
 import java.io.IOException;
 import java.time.Duration;
@@ -88,7 +90,14 @@ final class LocalMember extends MemberRequests {
   private volatile boolean takesNoPart;
 
   private final AtomicBoolean toldOfFailure = new AtomicBoolean();
+  private final FormerMembers former = new FormerMembers();
   private final Newcomers newcomers;
+  private final SecondGroup secondGroup;
+  private final GrowthMark growth;
+
+  /** Whether no other member votes: by the log, or by the settings until the log is read. */
+  private volatile boolean isAlone;
+
   private volatile boolean stopping;
 
   private final FirstState firstState;
@@ -119,7 +128,13 @@ final class LocalMember extends MemberRequests {
     this.listeners = Listeners.in(here.system());
     NodeSettings protocol = here.configuration().protocol();
     this.newcomers =
-        new Newcomers(protocol.autopilot(), protocol.electionTimeout(), this::answerNewcomer);
+        new Newcomers(
+            protocol.autopilot(), protocol.electionTimeout(), former, this::answerNewcomer);
+    this.secondGroup =
+        new SecondGroup(
+            TimeAndChance.of(here.system())::monotonicNanos, here.configuration().askAgainAfter());
+    this.growth = new GrowthMark(data.files(), group);
+    this.isAlone = listsOnlyItself() && !directory.isLater() && !growth.isSet();
   }
 
   /**
@@ -222,7 +237,7 @@ final class LocalMember extends MemberRequests {
   /** With the reasons that the protocol does not know. */
   private RaftStatus explained(RaftStatus status) {
     return status.withReason(
-        Stream.of(whyNotVoting, status.reason(), whyNoBackup)
+        Stream.of(whyNotVoting, status.reason(), secondGroup.warning(), whyNoBackup)
             .filter(reason -> !reason.isEmpty())
             .collect(Collectors.joining("; ")));
   }
@@ -256,10 +271,16 @@ final class LocalMember extends MemberRequests {
         directory.wasStarted(),
         here.configuration().journalPlugin(),
         here.configuration().askAgainAfter(),
-        here.joins(),
+        // A member that has lost its disk returns only to a place that it still has.
+        here.joins() && (directory.mayBeFirst() || !directory.isLater()),
         here.configuration().learner(),
         directory.isLater(),
-        directory.mayBeFirst() && !here.joins());
+        directory.mayBeFirst() && !here.joins() && !listsOnlyItself(),
+        former);
+  }
+
+  private boolean listsOnlyItself() {
+    return here.list().ids().size() == 1 && !here.joins();
   }
 
   private void form() {
@@ -353,7 +374,37 @@ final class LocalMember extends MemberRequests {
 
     @Override
     public void lost(String reason) {
-      comeBack(reason, REMOVE_AND_JOIN);
+      end(reason, Runnable::run, () -> comeBack(reason, REMOVE_AND_JOIN));
+    }
+
+    @Override
+    public void memberOfOther(NodeId teller, GroupIdentity other, boolean formedByThisProcess) {
+      RaftGroup running = group;
+      if (running != null) {
+        var unused =
+            running
+                .status()
+                .thenAccept(own -> decide(running, own, teller, other, formedByThisProcess));
+      }
+    }
+
+    private synchronized void decide(
+        RaftGroup running, RaftStatus own, NodeId teller, GroupIdentity other, boolean isNew) {
+      if (group != running || own.role() == Role.RECOVERING || own.role() == Role.FAILED) {
+        return; // the other group is heard again
+      }
+      if (SecondGroup.isOwn(own, isNew)) {
+        String reason = SecondGroup.whyItEnds(own, teller, other);
+        end(
+            reason,
+            Runnable::run,
+            () -> {
+              isAlone = false;
+              comeBack(reason, REMOVE_AND_JOIN);
+            });
+      } else {
+        secondGroup.heard(teller, other);
+      }
     }
 
     @Override
@@ -410,7 +461,6 @@ final class LocalMember extends MemberRequests {
     if (!beginsAnew.compareAndSet(false, true)) {
       return;
     }
-    boolean isAlone = here.list().ids().size() == 1 && !here.joins(); // nobody has what it lost
     if (!here.configuration().readmitsItself()
         || isAlone
         || returns.incrementAndGet() > MOST_RETURNS) {
@@ -418,11 +468,16 @@ final class LocalMember extends MemberRequests {
       return;
     }
     LOG.warn("{}: this member comes back as a new one, since {}", identity().group(), reason);
-    Executor mayBlock =
-        here.system()
-            .dispatchers()
-            .lookup(DispatcherSelector.fromConfig("pekko-raft.state-machine-dispatcher"));
-    end("this member comes back as a new one, since " + reason, mayBlock, () -> beginAnew(reason));
+    end(
+        "this member comes back as a new one, since " + reason,
+        mayBlock(),
+        () -> beginAnew(reason));
+  }
+
+  private Executor mayBlock() {
+    return here.system()
+        .dispatchers()
+        .lookup(DispatcherSelector.fromConfig("pekko-raft.state-machine-dispatcher"));
   }
 
   /**
@@ -483,6 +538,20 @@ final class LocalMember extends MemberRequests {
     public void membersChanged(Configuration members) {
       here.admitted().accept(members);
       formation.membersAre(members);
+      NodeId self = identity().node();
+      isAlone = members.has(self, identity().incarnation()) && members.isMajority(self::equals);
+      if (listsOnlyItself()) {
+        mayBlock().execute(() -> growth.update(() -> !isAlone));
+      }
+    }
+
+    @Override
+    public void membersCommitted(Configuration members) {
+      former.committed(members);
+      formation.committed(
+          members,
+          AutopilotRule.standsBy(
+              here.configuration().protocol().autopilot(), members, identity().node()));
     }
 
     /** One message in so many is answered: the answer may be lost. */

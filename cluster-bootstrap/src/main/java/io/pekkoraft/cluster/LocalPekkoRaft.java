@@ -164,7 +164,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             configuration.cluster(),
             self.id(),
             self.witness(),
-            configuration.readmitsItself() && hasOthers),
+            configuration.readmitsItself(),
+            hasOthers),
         TimeAndChance.of(system).random()::nextLong);
   }
 

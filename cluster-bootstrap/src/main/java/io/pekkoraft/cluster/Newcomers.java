@@ -6,6 +6,7 @@ import io.pekkoraft.api.MembershipOutcome.Refusal;
 import io.pekkoraft.api.MembershipOutcome.Refused;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.formation.FormerMembers;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
@@ -35,8 +36,12 @@ final class Newcomers {
   /** It takes one to find out that the member is gone whose name a newcomer has. */
   private static final int ELECTION_TIMEOUTS = 4;
 
+  private static final String REMOVED =
+      "it was removed from the group; it can join again with an empty data directory";
+
   private final AutopilotSettings autopilot;
   private final Duration patience;
+  private final FormerMembers former;
   private final Listener listener;
   private final Set<NodeId> asking = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, String> lastAnswers = new ConcurrentHashMap<>();
@@ -50,7 +55,12 @@ final class Newcomers {
     void answered(Member newcomer, String why, boolean isFinal);
   }
 
-  Newcomers(AutopilotSettings autopilot, Duration electionTimeout, Listener listener) {
+  Newcomers(
+      AutopilotSettings autopilot,
+      Duration electionTimeout,
+      FormerMembers former,
+      Listener listener) {
+    this.former = former;
     this.autopilot = autopilot;
     Duration least = electionTimeout.multipliedBy(ELECTION_TIMEOUTS);
     this.patience = least.compareTo(PATIENCE) > 0 ? least : PATIENCE;
@@ -77,6 +87,9 @@ final class Newcomers {
   private CompletionStage<@Nullable MembershipOutcome> admit(
       RaftGroup group, RaftStatus status, Member newcomer, boolean learns, boolean returns) {
     Configuration present = status.configuration();
+    if (former.wasRemoved(newcomer.id(), newcomer.incarnation(), present)) {
+      return CompletableFuture.completedFuture(new Refused(Refusal.OTHER_MEMBERS, REMOVED));
+    }
     Member known = present.member(newcomer.id());
     boolean onlyLearns = known == null ? learns : known.onlyLearns();
     boolean standsBy =
@@ -111,6 +124,7 @@ final class Newcomers {
       listener.answered(newcomer, why, refused.why() == Refusal.STILL_RUNS);
     } else if (outcome instanceof MembershipOutcome.Unknown unknown) {
       why = unknown.reason();
+      listener.answered(newcomer, why, false);
     }
     String answer =
         "'%s' at %s %s"

@@ -44,8 +44,14 @@ record Ownership(LocalNode owner, Map<String, Long> incarnations) {
    *
    * @param witness whether the node is one; a directory is a witness's for good, or never
    * @param comesBack whether the node comes back by itself when it has lost something
+   * @param knowsOthers whether its settings name other members, or it is to join them
    */
-  record Claim(String cluster, NodeId node, boolean witness, boolean comesBack) {}
+  record Claim(
+      String cluster, NodeId node, boolean witness, boolean comesBack, boolean knowsOthers) {
+    Claim(String cluster, NodeId node, boolean witness, boolean comesBack) {
+      this(cluster, node, witness, comesBack, true);
+    }
+  }
 
   /**
    * Reads the files, or writes them for a new directory. Blocks.
@@ -122,7 +128,7 @@ record Ownership(LocalNode owner, Map<String, Long> incarnations) {
     }
 
     private Ownership anew(LocalNode owner, String lost) throws IOException {
-      if (!claim.comesBack()) {
+      if (!claim.comesBack() || !(claim.knowsOthers() || haveAllGroupsGrown())) {
         throw OperatorException.refused(
             "NEEDS_READMISSION: the data directory "
                 + directory
@@ -142,6 +148,10 @@ record Ownership(LocalNode owner, Map<String, Long> incarnations) {
       }
       IncarnationsFile.write(files, incarnations);
       return new Ownership(owner, incarnations);
+    }
+
+    private boolean haveAllGroupsGrown() throws IOException {
+      return groups().stream().allMatch(group -> new GrowthMark(files, group).isSet());
     }
 
     private String has(String lost) throws IOException {

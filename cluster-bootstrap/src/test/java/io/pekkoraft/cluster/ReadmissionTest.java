@@ -325,12 +325,12 @@ class ReadmissionTest {
   private static void change(
       ApplicationCluster cluster, String by, UnaryOperator<Configuration> change) {
     Configuration present = status(cluster, by, "counter").configuration();
+    Configuration wanted = change.apply(present);
     MembershipOutcome outcome =
-        ask(
-            cluster,
-            by,
-            "counter",
-            member -> member.changeMembers(present, change.apply(present), SOON));
+        ask(cluster, by, "counter", member -> member.changeMembers(present, wanted, SOON));
+    if (outcome instanceof MembershipOutcome.Unknown) { // a leader that is demoted hands over first
+      outcome = ask(cluster, by, "counter", member -> member.changeMembers(present, wanted, SOON));
+    }
     assertThat(outcome).isInstanceOf(MembershipOutcome.Changed.class);
   }
 

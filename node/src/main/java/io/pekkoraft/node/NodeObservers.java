@@ -118,6 +118,12 @@ public final class NodeObservers extends Setup {
     }
 
     @Override
+    public void membersCommitted(Configuration members) {
+      one.membersCommitted(members);
+      other.membersCommitted(members);
+    }
+
+    @Override
     public void removed() {
       one.removed();
       other.removed();

@@ -47,6 +47,9 @@ final class MembershipChange {
     /** {@link MembershipRule#isBegun} has been true at some time. */
     boolean isBegun;
 
+    /** All wanted members have been members at some time, at least as learners. */
+    boolean hadAll;
+
     /** When it last waited for something other than a majority. */
     long majorityNanos;
 
@@ -125,7 +128,15 @@ final class MembershipChange {
     Configuration present = node.state().configuration();
     for (Asked one : asked) {
       one.isBegun |= MembershipRule.isBegun(present, one.members.expected(), one.members.wanted());
+      one.hadAll |= missing(one).isEmpty();
     }
+  }
+
+  private List<NodeId> missing(Asked one) {
+    return one.members.wanted().members().stream()
+        .filter(member -> !node.state().configuration().has(member.id(), member.incarnation()))
+        .map(Member::id)
+        .toList();
   }
 
   /** The leadership is over. */
@@ -181,6 +192,10 @@ final class MembershipChange {
   private boolean ends(Asked present) {
     if (present.request.isDone() || transfer.isUnderWay()) {
       return present.request.isDone();
+    }
+    if (present.hadAll && !missing(present).isEmpty()) { // or it would admit them again
+      refuse(present, Refusal.OTHER_MEMBERS, missing(present) + " have been removed meanwhile");
+      return true;
     }
     WantedMembers members = present.members;
     MembershipRule.Verdict verdict =

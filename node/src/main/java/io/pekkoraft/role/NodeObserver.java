@@ -33,6 +33,9 @@ public interface NodeObserver {
   /** Who the members are from now on, committed or not. */
   default void membersChanged(Configuration members) {}
 
+  /** Other members are committed. Of changes that are committed together, the last is told. */
+  default void membersCommitted(Configuration members) {}
+
   /** This node was a member, and is none any more; called once in a life. */
   default void removed() {}
 

@@ -7,6 +7,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.FetchSnapshot;
@@ -83,7 +84,11 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand>
       TypedActorContext<NodeCommand> context, NodeCommand command) {
     Role next;
     try {
+      Configuration committed = state().committedConfiguration();
       next = command.accept(this).proposeAgain();
+      if (!state().committedConfiguration().equals(committed)) {
+        node.observer().membersCommitted(state().committedConfiguration());
+      }
       node.handlerReturned();
     } catch (RuntimeException e) {
       next = fail("a handler of " + kind() + " threw at " + command.getClass().getSimpleName(), e);

@@ -18,6 +18,12 @@ final class Askers {
   /** Processes that have asked to become voters and are none yet, with their data directories. */
   private final Map<NodeId, Long> awaited = new HashMap<>();
 
+  private final FormerMembers former;
+
+  Askers(FormerMembers former) {
+    this.former = former;
+  }
+
   /** Somebody asks who forms the group. It is told that it exists; here it is said once. */
   void looksForGroup(Identity asker, Configuration present) {
     if (present.has(asker.node(), asker.incarnation())) {
@@ -42,9 +48,10 @@ final class Askers {
     }
   }
 
-  /** Whether a process of this name was about to become a voter. */
-  boolean isAwaited(NodeId name) {
-    return awaited.containsKey(name);
+  /** Whether a process of this name was about to become a voter, and was not removed since. */
+  boolean isAwaited(NodeId name, Configuration present) {
+    Long incarnation = awaited.get(name);
+    return incarnation != null && !former.wasRemoved(name, incarnation, present);
   }
 
   void membersAre(Configuration now) {

@@ -111,7 +111,7 @@ public final class BootstrapDecider {
     Member known = reply.members().member(self.node());
     boolean mayJoin =
         (known == null || !known.hasJoined())
-            ? newcomer || (returns && reply.awaited())
+            ? newcomer || (returns && (known != null || reply.awaited()))
             : returns && known.incarnation() != self.incarnation();
     boolean learnt = known != null && !reply.awaited();
     boolean learns = (learner || learnt) && !reply.members().isVoter(self.node());
@@ -150,8 +150,8 @@ public final class BootstrapDecider {
               + "'"
               + self.node()
               + "' is not a member of it, and a second group of this name cannot be formed. To"
-              + " have this process join it, set pekko-raft.node.join = true (PEKKO_RAFT_JOIN);"
-              + " otherwise use another group name.");
+              + " have this process join it, set pekko-raft.node.join = true (PEKKO_RAFT_JOIN)"
+              + " and give it an empty data directory; otherwise use another group name.");
     }
     if (admitted.incarnation() == self.incarnation()) {
       return new Refuse(

@@ -25,6 +25,8 @@ public final class Formation {
           Internal,
           TakeNoPart,
           MembersAre,
+          Committed,
+          SaidElsewhere,
           Hears,
           Answer,
           HeardOther,
@@ -46,6 +48,16 @@ public final class Formation {
 
   /** The members by the node's own log. */
   record MembersAre(Configuration members) implements Command {}
+
+  /**
+   * These members are committed.
+   *
+   * @param standsBy true if enough others vote, so that this node would be a standby
+   */
+  record Committed(Configuration members, boolean standsBy) implements Command {}
+
+  /** A reply has come from a process that is not where its teller is known to be. */
+  record SaidElsewhere(String process, MembersReply reply) implements Command {}
 
   record Hears(@Nullable NodeId leader) implements Command {}
 
@@ -74,6 +86,7 @@ public final class Formation {
    * @param returns true if it comes back to its group as a new member
    * @param mayForm true if the group may not exist, although the node is to come back to it: what
    *     it lost was no member yet
+   * @param former those that were removed, as far as this process has seen
    */
   public record Settings(
       Identity identity,
@@ -87,7 +100,8 @@ public final class Formation {
       boolean joins,
       boolean learner,
       boolean returns,
-      boolean mayForm) {}
+      boolean mayForm,
+      FormerMembers former) {}
 
   private final CompletableFuture<ActorRef<Command>> actor = new CompletableFuture<>();
 
@@ -104,7 +118,23 @@ public final class Formation {
                 Voice.actorName(settings.identity().group()),
                 Props.empty(),
                 FormationMessage.class,
-                message -> Voice.speaker(message, settings)));
+                speaker(settings)));
+  }
+
+  private Transport.Speaker<FormationMessage> speaker(Settings settings) {
+    return new Transport.Speaker<>() {
+      @Override
+      public @Nullable String of(FormationMessage message) {
+        return Voice.speaker(message, settings);
+      }
+
+      @Override
+      public void saidBy(String process, FormationMessage message) {
+        if (message instanceof MembersReply reply) {
+          tell(new SaidElsewhere(process, reply));
+        }
+      }
+    };
   }
 
   /**
@@ -128,6 +158,15 @@ public final class Formation {
   /** The members by the node's own log have changed. */
   public void membersAre(Configuration members) {
     tell(new MembersAre(members));
+  }
+
+  /**
+   * These members are committed.
+   *
+   * @param standsBy true if enough others vote, so that this node would be a standby
+   */
+  public void committed(Configuration members, boolean standsBy) {
+    tell(new Committed(members, standsBy));
   }
 
   /**

@@ -9,10 +9,12 @@ import io.pekkoraft.cluster.formation.Decision.Refuse;
 import io.pekkoraft.cluster.formation.Decision.Start;
 import io.pekkoraft.cluster.formation.Formation.Answer;
 import io.pekkoraft.cluster.formation.Formation.Command;
+import io.pekkoraft.cluster.formation.Formation.Committed;
 import io.pekkoraft.cluster.formation.Formation.HeardOther;
 import io.pekkoraft.cluster.formation.Formation.Hears;
 import io.pekkoraft.cluster.formation.Formation.Internal;
 import io.pekkoraft.cluster.formation.Formation.MembersAre;
+import io.pekkoraft.cluster.formation.Formation.SaidElsewhere;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.cluster.formation.Formation.TakeNoPart;
 import io.pekkoraft.cluster.formation.FormationEvent.Formed;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -67,13 +70,16 @@ public final class FormationActor
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final Map<NodeId, Statement> heard = new HashMap<>();
-  private final Askers askers = new Askers();
+  private final Askers askers;
+  private final MemberAddresses addresses;
+  private final LaterDirectory laterDirectory;
   private final Voice voice;
   private List<String> waitingFor = List.of();
   private @Nullable Configuration members;
   private @Nullable NodeId leader;
   private boolean done;
   private boolean isRefusedForGood;
+  private boolean formedByThisProcess;
 
   /** Its group is no more: nobody hears of that from this node, and looks for it. */
   private boolean isLeftBehind;
@@ -92,6 +98,10 @@ public final class FormationActor
     this.context = context;
     this.timers = timers;
     this.voice = new Voice(context.getSystem(), settings);
+    this.askers = new Askers(settings.former());
+    this.addresses =
+        new MemberAddresses(settings.identity().node(), settings.list(), settings.book());
+    this.laterDirectory = new LaterDirectory(settings.identity(), settings.address());
     decider =
         new BootstrapDecider(
             settings.identity(),
@@ -163,6 +173,8 @@ public final class FormationActor
         .onCommand(MembersRequest.class, this::onMembersRequest)
         .onCommand(MembersReply.class, this::onMembersReply)
         .onCommand(MembersAre.class, this::onMembersAre)
+        .onCommand(Committed.class, this::onCommitted)
+        .onCommand(SaidElsewhere.class, this::onSaidElsewhere)
         .onCommand(Hears.class, this::onHears)
         .onCommand(JoinAnswer.class, this::onJoinAnswer)
         .onCommand(Answer.class, this::onAnswer)
@@ -180,7 +192,7 @@ public final class FormationActor
   }
 
   private void begin() {
-    if (settings.list().entries().size() > 1 || settings.joins()) {
+    if (settings.list().entries().size() > 1 || settings.joins() || settings.returns()) {
       startAsking();
     }
     context.getSelf().tell(Internal.DECIDE);
@@ -270,8 +282,8 @@ public final class FormationActor
             voice.askForMembers(
                 state); // those who do not know this process do not hear its statements
           }
-        } else if (mustAsk(state)) {
-          voice.askForMembers(state);
+        } else if (hasRounds(state)) {
+          takeRound(state);
         } else {
           timers.cancel(Internal.ASK);
         }
@@ -295,6 +307,7 @@ public final class FormationActor
       return keep(new Promised(promise.proposal()));
     }
     if (decision instanceof Form form) {
+      formedByThisProcess = true;
       return keep(new Formed(form.proposal()));
     }
     if (decision instanceof Start start) {
@@ -399,20 +412,81 @@ public final class FormationActor
                 && settings.book().address(heardLeader) == null));
   }
 
+  /** Whether there is something to ask or to tell again and again. */
+  private boolean hasRounds(FormationState state) {
+    return mustAsk(state)
+        || (!isRefusedForGood
+            && (addresses.hasDoubts() || neverStands() || soleFounder(state) != null));
+  }
+
+  private void keepRounds(FormationState state) {
+    if (done && !timers.isTimerActive(Internal.ASK) && hasRounds(state)) {
+      startAsking();
+    }
+  }
+
+  private void takeRound(FormationState state) {
+    if (mustAsk(state)) {
+      voice.askForMembers(state);
+    } else if (neverStands()) {
+      voice.askForMembers(state, addressesOfMembers());
+    }
+    voice.askForMembers(state, addresses.nextRound());
+    NodeId founder = soleFounder(state);
+    String address = founder == null ? null : settings.book().address(founder);
+    if (founder != null && address != null) {
+      tellMembers(state, founder, address);
+    }
+  }
+
+  /** A learner or a witness asks for no election, so nothing says when it has lost its leader. */
+  private boolean neverStands() {
+    NodeId self = settings.identity().node();
+    return members != null && isAdmitted() && (!members.isVoter(self) || members.isWitness(self));
+  }
+
+  private List<String> addressesOfMembers() {
+    return Stream.ofNullable(members)
+        .flatMap(present -> present.members().stream())
+        .flatMap(member -> Stream.ofNullable(settings.book().address(member.id())))
+        .toList();
+  }
+
+  /**
+   * The other member that formed the group alone; null if there is none. Its settings may list
+   * nobody else, so it has nobody to ask when it loses its disk, and is told of the group unasked.
+   */
+  private @Nullable NodeId soleFounder(FormationState state) {
+    Proposal proposal = state.proposal();
+    if (proposal == null || members == null || proposal.configuration().members().size() > 1) {
+      return null;
+    }
+    NodeId founder = proposal.configuration().members().get(0).id();
+    boolean isOther = !founder.equals(settings.identity().node());
+    return isOther && members.member(founder) != null && isAdmitted() ? founder : null;
+  }
+
+  private void tellMembers(FormationState state, NodeId to, String address) {
+    Proposal proposal = state.proposal();
+    Configuration present = members;
+    if (proposal != null && present != null) {
+      voice.tell(
+          address,
+          new MembersReply(settings.identity(), proposal, present, askers.isAwaited(to, present)));
+    }
+  }
+
   private Effect<FormationEvent, FormationState> onMembersRequest(
       FormationState state, MembersRequest request) {
     Identity self = settings.identity();
     Identity asker = request.asker();
     Configuration present = members;
-    Proposal proposal = state.proposal();
-    if (proposal != null
-        && present != null
-        && !isLeftBehind
-        && present.has(self.node(), self.incarnation())
-        && asker.sameGroup(self)) {
-      voice.tell(
-          request.address(),
-          new MembersReply(self, proposal, present, askers.isAwaited(asker.node())));
+    if (asker.sameGroup(self)) {
+      addresses.heard(asker, request.address(), request.joins());
+      keepRounds(state);
+    }
+    if (present != null && !isLeftBehind && isAdmitted() && asker.sameGroup(self)) {
+      tellMembers(state, asker.node(), request.address());
       if (request.joins()) {
         askers.asksToJoin(request, present);
         listener.asksToJoin(
@@ -438,6 +512,59 @@ public final class FormationActor
     return Effect().none();
   }
 
+  /** It says where a member is, or it is for a founder that knows nobody: nothing else is heard. */
+  private Effect<FormationEvent, FormationState> onSaidElsewhere(
+      FormationState state, SaidElsewhere said) {
+    MembersReply reply = said.reply();
+    if (reply.proposal().equals(state.proposal())) {
+      addresses.heard(reply.teller(), said.process(), false);
+      keepRounds(state);
+    } else if (claimsLoneNode(reply) && isToJoin(state) && !done) {
+      settings.book().put(reply.teller().node(), said.process());
+      return onMembersReply(state, reply);
+    } else {
+      noteOtherGroup(state, reply);
+    }
+    return Effect().none();
+  }
+
+  /** Whether this node lists only itself, and the teller has it as a member of its group. */
+  private boolean claimsLoneNode(MembersReply reply) {
+    return settings.list().entries().size() == 1
+        && reply.teller().sameGroup(settings.identity())
+        && reply.members().member(settings.identity().node()) != null;
+  }
+
+  private void noteOtherGroup(FormationState state, MembersReply reply) {
+    Proposal own = state.proposal();
+    Proposal other = reply.proposal();
+    if (own != null
+        && !state.step().isLater()
+        && !isRefusedForGood
+        && claimsLoneNode(reply)
+        && !other.isReplacedBy(own)) {
+      listener.memberOfOther(reply.teller().node(), other.group(), formedByThisProcess);
+    }
+  }
+
+  private void onReplyOfOwnGroup(FormationState state, MembersReply reply) {
+    addresses.logged(reply.teller().node(), reply.members());
+    String address = settings.book().address(reply.teller().node());
+    if (address != null) {
+      addresses.heard(reply.teller(), address, false);
+    }
+    keepRounds(state);
+    Configuration own = members;
+    boolean wasAdmitted = own != null && !state.step().isJoining() && !isRefusedForGood;
+    if (own != null && wasAdmitted && laterDirectory.isProvenBy(reply, own)) {
+      isRefusedForGood = true;
+      listener.lost(
+          "NEEDS_READMISSION: the group has readmitted '%s' with another data directory since this"
+                  .formatted(settings.identity().node())
+              + " one was last used, as happens when a volume is not mounted for one start.");
+    }
+  }
+
   private Effect<FormationEvent, FormationState> onMembersReply(
       FormationState state, MembersReply reply) {
     if (isReplaced(state, reply.teller(), reply.proposal())) {
@@ -449,7 +576,7 @@ public final class FormationActor
       Decision decision =
           decider.join(reply, settings.joins(), settings.learner(), settings.returns());
       if (decision instanceof Join join) {
-        learnAddresses(reply.members());
+        addresses.logged(reply.teller().node(), reply.members());
         return keep(new Joins(join.proposal(), join.as()));
       }
       if (decision instanceof Refuse refuse) {
@@ -460,7 +587,9 @@ public final class FormationActor
         listener.lookingForGroup(waitingFor);
       }
     } else if (reply.proposal().equals(state.proposal())) {
-      learnAddresses(reply.members());
+      onReplyOfOwnGroup(state, reply);
+    } else {
+      noteOtherGroup(state, reply);
     }
     return Effect().none();
   }
@@ -488,8 +617,15 @@ public final class FormationActor
   private Effect<FormationEvent, FormationState> onMembersAre(
       FormationState state, MembersAre now) {
     Identity self = settings.identity();
-    learnAddresses(now.members());
+    addresses.logged(self.node(), now.members());
+    boolean isFirst = members == null;
     members = now.members();
+    if (isFirst && settings.wasStarted()) {
+      voice.askForMembers(state, addressesOfMembers()); // for LaterDirectory
+    }
+    if (addresses.hasDoubts() || neverStands() || soleFounder(state) != null) {
+      keepRounds(state);
+    }
     askers.membersAre(now.members());
     boolean isThere =
         !now.members().isJoint() && now.members().has(self.node(), self.incarnation());
@@ -503,19 +639,30 @@ public final class FormationActor
     return votes && state.step().isJoining() ? Effect().persist(new Joined()) : Effect().none();
   }
 
-  /** A member that is new, or has a new data directory, is where it says; others may have moved. */
-  private void learnAddresses(Configuration told) {
-    Configuration before = members;
-    for (Member member : told.members()) {
-      boolean isNew = before != null && !before.has(member.id(), member.incarnation());
-      if (!member.address().isEmpty() && (isNew || settings.book().address(member.id()) == null)) {
-        settings.book().put(member.id(), member.address());
-      }
+  /**
+   * A learner or a standby has joined once its admission is committed. If it went on asking to
+   * join, it would be admitted again after a removal.
+   */
+  private Effect<FormationEvent, FormationState> onCommitted(FormationState state, Committed now) {
+    Identity self = settings.identity();
+    boolean staysLearner =
+        state.step() == FormationState.Step.LEARNS
+            || now.members().onlyLearns(self.node())
+            || (now.standsBy() && state.step() == FormationState.Step.JOINS);
+    if (state.step().isJoining()
+        && staysLearner
+        && now.members().has(self.node(), self.incarnation())) {
+      listener.isMember();
+      return Effect().persist(new Joined());
     }
+    return Effect().none();
   }
 
   private Effect<FormationEvent, FormationState> onHears(FormationState state, Hears now) {
     leader = now.leader();
+    if (leader != null) {
+      addresses.forgetOtherLogs();
+    }
     if (done && mustAsk(state)) {
       startAsking();
     }

@@ -21,6 +21,9 @@ public sealed interface FormationEvent {
    */
   record Joins(Proposal proposal, Step as) implements FormationEvent {}
 
-  /** The node votes, or was removed: whatever becomes of it, it does not join again by itself. */
+  /**
+   * The node has its place, or was removed: whatever becomes of it, it does not join again by
+   * itself.
+   */
   record Joined() implements FormationEvent {}
 }

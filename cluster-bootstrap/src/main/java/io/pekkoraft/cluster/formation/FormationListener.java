@@ -1,6 +1,8 @@
 package io.pekkoraft.cluster.formation;
 
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
 import java.util.List;
 
 /**
@@ -47,6 +49,14 @@ public interface FormationListener {
    * The group was started anew without this node, which must stop for good; called at most once.
    */
   void replaced(String reason);
+
+  /**
+   * This node lists only itself, and is a member of another group of its name too; called for as
+   * long as that one is heard.
+   *
+   * @param formedByThisProcess true if this node's own group did not exist when the process started
+   */
+  void memberOfOther(NodeId teller, GroupIdentity other, boolean formedByThisProcess);
 
   /** This node is the member that it is to be; called whenever the members change, too. */
   void isMember();

@@ -3,6 +3,7 @@ package io.pekkoraft.cluster.formation;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.cluster.formation.MemberList.Entry;
 import io.pekkoraft.transport.Transport;
+import java.util.Collection;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,10 @@ final class Voice {
 
   /** Who does not know the group yet only asks which it is: it may be none that admits it. */
   void askForMembers(FormationState state) {
+    askForMembers(state, settings.book().addresses().values());
+  }
+
+  void askForMembers(FormationState state, Collection<String> addresses) {
     Entry self = settings.list().entry(settings.identity().node());
     MembersRequest request =
         new MembersRequest(
@@ -56,7 +61,7 @@ final class Voice {
             state.step() == FormationState.Step.LEARNS,
             state.step() == FormationState.Step.RETURNS,
             self != null && self.witness());
-    for (String address : new TreeSet<>(settings.book().addresses().values())) {
+    for (String address : new TreeSet<>(addresses)) {
       if (!address.equals(settings.address())) {
         tell(address, request);
       }

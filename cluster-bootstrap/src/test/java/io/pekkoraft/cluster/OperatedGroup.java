@@ -1,0 +1,208 @@
+package io.pekkoraft.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The machines a, b, c… on virtual time, on which a test starts members as an operator would. */
+final class OperatedGroup implements AutoCloseable {
+  static final String JOIN = "pekko-raft.node.join = true\n";
+  static final Duration SOON = Duration.ofSeconds(20);
+  private static final String GROUP = "counter";
+
+  final ApplicationCluster cluster;
+
+  /** What the processes have told their applications. */
+  final List<String> failures = new ArrayList<>();
+
+  private boolean startsGroup;
+  private int writes;
+
+  /**
+   * @param settings of all processes
+   */
+  OperatedGroup(int machines, String settings) {
+    cluster =
+        ApplicationTestKit.of(
+                system -> {
+                  if (startsGroup) {
+                    PekkoRaft.get(system)
+                        .start(
+                            RaftGroupSetup.of(GROUP, new Counter())
+                                .onFailure(why -> failures.add(String.valueOf(why.getMessage()))));
+                  }
+                })
+            .config("include classpath(\"pekko-raft-application.conf\")\n" + settings)
+            .processes(machines)
+            .seed(1)
+            .start();
+    cluster.close();
+    startsGroup = true;
+  }
+
+  /**
+   * @param members each as {@code id}, or {@code id@machine} if it is on a machine of another name
+   */
+  String listing(String... members) {
+    return Stream.of(members)
+        .map(member -> member.split("@", -1))
+        .map(
+            parts ->
+                "{ id = %s, host = %s, port = %s }"
+                    .formatted(
+                        parts[0],
+                        parts[parts.length - 1],
+                        cluster.machine(parts[parts.length - 1]).address().port().get()))
+        .collect(Collectors.joining(", ", "pekko-raft.node.members = [", "]\n"));
+  }
+
+  /** Starts the process of a machine with these settings; one that runs is killed first. */
+  void start(String machine, String settings) {
+    cluster.crash(machine);
+    cluster.configure(machine, settings);
+    cluster.start(machine);
+  }
+
+  void form(String... members) {
+    Stream.of(members).forEach(member -> start(member, listing(members)));
+    awaitMembers(members[0], String.join(", ", members));
+    write(members[0]);
+  }
+
+  void restart(String machine) {
+    cluster.crash(machine);
+    cluster.start(machine);
+  }
+
+  void restartOnEmptyDisk(String machine) {
+    cluster.crash(machine);
+    cluster.machine(machine).disk().wipe();
+    cluster.start(machine);
+  }
+
+  /** The other files of the data directory stay. */
+  void restartWithoutLog(String machine) {
+    cluster.crash(machine);
+    cluster.machine(machine).disk().lose("/data/journal", "0000000000000001.wal");
+    cluster.start(machine);
+  }
+
+  <T> T ask(String machine, Function<RaftMember, CompletionStage<T>> request) {
+    CompletionStage<T> answer =
+        cluster.on(machine, system -> request.apply(PekkoRaft.get(system).group(GROUP).get()));
+    return cluster.await("an answer of " + machine, SOON.plus(SOON), answer);
+  }
+
+  RaftStatus status(String machine) {
+    return ask(machine, RaftMember::status);
+  }
+
+  boolean confirmsWrite(String machine) {
+    byte[] command = ("write " + ++writes).getBytes(UTF_8);
+    return ask(machine, member -> member.propose(command, Duration.ofSeconds(1)))
+        instanceof Outcome.Committed;
+  }
+
+  void write(String machine) {
+    await(machine + " confirms a write", () -> confirmsWrite(machine));
+  }
+
+  void lead(String leader, String... machines) {
+    for (String machine : machines) {
+      RaftStatus status = status(machine);
+      if (status.role() == RaftStatus.Role.LEADER && !status.node().value().equals(leader)) {
+        TransferOutcome outcome =
+            ask(machine, member -> member.transferLeadership(NodeId.of(leader), SOON));
+        assertThat(outcome).isInstanceOf(TransferOutcome.Transferred.class);
+      }
+    }
+    await(leader + " leads", () -> NodeId.of(leader).equals(status(machines[0]).leader()));
+  }
+
+  void change(String machine, UnaryOperator<Configuration> how) {
+    Configuration present = status(machine).configuration();
+    MembershipOutcome outcome =
+        ask(machine, member -> member.changeMembers(present, how.apply(present), SOON));
+    assertThat(outcome).isInstanceOf(MembershipOutcome.Changed.class);
+  }
+
+  String members(String machine) {
+    return status(machine).configuration().describe();
+  }
+
+  /** As {@link Configuration#describe} names them. */
+  void awaitMembers(String machine, String members) {
+    await(machine + " has the members " + members, () -> members(machine).equals(members));
+  }
+
+  /** Waits until the process votes with the data directory that it has now. */
+  void awaitVoter(String machine) {
+    await(
+        machine + " votes",
+        () -> {
+          RaftStatus status = status(machine);
+          long own =
+              cluster.on(
+                  machine,
+                  system -> PekkoRaft.get(system).group(GROUP).get().identity().incarnation());
+          Configuration members = status.configuration();
+          return status.leader() != null
+              && !members.isJoint()
+              && members.isVoter(status.node())
+              && members.has(status.node(), own);
+        });
+  }
+
+  /** Unlike a condition of the cluster, this one may ask the processes. */
+  void await(String what, BooleanSupplier condition) {
+    Duration end = cluster.now().plus(SOON);
+    while (!condition.getAsBoolean()) {
+      if (cluster.now().compareTo(end) > 0) {
+        throw new AssertionError(cluster.report("not within " + SOON + ": " + what + statuses()));
+      }
+      cluster.elapse(Duration.ofMillis(100));
+    }
+  }
+
+  private String statuses() {
+    return cluster.names().stream()
+        .filter(cluster::isRunning)
+        .map(this::status)
+        .map(
+            status ->
+                "\n%s of %s is %s among %s: %s"
+                    .formatted(
+                        status.node(),
+                        status.group(),
+                        status.role(),
+                        status.configuration().describe(),
+                        status.reason()))
+        .collect(Collectors.joining());
+  }
+
+  void elapse(int seconds) {
+    cluster.elapse(Duration.ofSeconds(seconds));
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}
