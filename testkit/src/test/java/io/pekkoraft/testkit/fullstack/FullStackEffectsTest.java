@@ -53,18 +53,19 @@ class FullStackEffectsTest {
     public void restore(InputStream in) {}
   }
 
-  private static long commit(FullStackCluster cluster, String mail) {
-    return cluster.commit(mail.getBytes(UTF_8), TIMEOUT).index();
+  /** Returns the mail as it is sent, with its id; the simulated group is in epoch 1. */
+  private static String commit(FullStackCluster cluster, String mail) {
+    return "1-" + cluster.commit(mail.getBytes(UTF_8), TIMEOUT).index() + "-0 " + mail;
   }
 
   @Test
   void the_leader_carries_out_each_effect_once_if_nothing_goes_wrong() {
     FullStackCluster cluster = FullStackCluster.of(3, 71, Mailer::new);
     cluster.awaitLeader();
-    long first = commit(cluster, "a");
-    long second = commit(cluster, "b");
+    String first = commit(cluster, "a");
+    String second = commit(cluster, "b");
     cluster.elapse(Duration.ofSeconds(20));
-    assertThat(sent).containsExactly(first + "-0 a", second + "-0 b");
+    assertThat(sent).containsExactly(first, second);
     cluster.machine(cluster.awaitLeader()).losePower();
     cluster.awaitLeader();
     cluster.elapse(Duration.ofSeconds(5));
@@ -77,7 +78,7 @@ class FullStackEffectsTest {
     cluster.awaitLeader();
     answers.add(CompletableFuture.failedFuture(new IllegalStateException("no mail today")));
     answers.add(CompletableFuture.failedFuture(new IllegalStateException("no mail today")));
-    String mail = commit(cluster, "a") + "-0 a";
+    String mail = commit(cluster, "a");
     cluster.elapse(Duration.ofSeconds(20));
     assertThat(sent).containsExactly(mail, mail, mail);
   }
@@ -87,7 +88,7 @@ class FullStackEffectsTest {
     FullStackCluster cluster = FullStackCluster.of(3, 73, Mailer::new);
     String old = cluster.awaitLeader();
     answers.add(new CompletableFuture<>()); // sent perhaps, and nobody will ever know
-    String mail = commit(cluster, "a") + "-0 a";
+    String mail = commit(cluster, "a");
     cluster.await("it is begun", TIMEOUT, () -> !sent.isEmpty());
     cluster.elapse(Duration.ofSeconds(5));
     assertThat(sent).containsExactly(mail);
