@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replaceAfter a voter that has been gone for so long is replaced by a standby; null: never
  * @param removeAfter a member that has been gone for so long is removed; null: never
- * @param voters so many are wanted: none is removed that would leave fewer
+ * @param voters so many are wanted: none is removed that would leave fewer, and with {@code
+ *     replaceAfter} standbys are promoted or voters demoted until so many vote
  * @param promoteAfter who is to vote has answered for so long without a break, with the log
  * @param preferredLeaders who is to lead, the most preferred one first
  * @param preferAfter who is to lead because of that has answered for so long without a break, with
