@@ -89,8 +89,8 @@ final class Autopilot {
   /** A member that is gone comes first, then the number of voters, then the preferred leader. */
   private Decision decide(AutopilotSettings settings, Attendance attendance) {
     Configuration members = node.state().configuration();
-    if (members.voters().size() != voters) {
-      voters = members.voters().size();
+    if (members.voterCount() != voters) {
+      voters = members.voterCount();
       votersSinceNanos = attendance.ranNanos();
     }
     Function<NodeId, Seen> seen = id -> seen(attendance, id);

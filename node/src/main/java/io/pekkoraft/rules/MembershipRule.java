@@ -75,7 +75,7 @@ public final class MembershipRule {
       Configuration present, Configuration expected, Configuration wanted) {
     Configuration room = expected.makingRoomFor(wanted);
     boolean hasMadeRoom =
-        room.voters().size() < expected.voters().size()
+        room.voterCount() < expected.voterCount()
             && (present.settled().isSameAs(room) || present.isSameAs(room.admitting(wanted)));
     return hasMadeRoom || present.settled().isSameAs(wanted);
   }

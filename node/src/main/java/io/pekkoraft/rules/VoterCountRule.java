@@ -35,7 +35,7 @@ public final class VoterCountRule {
       Function<NodeId, Seen> seen,
       long unchangedNanos) {
     Duration after = settings.replaceAfter();
-    int voters = members.voters().size();
+    int voters = members.voterCount();
     if (after == null || members.isJoint() || voters == settings.voters()) {
       return new Leave("");
     }
@@ -71,8 +71,8 @@ public final class VoterCountRule {
   /** The voter that the group misses least: a silent one, a witness, or the least steady one. */
   private static Optional<Member> toDemote(
       AutopilotSettings settings, NodeId self, Configuration members, Function<NodeId, Seen> seen) {
-    return members.voters().stream()
-        .filter(voter -> !voter.id().equals(self))
+    return members.members().stream()
+        .filter(member -> members.isVoter(member.id()) && !member.id().equals(self))
         .filter(voter -> members.withLearner(voter).tooManyWitnesses().isEmpty())
         .min(
             Comparator.comparing((Member voter) -> seen.apply(voter.id()).answers())

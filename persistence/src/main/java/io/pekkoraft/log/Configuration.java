@@ -245,6 +245,11 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return voters.size() >= atLeast;
   }
 
+  /** How many vote once the group is no longer joint. Only {@link #isMajority} decides a vote. */
+  public int voterCount() {
+    return voters.size();
+  }
+
   /** How many voters are a majority; of a joint configuration, of the new ones. */
   public int quorum() {
     return quorum(voters);

@@ -26,7 +26,9 @@ class MemberChangesTest {
                 GroupNode.class.getClassLoader(),
                 new Class<?>[] {GroupNode.class},
                 (self, method, arguments) ->
-                    method.getName().equals("remove") ? Optional.of(next.next()) : Optional.empty());
+                    method.getName().equals("remove")
+                        ? Optional.of(next.next())
+                        : Optional.empty());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     AskedGroup group = new AskedGroup(Map.of("a", node), false);
