@@ -32,12 +32,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A group is backed up while it goes on, and another one begins with that. */
+@Tag("slow")
 class BackupTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
