@@ -15,6 +15,7 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.persistence.JournalSerializer;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.wal.OfflineLog;
@@ -23,6 +24,7 @@ import io.pekkoraft.state.RaftLog;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A group that takes the place of an earlier one, with one member, which has yet to start. */
@@ -42,7 +44,7 @@ final class GroupAnew {
 
   /** Returns the time of day. Two beginnings that one process makes never get the same second. */
   static Instant now() {
-    long second = Instant.now().getEpochSecond();
+    long second = TimeUnit.MICROSECONDS.toSeconds(TimeAndChance.ofProcess().timeOfDayMicros());
     return Instant.ofEpochSecond(LAST_SECOND.updateAndGet(last -> Math.max(last + 1, second)));
   }
 

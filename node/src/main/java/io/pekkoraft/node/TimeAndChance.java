@@ -57,6 +57,11 @@ public final class TimeAndChance extends Setup {
     return system.settings().setup().get(TimeAndChance.class).orElse(OF_THE_PROCESS);
   }
 
+  /** Returns the clocks and random numbers of the process, for tools without an actor system. */
+  public static TimeAndChance ofProcess() {
+    return OF_THE_PROCESS;
+  }
+
   /** Nanoseconds since some instant, which may be negative. */
   public long monotonicNanos() {
     return monotonicNanos.getAsLong();
