@@ -21,6 +21,7 @@ final class KnownLives {
   private static final class Life {
     private final long sinceNanos;
     private long heardNanos;
+    private @Nullable Long askedNanos;
 
     /** Starts that had begun when this one was still running. */
     private final Set<Long> beside = new HashSet<>();
@@ -186,6 +187,16 @@ final class KnownLives {
   }
 
   // --- what was said of it
+
+  /** True at most once in {@code pauseNanos} for each start. */
+  boolean isTimeToAsk(long life, long nowNanos, long pauseNanos) {
+    Life known = lives.get(life);
+    if (known == null || (known.askedNanos != null && nowNanos - known.askedNanos < pauseNanos)) {
+      return false;
+    }
+    known.askedNanos = nowNanos;
+    return true;
+  }
 
   /** False if the same was said less than {@code pauseNanos} ago. */
   boolean isNews(LivesHeard word, long nowNanos, long pauseNanos) {

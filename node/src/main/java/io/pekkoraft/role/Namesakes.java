@@ -100,10 +100,14 @@ final class Namesakes {
       known = known(peer);
       known.heard(lives.formerOf(peer), lives.formerHeardNanos(peer), silentNanos());
     }
+    boolean isBack = changed && known.lately(nowNanos, silentNanos()).contains(life);
     known.heard(life, nowNanos, silentNanos());
     if (changed && !known.isDoubted()) {
       if (known.isTwoProcesses(life, nowNanos, silentNanos(), LATEST_NANOS)) {
         doubt(peer, known);
+      } else if (isBack && known.isTimeToAsk(life, nowNanos, electionTimeoutNanos / 2)) {
+        toAllOthers(
+            word(peer, known)); // what was said while the other one spoke may have missed it
       } else {
         tell(peer, known);
       }
