@@ -37,7 +37,9 @@ final class LaterVersion {
           "message/Feature.java",
           Map.of("RESULTS(0),", "RESULTS(0), OF_A_LATER_VERSION(17),"),
           "codec/Traces.java", // fields behind it need it there always
-          Map.of("if (count > 0) {", "if (count >= 0) {"),
+          Map.of("if (count > 0 || isFollowed) {", "if (count >= 0) {"),
+          "codec/ClientSerializers.java", // and the epoch too
+          Map.of("if (epoch != 0) {", "if (true) {"),
           "transport/Frames.java",
           Map.of(
               "static final int VERSION = 1;",
