@@ -133,14 +133,14 @@ final class AppProcess {
         });
   }
 
-  /** Repeats a task, with random pauses of this average length. */
+  /** Repeats a task, with random pauses of about this length. */
   void every(int millis, Runnable task) {
-    every(millis, task, true);
+    every(millis * run.mix.slowness, task, true);
   }
 
   private void every(int millis, Runnable task, boolean varies) {
     after(
-        varies ? run.random.nextInt(1, 2 * millis) : millis,
+        varies ? run.random.nextInt(millis / 4, millis * 3 / 2) : millis,
         () -> {
           task.run();
           every(millis, task, varies);

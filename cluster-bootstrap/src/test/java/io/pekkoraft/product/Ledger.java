@@ -59,6 +59,11 @@ class Ledger implements StateMachine {
     return ByteBuffer.allocate(Long.BYTES).putLong(state.hash).array();
   }
 
+  /** For a state that was not reached by applying a command. */
+  final void reportState(String source) {
+    era.add(state, node + ", from " + source + ",");
+  }
+
   @Override
   public byte[] query(byte[] query) {
     run.maybeThrow();
@@ -109,7 +114,7 @@ class Ledger implements StateMachine {
   @Override
   public void restore(InputStream in) throws IOException {
     state = run.history.state(new DataInputStream(in).readLong());
-    era.add(state, node + ", from a snapshot,");
+    reportState("a snapshot");
     if (state != State.EMPTY) {
       run.story.reached(Situation.SNAPSHOT_RESTORED);
     }

@@ -44,6 +44,10 @@ final class Mix {
   final long seed;
   final Founders founders;
   final Fourth fourth;
+
+  /** The workloads' pauses are multiplied by it. Most runs are lightly loaded, to be quick. */
+  final int slowness;
+
   final List<Feature> features;
   final List<Workload.Kind> workloads;
   final List<Group> groups;
@@ -54,6 +58,7 @@ final class Mix {
     this.seed = seed;
     founders = Founders.values()[stream("founders").nextInt(Founders.values().length)];
     fourth = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)];
+    slowness = stream("load").nextInt(5) == 0 ? 1 : 2;
     features = Stream.of(Feature.values()).filter(one -> draws(one.name(), 0.5)).toList();
     workloads = Catalog.WORKLOADS.stream().filter(one -> draws(one.name(), one.share())).toList();
     groups = workloads.stream().map(Workload.Kind::group).distinct().sorted().toList();

@@ -31,6 +31,9 @@ final class StoredLedger extends Ledger implements DurableState {
   @Override
   public byte @Nullable [] rollback() {
     state = store.state;
+    if (!store.isForeign) {
+      reportState("its store");
+    }
     return store.place;
   }
 }

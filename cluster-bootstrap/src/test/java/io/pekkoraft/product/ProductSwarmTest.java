@@ -1,0 +1,65 @@
+package io.pekkoraft.product;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.simulated.QuietLog;
+import io.pekkoraft.testkit.quality.QualityFigures;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * The whole product under random workloads, operations and faults. The options are:
+ *
+ * <ul>
+ *   <li>{@code -Draft.swarm.seeds=N} and {@code -Draft.seed.first=S}: the seeds of the sweep
+ *   <li>{@code -Draft.threads=N}: how many seeds run at a time
+ *   <li>{@code -Draft.swarm.keep-going=true}: runs all seeds, and lists the failed ones by
+ *       invariant
+ *   <li>{@code -Draft.swarm.without=A,B}: leaves out features, workloads, operations or faults
+ *   <li>{@code -Draft.seed=S}: replays one seed; {@code -Draft.fullstack.log=true} adds the log
+ * </ul>
+ */
+@ExtendWith(QuietLog.class)
+class ProductSwarmTest {
+  private static final int SEEDS_FOR_COVERAGE = 100;
+  private static final int SEEDS = Integer.getInteger("raft.swarm.seeds", SEEDS_FOR_COVERAGE);
+  private static final long FIRST = Long.getLong("raft.seed.first", 1);
+  private static final int THREADS = Integer.getInteger("raft.threads", 1);
+  private static final boolean KEEPS_GOING = Boolean.getBoolean("raft.swarm.keep-going");
+
+  @Test
+  void a_few_seeds_keep_all_promises() throws Exception {
+    Sweep.of(1, 2, 1, false).requirePassed();
+  }
+
+  @Test
+  void a_seed_gives_the_same_run_every_time() {
+    assertThat(Run.of(30)).isEqualTo(Run.of(30));
+  }
+
+  @Test
+  @Tag("sweep")
+  @EnabledIfSystemProperty(named = "raft.swarm.seeds", matches = "\\d+")
+  @Timeout(value = 12, unit = TimeUnit.HOURS) // the number of seeds is an option
+  void many_seeds_keep_all_promises_and_reach_every_situation() throws Exception {
+    Sweep sweep = Sweep.of(FIRST, SEEDS, THREADS, KEEPS_GOING);
+    System.out.printf("product: %d seeds, %d steps, %s%n", SEEDS, sweep.steps(), sweep.counts());
+    sweep.requirePassed();
+    QualityFigures.of("The whole product").add("seeds", SEEDS).add("steps", sweep.steps()).write();
+    if (SEEDS >= SEEDS_FOR_COVERAGE) {
+      assertThat(sweep.neverReached()).as("never reached").isEmpty();
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "raft.seed", matches = "-?\\d+")
+  void replay() {
+    Run.Result result = Run.of(Long.getLong("raft.seed", 0));
+    System.out.println(result.report());
+    assertThat(result.violated()).isNull();
+  }
+}
