@@ -142,7 +142,7 @@ public final class RaftLease extends Lease {
       acquisition = new Acquisition(leaseLost, acquireCalls, clock.monotonicNanos() + timeoutNanos);
     }
     inOrder(acquisition.result, () -> start(acquisition));
-    return forCaller(acquisition.result, acquisition::granted);
+    return acquisition.answer;
   }
 
   /**
@@ -162,27 +162,12 @@ public final class RaftLease extends Lease {
       resign();
     }
     inOrder(result, () -> release(deadline, calls, result));
-    return forCaller(result, () -> {});
+    return forCaller(result);
   }
 
-  /**
-   * The caller's stage, completed off the dispatcher that renews leases.
-   *
-   * @param afterTrue run when the caller has been told true
-   */
-  private CompletionStage<Boolean> forCaller(CompletionStage<Boolean> result, Runnable afterTrue) {
-    CompletableFuture<Boolean> told = new CompletableFuture<>();
-    var unused =
-        result.whenCompleteAsync(
-            (value, failure) -> {
-              if (failure != null) {
-                told.completeExceptionally(failure);
-              } else if (told.complete(value) && value) {
-                afterTrue.run();
-              }
-            },
-            callbacks);
-    return told.minimalCompletionStage();
+  /** The caller's stage, completed off the dispatcher that renews leases. */
+  private CompletionStage<Boolean> forCaller(CompletableFuture<Boolean> result) {
+    return result.minimalCompletionStage().whenCompleteAsync((value, failure) -> {}, callbacks);
   }
 
   private synchronized void inOrder(
@@ -329,7 +314,8 @@ public final class RaftLease extends Lease {
         lost.cause = cause;
       }
     }
-    callbacks.execute(lost::tell);
+    // As soon as the caller's stage is complete: its callbacks may be at work under the lease.
+    var unused = lost.answer.thenAcceptAsync(lost::tell, callbacks);
   }
 
   /** What is held, or was asked for up to now, is not wanted any more, and so cannot be lost. */
@@ -416,6 +402,7 @@ public final class RaftLease extends Lease {
   /** One call of acquire, and the lease that it brought. */
   private final class Acquisition {
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private final CompletionStage<Boolean> answer = forCaller(result);
     private final long number;
     private final long deadline;
 
@@ -423,7 +410,6 @@ public final class RaftLease extends Lease {
     private @Nullable Consumer<Optional<Throwable>> leaseLost;
     private long token;
     private @Nullable String cause;
-    private boolean succeeded;
     private boolean over;
 
     private Acquisition(
@@ -441,16 +427,9 @@ public final class RaftLease extends Lease {
       result.complete(true);
     }
 
-    private void granted() {
-      synchronized (RaftLease.this) {
-        succeeded = true;
-      }
-      tell();
-    }
-
     /** Tells of the loss, if there is one and the caller knows that there was a lease. */
-    private void tell() {
-      String lost = toTell();
+    private void tell(boolean wasGranted) {
+      String lost = wasGranted ? toTell() : null;
       if (lost == null) {
         return;
       }
@@ -466,7 +445,7 @@ public final class RaftLease extends Lease {
 
     private @Nullable String toTell() {
       synchronized (RaftLease.this) {
-        if (!succeeded || over || cause == null) {
+        if (over || cause == null) {
           return null;
         }
         over = true;

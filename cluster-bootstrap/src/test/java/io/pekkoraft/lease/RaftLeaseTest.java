@@ -156,6 +156,21 @@ class RaftLeaseTest {
   }
 
   @Test
+  void a_loss_is_told_while_the_callback_of_the_grant_is_still_at_work() throws Exception {
+    CompletableFuture<Boolean> working = new CompletableFuture<>();
+    CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    var unused = acquire().thenApply(granted -> working.complete(granted) && finished.join());
+    try {
+      Acquiring asked = session.grant(7);
+      assertThat(result(working)).isTrue();
+      asked.lost().accept("taken away");
+      assertThat(told.poll(30, TimeUnit.SECONDS)).hasMessageContaining("taken away");
+    } finally {
+      finished.complete(true);
+    }
+  }
+
+  @Test
   void a_loss_that_is_known_before_the_grant_is_told_after_it() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     Acquiring asked = next(session.acquiring);

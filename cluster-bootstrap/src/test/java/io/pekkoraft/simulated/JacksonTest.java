@@ -1,9 +1,11 @@
 package io.pekkoraft.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Codecs;
@@ -22,12 +24,15 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.slf4j.LoggerFactory;
 
 /** Mistakes with Pekko's Jackson serializer, which throws checked exceptions undeclared. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -58,6 +63,21 @@ final class JacksonTest {
   }
 
   record Unbound(long sum) {}
+
+  /** Jackson wraps what a constructor throws, errors too. */
+  record NeedsLibrary(@JsonProperty("amount") long amount) implements Message {
+    static final AtomicBoolean IS_MISSING = new AtomicBoolean();
+
+    NeedsLibrary {
+      if (IS_MISSING.get()) {
+        throw new NoClassDefFoundError("com/example/Validation");
+      }
+    }
+  }
+
+  static class Base {}
+
+  static final class Derived extends Base implements Message {}
 
   private static final class Adder extends TypedStateMachine<Object, Object, Object> {
     private long sum;
@@ -176,15 +196,52 @@ final class JacksonTest {
   }
 
   @Test
-  void a_codec_for_a_concrete_class_without_a_binding_is_refused() {
-    ActorSystem<?> system = group.cluster.system("a");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> Codec.serialization(system, Unbound.class))
-        .withMessageContainingAll(Unbound.class.getName(), "serialization-bindings");
-    assertThatIllegalArgumentException() // only Java serialization would take it, which is off
-        .isThrownBy(() -> Codec.serialization(system, ChronoUnit.class));
-    for (Class<?> type : new Class<?>[] {Add.class, Runnable.class, Void.class, byte[].class}) {
-      assertThatCode(() -> Codec.serialization(system, type)).doesNotThrowAnyException();
+  void a_member_that_lacks_a_library_to_read_a_command_stops_applying_and_does_not_diverge() {
+    NeedsLibrary command = new NeedsLibrary(5);
+    NeedsLibrary.IS_MISSING.set(true);
+    try {
+      assertThat(why(propose(command))).isInstanceOf(Outcome.Indeterminate.class);
+      group.cluster.elapse(Duration.ofMillis(200));
+      assertThat(String.valueOf(group.status("a").stopped())).contains("NoClassDefFoundError");
+    } finally {
+      NeedsLibrary.IS_MISSING.set(false);
+      group.restartAll();
     }
+    assertThat(propose(command).answer()).isEqualTo(command);
+  }
+
+  @Test
+  void a_codec_may_name_an_unbound_base_class_or_a_type_that_is_never_written() {
+    Codecs<Base, Unbound, Object> codecs =
+        Codecs.serialization(group.cluster.system("a"), Base.class, Unbound.class, Object.class);
+    Codec<Base> commands = codecs.commands();
+    assertThat(commands.fromBytes(commands.toBytes(new Derived()))).isInstanceOf(Derived.class);
+  }
+
+  @Test
+  void only_a_codec_for_a_concrete_class_without_a_binding_is_warned_of() {
+    assertThat(warnings(Unbound.class))
+        .singleElement()
+        .asString()
+        .contains(Unbound.class.getName(), "serialization-bindings");
+    assertThat(warnings(ChronoUnit.class)).hasSize(1); // Java serialization is off
+    for (Class<?> type : new Class<?>[] {Add.class, Runnable.class, Void.class, byte[].class}) {
+      assertThat(warnings(type)).isEmpty();
+    }
+  }
+
+  private List<String> warnings(Class<?> type) {
+    Logger log = (Logger) LoggerFactory.getLogger(Codec.class);
+    ListAppender<ILoggingEvent> events = new ListAppender<>();
+    events.start();
+    log.addAppender(events);
+    log.setLevel(Level.WARN);
+    try {
+      var unused = Codec.serialization(group.cluster.system("a"), type);
+    } finally {
+      log.setLevel(null);
+      log.detachAppender(events);
+    }
+    return events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 }

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.GroupEvent;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
@@ -40,11 +42,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Application code that throws what Java's compiler would not let it, as Scala and Kotlin may. */
 @ExtendWith(QuietLog.class)
@@ -54,6 +58,7 @@ final class ThrowingCodeTest {
 
   private final List<String> threw = new ArrayList<>();
   private final List<Effect> carriedOut = new ArrayList<>();
+  private boolean hasStore;
   private Throwable thrown = new TimeoutException("of the application");
 
   private final ThreeMembers group = new ThreeMembers(ApplicationTestKit.of(this::start));
@@ -83,7 +88,7 @@ final class ThrowingCodeTest {
                 };
               }
             });
-    PekkoRaft.get(system).start(GROUP, new Fragile());
+    PekkoRaft.get(system).start(GROUP, hasStore ? new FragileStore() : new Fragile());
   }
 
   static Stream<Throwable> throwables() {
@@ -111,7 +116,7 @@ final class ThrowingCodeTest {
     }
   }
 
-  private final class Fragile implements StateMachine {
+  private class Fragile implements StateMachine {
     @Override
     public byte[] apply(long index, byte[] command) {
       throw new UnsupportedOperationException();
@@ -133,6 +138,16 @@ final class ThrowingCodeTest {
     @Override
     public void timer(CommandContext context, String name) {
       enter("timer");
+    }
+
+    @Override
+    public void sessionEnded(CommandContext context, long session) {
+      enter("sessionEnded");
+    }
+
+    @Override
+    public void useVersion(int version) {
+      enter("useVersion");
     }
 
     @Override
@@ -196,6 +211,19 @@ final class ThrowingCodeTest {
     }
   }
 
+  private final class FragileStore extends Fragile implements DurableState {
+    @Override
+    public void commit(byte[] place) {
+      enter("commit");
+    }
+
+    @Override
+    public byte @Nullable [] rollback() {
+      enter("rollback");
+      return null;
+    }
+  }
+
   private Outcome propose(String command) {
     return group.ask("a", member -> member.propose(command.getBytes(UTF_8), TIMEOUT));
   }
@@ -246,14 +274,41 @@ final class ThrowingCodeTest {
   }
 
   @Test
-  void a_restore_that_throws_stops_applying_until_the_code_is_corrected() {
+  void the_end_of_a_session_that_throws_stops_applying_until_the_code_is_corrected() {
+    broken.add("sessionEnded");
+    group.ask(
+        "a",
+        member -> {
+          RaftSession session = member.session(TIMEOUT);
+          return session.propose(new byte[0], TIMEOUT).thenRun(session::close).thenApply(v -> "");
+        });
+    group.cluster.elapse(Duration.ofSeconds(1));
+    assertStoppedApplying();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"restore", "useVersion"})
+  void a_restore_that_throws_stops_applying_until_the_code_is_corrected(String method) {
     propose("something to write");
     snapshot();
     group.cluster.elapse(Duration.ofMillis(100)); // for the log to be cut
-    broken.add("restore");
+    broken.add(method);
     group.cluster.crash("a");
     group.cluster.start("a");
     group.cluster.elapse(Duration.ofSeconds(1));
+    assertStoppedApplying();
+  }
+
+  @Test
+  void a_store_that_throws_fails_a_snapshot_or_stops_applying() {
+    hasStore = true;
+    group.restartAll();
+    propose("something to write");
+    broken.addAll(List.of("commit", "rollback"));
+    assertThat(snapshot()).contains("of the application");
+    group.cluster.crash("a");
+    group.cluster.start("a");
+    group.cluster.elapse(Duration.ofSeconds(3));
     assertStoppedApplying();
   }
 

@@ -43,9 +43,8 @@ public interface Codec<T> {
    * strings and numbers.
    *
    * @param system of this process; all that use the codec need the same serializers
-   * @param type usually an interface; {@code Object} for any value, {@code Void} for none
-   * @throws IllegalArgumentException if {@code type} is a concrete class, and neither it nor a
-   *     subclass is bound to a serializer
+   * @param type usually an interface; {@code Object} for any value, {@code Void} for none. A
+   *     concrete class that is bound to no serializer causes a warning
    */
   static <T> Codec<T> serialization(ActorSystem<?> system, Class<T> type) {
     return new SerializationCodec<>(system, type);

@@ -12,9 +12,12 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Identifier of the serializer (4 bytes, little-endian), manifest (text), what it has written. */
 final class SerializationCodec<T> implements Codec<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(Codec.class);
   private static final String MANIFEST = "manifest";
 
   private final Serialization serialization;
@@ -24,11 +27,11 @@ final class SerializationCodec<T> implements Codec<T> {
     this.serialization = SerializationExtension.get(system);
     this.type = type;
     if (isConcrete() && !isBound()) {
-      throw new IllegalArgumentException(
-          ("%s has no serializer. Bind it, or an interface that it implements, in"
-                  + " pekko.actor.serialization-bindings; if only its subclasses are used, give the"
-                  + " interface that they are bound by.")
-              .formatted(type.getName()));
+      // No error: the application may use only subclasses, or never write a value of this type.
+      LOG.warn(
+          "{} has no serializer, so a value of exactly this class cannot be written. Bind it, or an"
+              + " interface that it implements, in pekko.actor.serialization-bindings.",
+          type.getName());
     }
   }
 

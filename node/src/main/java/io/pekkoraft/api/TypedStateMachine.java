@@ -1,7 +1,9 @@
 package io.pekkoraft.api;
 
 import io.pekkoraft.callback.UserCode;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +14,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A command that cannot be read changes nothing, on any member, and whoever proposed it is told
  * so. So all members have to read the same commands: upgrade them before a client sends new ones.
- * An error that depends on the process, such as a missing class or a stack overflow, stops applying
+ * That includes a command whose class or enum constant a member does not know. A {@link
+ * LinkageError} or {@link VirtualMachineError} concerns one process only, so it stops applying
  * instead, as if {@link #onCommand} had thrown it. If an answer cannot be written, the command is
  * done all the same, and its caller is told that.
  */
@@ -43,9 +46,8 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
     C read;
     try {
       read = codecs.commands().fromBytes(command);
-    } catch (VirtualMachineError | LinkageError ofThisProcess) {
-      throw ofThisProcess; // other members may read it: to go on without it would be to diverge
     } catch (Throwable e) {
+      rethrowIfOfThisProcess(e);
       LOG.warn("the command at index {} cannot be read: {}", context.index(), e.toString());
       return TypedAnswers.UNREADABLE.clone();
     }
@@ -56,6 +58,23 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
       UserCode.rethrowIfFatal(e);
       LOG.warn("the answer at index {} cannot be written: {}", context.index(), e.toString());
       return TypedAnswers.UNWRITABLE.clone();
+    }
+  }
+
+  /**
+   * Other members may be able to read the command, and to go on without it would be to diverge.
+   * Jackson wraps such errors in its checked exceptions. An unchecked exception has always meant an
+   * unreadable command, whatever its cause, and old logs have to replay as before.
+   */
+  private static void rethrowIfOfThisProcess(Throwable thrown) {
+    if (thrown instanceof RuntimeException) {
+      return;
+    }
+    Set<Throwable> seen = new HashSet<>();
+    for (Throwable cause = thrown; cause != null && seen.add(cause); cause = cause.getCause()) {
+      if (cause instanceof VirtualMachineError || cause instanceof LinkageError) {
+        throw (Error) cause;
+      }
     }
   }
 

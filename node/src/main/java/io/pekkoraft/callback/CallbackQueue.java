@@ -5,7 +5,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,12 +21,16 @@ final class CallbackQueue implements Executor {
   private final Executor threads;
   private final int maxWorkers;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger workers = new AtomicInteger();
 
-  /** A worker was asked for, and has not begun. At the limit, the next to finish takes its part. */
+  /** A worker was asked for, and has not begun. */
   private final AtomicBoolean isWorkerComing = new AtomicBoolean();
 
-  private volatile boolean hasWarned;
+  // Guarded by this.
+  private int workers;
+  private boolean hasWarned;
+
+  /** There was no thread for the worker that is coming: the next to finish takes its part. */
+  private boolean isWorkerOwed;
 
   /**
    * @param threads starts each task at once, on a new thread if need be
@@ -51,14 +54,17 @@ final class CallbackQueue implements Executor {
     if (isWorkerComing.get() || !isWorkerComing.compareAndSet(false, true)) {
       return;
     }
-    if (workers.getAndIncrement() >= maxWorkers) {
-      warnOfLimit();
+    if (!addWorker()) {
       return;
     }
     try {
       threads.execute(this::work);
     } catch (RejectedExecutionException systemHasEnded) {
       work();
+    } catch (OutOfMemoryError noThread) { // how the JVM reports the system's limit on threads
+      if (!leaveToOtherWorkers()) {
+        work();
+      }
     }
   }
 
@@ -69,18 +75,54 @@ final class CallbackQueue implements Executor {
         if (!tasks.isEmpty()) {
           callWorker();
         }
+        boolean wasInterrupted = Thread.currentThread().isInterrupted();
         UserCode.run(task, thrown -> LOG.error("a callback of the application threw", thrown));
+        if (!wasInterrupted) {
+          Thread.interrupted(); // one callback's interrupt must not end the waits of the next
+        }
       }
-    } while (workers.decrementAndGet() >= maxWorkers);
+    } while (!retire());
   }
 
-  private void warnOfLimit() {
+  /** False at the limit. */
+  private synchronized boolean addWorker() {
+    if (workers >= maxWorkers) {
+      oweWorker("pekko-raft.max-callback-threads");
+      return false;
+    }
+    workers++;
+    return true;
+  }
+
+  /** Takes back {@link #addWorker}; false if there is no other worker. */
+  private synchronized boolean leaveToOtherWorkers() {
+    if (workers == 1) {
+      return false;
+    }
+    workers--;
+    oweWorker("the operating system's limit on threads");
+    return true;
+  }
+
+  private synchronized void oweWorker(String limit) {
+    isWorkerOwed = true;
     if (!hasWarned) {
       hasWarned = true;
       LOG.warn(
           "All {} threads for callbacks are busy, so answers to requests wait. Block less in"
-              + " callbacks, or raise pekko-raft.max-callback-threads.",
-          maxWorkers);
+              + " callbacks, or raise {}.",
+          workers,
+          limit);
     }
+  }
+
+  /** False if the caller has to go on in place of a worker that got no thread. */
+  private synchronized boolean retire() {
+    if (isWorkerOwed) {
+      isWorkerOwed = false;
+      return false;
+    }
+    workers--;
+    return true;
   }
 }

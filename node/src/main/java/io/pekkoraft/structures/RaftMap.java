@@ -1,8 +1,10 @@
 package io.pekkoraft.structures;
 
 import io.pekkoraft.api.Codec;
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.Answer.Status;
 import io.pekkoraft.structures.Command.Change;
@@ -47,7 +49,11 @@ public final class RaftMap<V> {
       String key, ReadConsistency consistency, Duration timeout) {
     return structures
         .ask(new Query(Query.Kind.ENTRY, keyOf(key), "", 0), consistency, timeout)
-        .thenApply(result -> RaftStructures.map(result, answer -> entry(answer.items().get(0))));
+        .thenApply(result -> RaftStructures.map(result, this::firstEntry));
+  }
+
+  private RaftEntry<V> firstEntry(Answer answer) {
+    return entry(answer.items().get(0));
   }
 
   /**
@@ -73,22 +79,22 @@ public final class RaftMap<V> {
    * Replaces a value by what is made of it, and of nothing newer: asked again with what others have
    * put there meanwhile.
    *
-   * @param change given null if the key is absent; may be called several times, by any thread
+   * @param change given null if the key is absent; may be called several times, by any thread. If
+   *     it throws, nothing is changed and the stage fails with that exception
    * @return with the new entry
    */
   public CompletionStage<TypedOutcome<RaftEntry<V>>> update(
       String key, Function<@Nullable V, V> change, Duration timeout) {
     long deadlineNanos = structures.deadlineNanos(timeout);
-    return get(key, timeout)
-        .thenCompose(
-            read ->
-                read instanceof TypedOutcome.Answered<RaftEntry<V>> done
-                    ? update(done.answer(), change, deadlineNanos)
-                    : CompletableFuture.completedFuture(read));
+    return get(key, timeout).thenCompose(read -> update(read, change, deadlineNanos));
   }
 
   private CompletionStage<TypedOutcome<RaftEntry<V>>> update(
-      RaftEntry<V> before, Function<@Nullable V, V> change, long deadlineNanos) {
+      TypedOutcome<RaftEntry<V>> read, Function<@Nullable V, V> change, long deadlineNanos) {
+    if (!(read instanceof TypedOutcome.Answered<RaftEntry<V>> found)) {
+      return CompletableFuture.completedFuture(read);
+    }
+    RaftEntry<V> before = found.answer();
     V value = change.apply(before.value());
     return step()
         .ifUnchanged(before)
@@ -98,7 +104,7 @@ public final class RaftMap<V> {
             result ->
                 result instanceof TypedOutcome.Answered<Answer> done
                         && done.answer().status() == Status.NOT_MET
-                    ? update(entry(done.answer().items().get(0)), change, deadlineNanos)
+                    ? update(RaftStructures.map(done, this::firstEntry), change, deadlineNanos)
                     : CompletableFuture.completedFuture(
                         RaftStructures.map(
                             result,
@@ -123,7 +129,23 @@ public final class RaftMap<V> {
    */
   public CompletionStage<TypedOutcome<RaftHolding>> register(
       String key, V value, Duration timeout) {
-    return new Registration(structures, keyOf(key), values.toBytes(value), timeout).begin();
+    TypedOutcome<byte[]> written = write(value);
+    return written instanceof TypedOutcome.Unanswered<byte[]> failed
+        ? refused(failed.why())
+        : new Registration(structures, keyOf(key), written.answer(), timeout).begin();
+  }
+
+  /** The bytes of a value, or why the request that needs them is rejected. */
+  private TypedOutcome<byte[]> write(V value) {
+    return UserCode.<TypedOutcome<byte[]>>call(
+        () -> new TypedOutcome.Answered<>(0, Objects.requireNonNull(values.toBytes(value))),
+        thrown ->
+            new TypedOutcome.Unanswered<>(
+                new Outcome.Rejected("the value cannot be written: " + thrown)));
+  }
+
+  private static <T> CompletionStage<TypedOutcome<T>> refused(Outcome why) {
+    return CompletableFuture.completedFuture(new TypedOutcome.Unanswered<>(why));
   }
 
   /**
@@ -288,6 +310,9 @@ public final class RaftMap<V> {
     private final List<Condition> conditions = new ArrayList<>();
     private final List<Change> changes = new ArrayList<>();
 
+    /** The outcome of the whole step if one of its values could not be written. */
+    private @Nullable Outcome unwritable;
+
     private Step(RaftMap<V> map) {
       this.map = map;
     }
@@ -320,8 +345,17 @@ public final class RaftMap<V> {
               map.keyOf(key),
               test,
               revision,
-              value == null ? NO_BYTES : map.values.toBytes(value)));
+              value == null ? NO_BYTES : bytes(value)));
       return this;
+    }
+
+    private byte[] bytes(V value) {
+      TypedOutcome<byte[]> written = map.write(value);
+      if (written instanceof TypedOutcome.Unanswered<byte[]> failed) {
+        unwritable = failed.why();
+        return NO_BYTES;
+      }
+      return written.answer();
     }
 
     public Step<V> put(String key, V value) {
@@ -332,7 +366,7 @@ public final class RaftMap<V> {
      * @param timeToLive the key is removed then, unless it is put or renewed before; zero: never
      */
     public Step<V> put(String key, V value, Duration timeToLive) {
-      changes.add(map.change(Change.Kind.PUT, key, map.values.toBytes(value), timeToLive));
+      changes.add(map.change(Change.Kind.PUT, key, bytes(value), timeToLive));
       return this;
     }
 
@@ -357,6 +391,9 @@ public final class RaftMap<V> {
     }
 
     CompletionStage<TypedOutcome<Answer>> ask(Duration timeout) {
+      if (unwritable != null) {
+        return refused(unwritable);
+      }
       return map.structures.ask(new Update(List.copyOf(conditions), List.copyOf(changes)), timeout);
     }
   }

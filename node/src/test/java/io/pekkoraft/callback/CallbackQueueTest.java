@@ -1,12 +1,14 @@
 package io.pekkoraft.callback;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** A task "blocks" here by running other workers, or looking for them, before it returns. */
@@ -66,6 +68,54 @@ final class CallbackQueueTest {
     queue.execute(() -> done.add("next"));
     workers.remove().run();
     assertThat(done).containsExactly("next");
+  }
+
+  @Test
+  void an_interrupt_that_a_task_leaves_behind_does_not_reach_the_next() {
+    CallbackQueue queue = new CallbackQueue(workers::add, 1);
+    queue.execute(() -> Thread.currentThread().interrupt());
+    queue.execute(() -> done.add("interrupted: " + Thread.interrupted()));
+    workers.remove().run();
+    assertThat(done).containsExactly("interrupted: false");
+  }
+
+  /** Has only so many threads at a time, as in a container with a limit on processes. */
+  private CallbackQueue withThreads(AtomicInteger free) {
+    return new CallbackQueue(
+        worker -> {
+          if (free.get() == 0) {
+            throw new OutOfMemoryError("unable to create native thread");
+          }
+          free.decrementAndGet();
+          workers.add(worker);
+        },
+        100);
+  }
+
+  @Test
+  void if_no_further_thread_can_be_started_the_present_workers_run_all_tasks() {
+    AtomicInteger free = new AtomicInteger();
+    CallbackQueue queue = withThreads(free);
+    for (int round = 0; round < 2; round++) {
+      done.clear();
+      free.set(1);
+      queue.execute(() -> done.add("first"));
+      queue.execute(() -> done.add("second"));
+      assertThatCode(workers.remove()::run).doesNotThrowAnyException();
+      assertThat(done).containsExactly("first", "second");
+    }
+  }
+
+  @Test
+  void if_no_thread_at_all_can_be_started_the_caller_runs_the_task() {
+    AtomicInteger free = new AtomicInteger();
+    CallbackQueue queue = withThreads(free);
+    assertThatCode(() -> queue.execute(() -> done.add("here"))).doesNotThrowAnyException();
+    free.set(1);
+    queue.execute(() -> done.add("on a thread again"));
+    assertThat(done).containsExactly("here");
+    workers.remove().run();
+    assertThat(done).containsExactly("here", "on a thread again");
   }
 
   @Test
