@@ -341,11 +341,7 @@ public final class RaftMap<V> {
 
     private Step<V> condition(String key, Condition.Test test, long revision, @Nullable V value) {
       conditions.add(
-          new Condition(
-              map.keyOf(key),
-              test,
-              revision,
-              value == null ? NO_BYTES : bytes(value)));
+          new Condition(map.keyOf(key), test, revision, value == null ? NO_BYTES : bytes(value)));
       return this;
     }
 
