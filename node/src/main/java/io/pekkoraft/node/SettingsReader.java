@@ -65,7 +65,8 @@ public final class SettingsReader {
         full.getStringList(block + "preferred-leaders").stream()
             .map(SettingsReader::preferred)
             .toList(),
-        full.getDuration(block + "prefer-after"));
+        full.getDuration(block + "prefer-after"),
+        full.getBoolean(block + "demote-extra-voters"));
   }
 
   private static NodeId preferred(String id) {

@@ -14,11 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param replaceAfter a voter that has been gone for so long is replaced by a standby; null: never
  * @param removeAfter a member that has been gone for so long is removed; null: never
  * @param voters so many are wanted: none is removed that would leave fewer, and with {@code
- *     replaceAfter} standbys are promoted or voters demoted until so many vote
+ *     replaceAfter} standbys are promoted until so many vote
  * @param promoteAfter who is to vote has answered for so long without a break, with the log
  * @param preferredLeaders who is to lead, the most preferred one first
  * @param preferAfter who is to lead because of that has answered for so long without a break, with
  *     the log
+ * @param demoteExtraVoters whether, with {@code replaceAfter}, voters become standbys while more
+ *     than {@code voters} vote
  */
 @ApiMayChange
 public record AutopilotSettings(
@@ -27,7 +29,8 @@ public record AutopilotSettings(
     int voters,
     Duration promoteAfter,
     List<NodeId> preferredLeaders,
-    Duration preferAfter) {
+    Duration preferAfter,
+    boolean demoteExtraVoters) {
 
   /** Nothing is done that nobody has asked for. */
   public static final AutopilotSettings OFF =
@@ -44,6 +47,17 @@ public record AutopilotSettings(
     require(
         new HashSet<>(preferredLeaders).size() == preferredLeaders.size(),
         "autopilot.preferred-leaders names a member twice: " + preferredLeaders);
+  }
+
+  /** Creates settings with which no voter is demoted because of the number of voters. */
+  public AutopilotSettings(
+      @Nullable Duration replaceAfter,
+      @Nullable Duration removeAfter,
+      int voters,
+      Duration promoteAfter,
+      List<NodeId> preferredLeaders,
+      Duration preferAfter) {
+    this(replaceAfter, removeAfter, voters, promoteAfter, preferredLeaders, preferAfter, false);
   }
 
   /**

@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /**
  * Steers the number of voters towards {@link AutopilotSettings#voters}, one member at a time: a
- * standby is promoted, or a voter becomes a standby.
+ * standby is promoted, or, with {@link AutopilotSettings#demoteExtraVoters}, a voter becomes a standby.
  *
  * <p>The number must have been wrong for {@link AutopilotSettings#replaceAfter} first. It is wrong
  * for a while whenever a member is readmitted or an operator replaces one, and those changes end at
@@ -40,6 +40,9 @@ public final class VoterCountRule {
       return new Leave("");
     }
     boolean tooFew = voters < settings.voters();
+    if (!tooFew && !settings.demoteExtraVoters()) {
+      return new Leave("");
+    }
     Optional<Member> chosen =
         tooFew ? toPromote(settings, members, seen) : toDemote(settings, self, members, seen);
     if (chosen.isEmpty()) {

@@ -76,7 +76,8 @@ record Surroundings(
         Math.min(members, 3),
         Duration.ofMillis(random.nextBoolean() ? 0 : 2_000),
         preferred,
-        Duration.ofMillis(random.nextInt(200, 2_000)));
+        Duration.ofMillis(random.nextInt(200, 2_000)),
+        true);
   }
 
   /**

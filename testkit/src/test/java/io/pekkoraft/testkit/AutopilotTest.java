@@ -22,7 +22,7 @@ class AutopilotTest {
 
   private static AutopilotSettings replacing() {
     return new AutopilotSettings(
-        Duration.ofMillis(GONE), null, 3, Duration.ZERO, List.of(), Duration.ZERO);
+        Duration.ofMillis(GONE), null, 3, Duration.ZERO, List.of(), Duration.ZERO, true);
   }
 
   private static AutopilotSettings removing() {
@@ -245,7 +245,8 @@ class AutopilotTest {
             3,
             Duration.ofSeconds(2),
             List.of(NodeId.of("b"), NodeId.of("d")),
-            Duration.ofSeconds(2));
+            Duration.ofSeconds(2),
+            true);
     int replaced = 0;
     for (int seed = 1; seed <= 8; seed++) {
       Cluster cluster = Cluster.of(3, RaftTestKit.SETTINGS.with(all), seed);

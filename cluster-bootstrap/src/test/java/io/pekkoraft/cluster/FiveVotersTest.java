@@ -1,0 +1,17 @@
+package io.pekkoraft.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** A group that has more voters than {@code pekko-raft.autopilot.voters}, which is 3 by default. */
+class FiveVotersTest {
+  @Test
+  void replace_after_alone_does_not_lower_the_number_of_failures_that_the_group_survives() {
+    try (OperatedGroup group = new OperatedGroup(5, "pekko-raft.autopilot.replace-after = 5 s")) {
+      group.form("a", "b", "c", "d", "e");
+      group.elapse(12);
+      assertThat(group.members("a")).isEqualTo("a, b, c, d, e");
+    }
+  }
+}
