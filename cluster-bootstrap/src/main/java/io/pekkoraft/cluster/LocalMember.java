@@ -378,7 +378,9 @@ final class LocalMember extends MemberRequests {
     }
 
     @Override
-    public void memberOfOther(NodeId teller, GroupIdentity other, boolean formedByThisProcess) {
+    public void memberOfOther(
+        NodeId teller, GroupIdentity other, Configuration members, boolean formedByThisProcess) {
+      secondGroup.count(teller, other, members);
       RaftGroup running = group;
       if (running != null) {
         var unused =
@@ -394,14 +396,14 @@ final class LocalMember extends MemberRequests {
         return; // the other group is heard again
       }
       if (SecondGroup.isOwn(own, isNew)) {
-        String reason = SecondGroup.whyItEnds(own, teller, other);
-        end(
-            reason,
-            Runnable::run,
+        String waits = SecondGroup.whyItWaits(own, teller, other);
+        LOG.warn("{}", waits);
+        Runnable giveWay =
             () -> {
               isAlone = false;
-              comeBack(reason, REMOVE_AND_JOIN);
-            });
+              comeBack(SecondGroup.whyItEnds(own, teller, other), REMOVE_AND_JOIN);
+            };
+        end(waits, Runnable::run, () -> secondGroup.whenSafe(own, other, giveWay));
       } else {
         secondGroup.heard(teller, other);
       }

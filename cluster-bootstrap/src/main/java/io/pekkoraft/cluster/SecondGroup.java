@@ -1,9 +1,14 @@
 package io.pekkoraft.cluster;
 
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +24,10 @@ final class SecondGroup {
   /** The warning ends when the other group has been silent for so many rounds of asking. */
   private static final int SILENT_ROUNDS = 10;
 
+  /** The members of another group that have been heard, and whether they are its majority. */
+  private record Heard(Set<NodeId> tellers, CompletableFuture<Boolean> majority) {}
+
+  private final Map<GroupIdentity, Heard> others = new ConcurrentHashMap<>();
   private final LongSupplier clock;
   private final long warnsForNanos;
   private String warning = "";
@@ -39,6 +48,41 @@ final class SecondGroup {
   static boolean isOwn(RaftStatus own, boolean formedByThisProcess) {
     boolean isAlone = own.configuration().members().size() == 1;
     return formedByThisProcess || (isAlone && own.term() < GroupAnew.TERMS);
+  }
+
+  /** Notes that a member of the other group, which has these members, has spoken. */
+  void count(NodeId teller, GroupIdentity other, Configuration members) {
+    Heard heard = heardOf(other);
+    heard.tellers().add(teller);
+    if (members.isMajority(heard.tellers()::contains)) {
+      heard.majority().complete(true);
+    }
+  }
+
+  /**
+   * Lets this node give up its data: at once if its group never had a leader, otherwise when a
+   * majority of the other group has been heard. Fewer may be leftovers of an abandoned group, which
+   * could never readmit this node.
+   */
+  void whenSafe(RaftStatus own, GroupIdentity other, Runnable giveWay) {
+    if (own.term() == 0) {
+      giveWay.run();
+    } else {
+      var unused = heardOf(other).majority().thenRun(giveWay);
+    }
+  }
+
+  private Heard heardOf(GroupIdentity other) {
+    return others.computeIfAbsent(
+        other, first -> new Heard(ConcurrentHashMap.newKeySet(), new CompletableFuture<>()));
+  }
+
+  static String whyItWaits(RaftStatus own, NodeId teller, GroupIdentity other) {
+    return ("this member has stopped serving %s, because '%s' says that it belongs to another group"
+            + " of this name, %s. It returns to that group when it has heard a majority of it. If"
+            + " that group was abandoned, stop its members and empty their data directories, then"
+            + " start this process again")
+        .formatted(own.group(), teller, other);
   }
 
   static String whyItEnds(RaftStatus own, NodeId teller, GroupIdentity other) {

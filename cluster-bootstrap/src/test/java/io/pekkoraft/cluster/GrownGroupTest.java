@@ -123,6 +123,40 @@ class GrownGroupTest {
   }
 
   @Test
+  void a_leftover_of_an_abandoned_group_does_not_make_the_founder_give_up_its_data() {
+    grow();
+    group.cluster.crash("b");
+    group.cluster.crash("c");
+    group.restartOnEmptyDisk("a");
+    group.write("a");
+    GroupIdentity inUse = group.status("a").group();
+
+    group.cluster.start("c");
+    group.elapse(5);
+    assertThat(group.confirmsWrite("a")).isFalse();
+    String reason = group.status("a").reason();
+
+    group.cluster.crash("c");
+    group.restart("a");
+    group.write("a");
+    assertThat(group.status("a").group()).isEqualTo(inUse);
+    assertThat(reason).contains("'c'", "start this process again");
+  }
+
+  @Test
+  void a_second_group_with_data_gives_way_once_a_majority_of_the_first_has_been_heard() {
+    GroupIdentity established = grow();
+    group.cluster.crash("b");
+    group.cluster.crash("c");
+    group.restartOnEmptyDisk("a");
+    group.write("a");
+    group.cluster.start("c");
+    group.elapse(5);
+    group.cluster.start("b");
+    awaitReturnOfFounder(established);
+  }
+
+  @Test
   void a_member_whose_volume_was_not_mounted_for_one_start_comes_back_on_that_volume() {
     GroupIdentity established = grow();
     for (String member : new String[] {"c", "a"}) {

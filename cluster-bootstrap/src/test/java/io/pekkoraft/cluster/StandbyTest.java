@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 /** Three voters and the standby d; c loses its disk, and is slow to catch up. */
 class StandbyTest {
   private final OperatedGroup group =
-      new OperatedGroup(4, "pekko-raft.autopilot { replace-after = 15 s, demote-extra-voters = on }");
+      new OperatedGroup(
+          4, "pekko-raft.autopilot { replace-after = 15 s, demote-extra-voters = on }");
 
   @BeforeEach
   void c_is_being_readmitted() {

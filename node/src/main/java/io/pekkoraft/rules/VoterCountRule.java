@@ -14,7 +14,8 @@ import java.util.function.Function;
 
 /**
  * Steers the number of voters towards {@link AutopilotSettings#voters}, one member at a time: a
- * standby is promoted, or, with {@link AutopilotSettings#demoteExtraVoters}, a voter becomes a standby.
+ * standby is promoted, or, with {@link AutopilotSettings#demoteExtraVoters}, a voter becomes a
+ * standby.
  *
  * <p>The number must have been wrong for {@link AutopilotSettings#replaceAfter} first. It is wrong
  * for a while whenever a member is readmitted or an operator replaces one, and those changes end at

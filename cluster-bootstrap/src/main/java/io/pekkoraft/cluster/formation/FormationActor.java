@@ -543,7 +543,8 @@ public final class FormationActor
         && !isRefusedForGood
         && claimsLoneNode(reply)
         && !other.isReplacedBy(own)) {
-      listener.memberOfOther(reply.teller().node(), other.group(), formedByThisProcess);
+      listener.memberOfOther(
+          reply.teller().node(), other.group(), reply.members(), formedByThisProcess);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.formation;
 
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
@@ -54,9 +55,11 @@ public interface FormationListener {
    * This node lists only itself, and is a member of another group of its name too; called for as
    * long as that one is heard.
    *
+   * @param members of the other group, by the teller's log
    * @param formedByThisProcess true if this node's own group did not exist when the process started
    */
-  void memberOfOther(NodeId teller, GroupIdentity other, boolean formedByThisProcess);
+  void memberOfOther(
+      NodeId teller, GroupIdentity other, Configuration members, boolean formedByThisProcess);
 
   /** This node is the member that it is to be; called whenever the members change, too. */
   void isMember();
