@@ -23,6 +23,9 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   /** The upper half of a later incarnation is its time in seconds, modulo this: 17 years. */
   private static final long PERIOD = 1 << 29;
 
+  /** From this second, in January 2038, a first new beginning adds one period more. */
+  private static final long NEXT_PERIOD_BEGINS = 4 * PERIOD;
+
   /** More than earlier builds, which added up to 2^20 at random, reach in sixteen recoveries. */
   private static final long ABOVE_EARLIER_BUILDS = 1 << 24;
 
@@ -51,7 +54,8 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
     long growth;
     if (isFirst) {
       long nextPeriod = ((upper + ABOVE_EARLIER_BUILDS) / PERIOD + 1) * PERIOD;
-      growth = nextPeriod + second - upper;
+      long carry = time.getEpochSecond() >= NEXT_PERIOD_BEGINS ? PERIOD : 0;
+      growth = nextPeriod + carry + second - upper;
     } else {
       long passed = Math.floorMod(second - upper, PERIOD);
       growth = passed == 0 || passed > PERIOD - CLOCK_ERROR ? 1 : passed;

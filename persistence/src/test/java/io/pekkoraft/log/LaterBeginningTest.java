@@ -40,6 +40,19 @@ class LaterBeginningTest {
   }
 
   @Test
+  void the_later_beginning_wins_across_the_end_of_a_period_in_2038() {
+    for (int i = 0; i < 1_000; i++) {
+      GroupIdentity formed = formed();
+      GroupIdentity before = formed.startedAnew(Instant.parse("2038-01-01T00:00:00Z"), true);
+      for (String time : new String[] {"2038-02-01T00:00:00Z", "2054-01-01T00:00:00Z"}) {
+        GroupIdentity after = formed.startedAnew(Instant.parse(time), true);
+        replaces(after, before);
+        replaces(after, formed);
+      }
+    }
+  }
+
+  @Test
   void a_group_replaces_the_one_that_it_starts_from_whatever_the_clock_says() {
     for (int i = 0; i < 10_000; i++) {
       GroupIdentity formed = formed();
