@@ -15,6 +15,7 @@ import io.pekkoraft.coordination.Pong.Refusal;
 import io.pekkoraft.coordination.Wishes.Acquisition;
 import io.pekkoraft.coordination.Wishes.Grant;
 import io.pekkoraft.coordination.Wishes.Instance;
+import io.pekkoraft.log.GroupIdentity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -192,11 +193,16 @@ public final class Holding {
     }
     // First what is over: a lease that was found lapsed must not come back unnoticed.
     List<HoldingEvent> events = new ArrayList<>(tick(nowNanos));
+    boolean isRecovered = isFirstOfRecoveredGroup(pong);
     newest = pong;
     Map<String, Held> listed = new TreeMap<>();
     Set<Grant> grants = new HashSet<>();
     for (Held one : pong.held()) {
-      listed.put(one.name(), one);
+      if (isRecovered && !holds(one.name(), one.token(), nowNanos)) {
+        needs.release(one.name(), one.token());
+      } else {
+        listed.put(one.name(), one);
+      }
       grants.add(new Grant(one.name(), one.token()));
     }
     needs.keepReleased(grants);
@@ -234,6 +240,15 @@ public final class Holding {
   private boolean isNewest(Pong pong) {
     Pong before = newest;
     return before == null || pong.isNewerThan(before.term(), before.counter());
+  }
+
+  /**
+   * True if the group was recovered or restored since the last answer. The lost part of its log may
+   * have given a name to another session, with a greater token. So a grant that has not stayed
+   * valid here is given back, and the name is granted again with a new token.
+   */
+  private boolean isFirstOfRecoveredGroup(Pong pong) {
+    return newest != null && pong.term() / GroupIdentity.TERMS > term() / GroupIdentity.TERMS;
   }
 
   /**

@@ -19,6 +19,7 @@ import io.pekkoraft.coordination.Pong.Held;
 import io.pekkoraft.coordination.Pong.Refusal;
 import io.pekkoraft.coordination.Wishes.Grant;
 import io.pekkoraft.coordination.Wishes.Instance;
+import io.pekkoraft.log.GroupIdentity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,9 @@ import org.junit.jupiter.api.Test;
 class HoldingTest {
   private static final Held X = new Held("x", 5, "", 0, false);
   private static final Held LEASE = new Held("l", 6, "me", nanos(2_000), false);
+
+  /** The first term of a leader after a recovery or a restore. */
+  private static final long RECOVERED = GroupIdentity.TERMS + 1;
 
   private final Holding holding = session("a");
 
@@ -77,6 +81,38 @@ class HoldingTest {
     ping(1_500);
     assertThat(hear(1_501, 1, 2, 1_500, X)).containsExactly(new Resumed("x", 5));
     assertThat(holding.holds("x", 5, nanos(1_501))).isTrue();
+  }
+
+  /** In the lost part of the log another session may have had the name, with a greater token. */
+  @Test
+  void a_lapsed_lease_is_not_resumed_by_a_recovered_group() {
+    holding.offer("x");
+    ping(1_000);
+    hear(1_001, 1, 1, 1_000, X);
+    assertThat(holding.tick(nanos(5_000))).containsExactly(new Lapsed("x", 5));
+
+    ping(60_000);
+    assertThat(hear(60_001, RECOVERED, 1, 60_000, X)).containsExactly(new Lost("x", 5));
+    assertThat(wishes(holding.ping(nanos(60_050), true)).released())
+        .containsExactly(new Grant("x", 5));
+    assertThat(hear(60_051, RECOVERED, 2, 60_050, X)).isEmpty();
+    assertThat(holding.holds("x", 5, nanos(60_051))).isFalse();
+    assertThat(hear(60_052, RECOVERED, 3, 60_050, new Held("x", 8, "", 0, false)))
+        .containsExactly(new Assigned("x", 8));
+  }
+
+  @Test
+  void a_recovered_group_does_not_bring_back_a_lost_grant_and_a_valid_lease_goes_on() {
+    holding.offer("x");
+    holding.acquire("l", "me", nanos(2_000), nanos(1_000));
+    ping(1_000);
+    hear(1_001, 1, 1, 1_000, X, LEASE);
+    assertThat(hear(1_002, 1, 2, 1_000, LEASE)).containsExactly(new Lost("x", 5));
+
+    ping(2_000);
+    assertThat(hear(2_001, RECOVERED, 1, 2_000, X, LEASE)).isEmpty();
+    assertThat(holding.holds("x", 5, nanos(2_001))).isFalse();
+    assertThat(holding.holds("l", 6, nanos(3_500))).isTrue();
   }
 
   @Test
