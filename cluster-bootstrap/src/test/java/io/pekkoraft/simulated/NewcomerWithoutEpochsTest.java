@@ -1,0 +1,97 @@
+package io.pekkoraft.simulated;
+
+import static io.pekkoraft.simulated.Tallies.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The log of a has named its epoch. Then b, which lacks the feature, and c ask to join. */
+@ExtendWith(QuietLog.class)
+class NewcomerWithoutEpochsTest {
+
+  private static final String GROUP = "mails";
+  private static final String JOINS =
+      """
+      pekko-raft.node.join = true
+      pekko-raft.node.members = [
+        {id = a, host = a, port = 2551},
+        {id = %1$s, host = %1$s, port = 2551}]
+      """;
+
+  private final List<Effect> effects = new ArrayList<>();
+
+  /** Every command has an effect. */
+  private final class Mails implements StateMachine {
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      return command;
+    }
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      context.effect(command);
+      return command;
+    }
+
+    @Override
+    public CompletionStage<?> carryOut(Effect effect) {
+      effects.add(effect);
+      return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) {}
+
+    @Override
+    public void restore(InputStream in) {}
+  }
+
+  @Test
+  void only_the_newcomer_with_the_feature_gets_a_vote() {
+    try (ApplicationCluster cluster =
+        ApplicationTestKit.of(system -> PekkoRaft.get(system).start(GROUP, new Mails()))
+            .config("include classpath(\"pekko-raft-application.conf\")")
+            .processes(3)
+            .config("a", "pekko-raft.node.members = [{id = a, host = a, port = 2551}]")
+            .config("b", JOINS.formatted("b") + "pekko-raft.without-features = [epochs]")
+            .config("c", JOINS.formatted("c"))
+            .start()) {
+      cluster.crash("b");
+      cluster.crash("c");
+      RaftMember a = PekkoRaft.get(cluster.system("a")).group(GROUP).orElseThrow();
+      cluster.await("a leads", PATIENCE, () -> a.leadership() != null);
+      var unused = cluster.on("a", system -> a.propose(new byte[1], PATIENCE));
+      cluster.await("the effect", PATIENCE, () -> !effects.isEmpty());
+      assertThat(effects.get(0).epoch()).isEqualTo(a.epoch());
+
+      cluster.start("c");
+      cluster.elapse(Duration.ofSeconds(15));
+      cluster.start("b");
+      cluster.elapse(Duration.ofSeconds(15));
+
+      CompletionStage<RaftStatus> status = cluster.on("a", system -> a.status());
+      Configuration members = cluster.await("a status", PATIENCE, status).configuration();
+      assertThat(members.isVoter(NodeId.of("c"))).isTrue();
+      assertThat(members.member(NodeId.of("b"))).isNotNull();
+      assertThat(members.isVoter(NodeId.of("b"))).isFalse();
+    }
+  }
+}
