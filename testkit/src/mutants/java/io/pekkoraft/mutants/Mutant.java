@@ -48,6 +48,11 @@ record Mutant(
     return new Mutant("none", "The code as it is", "", "", trial, List.of(), Map.of());
   }
 
+  /** The same trial and tests, on the unchanged code. */
+  Mutant withoutEdits() {
+    return new Mutant(id, title, origin, breaks, trial, tests, Map.of());
+  }
+
   /** The same mutant, put to another trial. */
   Mutant on(Trial other) {
     return new Mutant(id, title, origin, breaks, other, tests, edits);

@@ -100,6 +100,11 @@ class MutantsTest {
     assertThat(Records.median(caught)).isLessThanOrEqualTo(MEDIAN);
     nothingIsCaughtInTheCodeAsItIs(
         caught.values().stream().map(Hunt.Catch::seed).distinct().toList());
+    for (Mutant mutant : mutants) {
+      if (mutant.trial() == Trial.TESTS) {
+        assertThat(hunt.hunt(mutant.withoutEdits(), List.of())).as("without %s", mutant).isNull();
+      }
+    }
   }
 
   private static List<Long> first(int seeds) {
