@@ -260,6 +260,23 @@ class HoldersTest {
     assertThat(done(other, one -> services(one).get("slow", LIMIT)).value()).isNull();
   }
 
+  /** Log time stands still without a leader, so the session outlives the wait for the answer. */
+  @Test
+  void a_key_whose_registration_is_never_answered_does_not_stay() {
+    String slow = follower();
+    String other = cluster.others(slow).get(0);
+    done(slow, one -> services(one).remove("unknown", LIMIT)); // opens its session
+    CompletableFuture<TypedOutcome<RaftHolding>> late =
+        ask(slow, one -> services(one).register("unknown", "v", Duration.ofMillis(200)));
+    cluster.others(slow).forEach(name -> cluster.cutOneWay(name, slow));
+    cluster.await("the deadline", SECOND, late);
+    assertThat(done(other, one -> services(one).get("unknown", LIMIT)).value()).isEqualTo("v");
+    cluster.names().forEach(cluster::isolate);
+    cluster.elapse(TIME_TO_LIVE.multipliedBy(2));
+    cluster.heal();
+    assertThat(done(other, one -> services(one).register("unknown", "w", LIMIT)).isHeld()).isTrue();
+  }
+
   // --- latches
 
   /** Notes what it is told, and then throws if it is to. */

@@ -31,7 +31,10 @@ public final class LeaderLatch implements AutoCloseable {
   @ApiMayChange
   public interface Listener {
 
-    /** This process leads, as long as {@code leadership} is held. */
+    /**
+     * This process leads, as long as {@code leadership} is held. {@link #lost} is not called before
+     * this method has returned, so work that is done in it has to stop at {@link RaftHolding#lost}.
+     */
     void elected(RaftHolding leadership);
 
     /** It leads no more: before another one can, if this process is given a processor then. */

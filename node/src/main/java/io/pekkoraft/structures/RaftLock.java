@@ -153,6 +153,9 @@ public final class RaftLock {
                 if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
                   return true;
                 }
+                if (request.isOver()) {
+                  return false; // a second holding of one grant would be given back
+                }
                 if (done.answer().status() == Status.HELD) {
                   held(life, done);
                 } else if (done.answer().status() == Status.FREE) {

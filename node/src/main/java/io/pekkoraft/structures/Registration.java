@@ -77,6 +77,9 @@ final class Registration {
     TypedOutcome<Answer> result = structures.result(said.outcome());
     if (!(result instanceof TypedOutcome.Answered<Answer> done)) {
       request.refuse(((TypedOutcome.Unanswered<Answer>) result).why());
+      if (said.outcome() instanceof Outcome.Indeterminate) {
+        said.life().end(); // without its revision, the key can only be removed with its session
+      }
       return false;
     }
     if (done.answer().status() == Status.NOT_MET) {
