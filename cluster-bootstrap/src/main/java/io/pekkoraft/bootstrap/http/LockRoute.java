@@ -9,6 +9,7 @@ import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.Answer.Status;
 import io.pekkoraft.structures.Changes;
 import io.pekkoraft.structures.Command;
+import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.Query;
 import io.pekkoraft.structures.Structures;
 import java.time.Duration;
@@ -140,7 +141,34 @@ final class LockRoute {
     }
 
     CompletionStage<HttpResponse> begin() {
-      return calls.ask(asked, acquire).thenCompose(this::said);
+      return calls
+          .propose(asked, acquire)
+          .thenCompose(
+              outcome ->
+                  outcome instanceof Outcome.Rejected && !asked.once().equals(IdempotencyKey.NONE)
+                      ? retried(outcome)
+                      : said(StructureCalls.said(outcome)));
+    }
+
+    /**
+     * The command contains the time of day, so the group takes a retry for another command with the
+     * same key. The retry renews what the first request was granted, because the client counts the
+     * time to live from now. It never acquires: it may be the first request, arriving late.
+     */
+    private CompletionStage<HttpResponse> retried(Outcome rejection) {
+      Command renew = new Command.Renew(acquire.name(), acquire.owner(), acquire.timeToLiveNanos());
+      return asked
+          .group()
+          .propose(Layout.command(renew), Duration.ofNanos(deadlineNanos - System.nanoTime()))
+          .thenApply(StructureCalls::said)
+          .thenCompose(
+              said -> {
+                if (!(said instanceof Said.Answered answered)) {
+                  return StructureCalls.now(Problem.of(STILL_QUEUED));
+                }
+                boolean hasHolders = !answered.answer().items().isEmpty();
+                return hasHolders ? said(said) : StructureCalls.now(Problem.of(rejection));
+              });
     }
 
     private CompletionStage<HttpResponse> said(Said said) {

@@ -69,14 +69,17 @@ final class StructureCalls {
   }
 
   CompletionStage<Said> ask(StructureRequest asked, Command command) {
-    return asked
-        .once()
-        .propose(asked.group(), 0, Layout.command(command), timeout)
-        .thenApply(
-            outcome ->
-                outcome instanceof Outcome.Committed committed
-                    ? said(committed.index(), committed.result())
-                    : new Said.Refused(Problem.of(outcome)));
+    return propose(asked, command).thenApply(StructureCalls::said);
+  }
+
+  CompletionStage<Outcome> propose(StructureRequest asked, Command command) {
+    return asked.once().propose(asked.group(), 0, Layout.command(command), timeout);
+  }
+
+  static Said said(Outcome outcome) {
+    return outcome instanceof Outcome.Committed committed
+        ? said(committed.index(), committed.result())
+        : new Said.Refused(Problem.of(outcome));
   }
 
   private static Said said(long index, byte[] bytes) {

@@ -78,6 +78,42 @@ class LockRouteTest {
     assertThat(curl.begin(bob.join())).contains("\"outcome\":\"Indeterminate\"");
   }
 
+  /** The client counts the time to live from its retry, so the retry has to renew the lock. */
+  @Test
+  void a_retry_with_the_same_idempotency_key_gets_the_same_token_and_renews_the_lock() {
+    String request = "curl -H 'Idempotency-Key: k' -X POST '/locks/l?owner=ann&ttl=60s'";
+    String first = curl.type(request);
+    node.elapse(Duration.ofSeconds(40));
+    awaitNextMillisecond();
+    assertThat(curl.type(request)).isEqualTo(first);
+    node.elapse(Duration.ofSeconds(40));
+    curl.type("curl /locks/l  # \"owner\":\"ann\"");
+
+    curl.type("curl -X DELETE '/locks/l?owner=ann'");
+    curl.type(request + "  # \"outcome\":\"Rejected\"");
+    curl.type("curl /locks/l  # \"owners\":[]");
+  }
+
+  @Test
+  void a_retry_with_the_same_idempotency_key_goes_on_waiting_in_the_queue() {
+    acquire("ann");
+    String request = "curl -H 'Idempotency-Key: k' -X POST '/locks/l?owner=bob&ttl=60s&wait=20s'";
+    CompletableFuture<HttpResponse> first = curl.ask(request);
+    curl.type("curl /locks/l  # \"waiting\":1");
+    awaitNextMillisecond();
+    CompletableFuture<HttpResponse> retry = curl.ask(request);
+    curl.type("curl -X DELETE '/locks/l?owner=ann'");
+    assertThat(curl.begin(retry.join())).contains("\"token\":").isEqualTo(curl.begin(first.join()));
+  }
+
+  /** From then on the same request becomes a command with another time of day. */
+  private static void awaitNextMillisecond() {
+    long now = System.currentTimeMillis();
+    while (System.currentTimeMillis() == now) {
+      Thread.onSpinWait();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void a_late_release_with_a_token_does_not_free_the_next_grant_of_its_owner(int version) {
