@@ -253,6 +253,20 @@ class WatchTest {
   }
 
   @Test
+  void a_watch_ends_when_the_disk_of_its_member_fails_and_continues_elsewhere() {
+    String failing = follower();
+    String leader = leader();
+    FullWatcher watcher = watch(failing, new FullWatcher());
+    cluster.machine(failing).disk().failFlushAfter(0);
+    put(leader, "second");
+    WatchFailure failure = awaitFailure(watcher, Reason.MEMBER_GONE);
+    cluster.on(
+        leader, system -> config(leader).watch("", failure.epoch(), failure.revision(), watcher));
+    put(leader, "third");
+    awaitValues(watcher, "first", "second", "third");
+  }
+
+  @Test
   void a_watcher_that_fails_is_told_and_gets_the_whole_step_again() {
     IOException thrown = new IOException("no database");
     FullWatcher watcher =

@@ -84,7 +84,8 @@ final class Shared {
 
   static CompletionStage<TypedOutcome<RaftHolding>> register(RaftStructures shared, String id) {
     RaftMap<String> services = shared.map("services", Codec.text());
-    return services.register("mail/" + id, "10.0.0.1:2525", TIMEOUT);
+    Duration timeout = Duration.ofSeconds(15); // after a restart, the old key lasts for 10 s
+    return services.register("mail/" + id, "10.0.0.1:2525", timeout);
   }
 
   static CompletionStage<TypedOutcome<Long>> counter(RaftStructures shared) {
