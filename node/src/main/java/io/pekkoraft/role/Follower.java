@@ -116,6 +116,10 @@ public final class Follower extends Role {
     if (leftNanos <= 0 && !mayStand()) {
       node.handOver().hold(reads.takeAll());
       node.handOver().failed(reason(), new Outcome.NoLeader(reason()));
+      if (node.isWitness() && !hears && !node.isRemoved()) {
+        // A witness asks for no votes, so a copy that no leader reaches would never speak again.
+        node.ownDisk().greetAll();
+      }
     }
     if (leftNanos > 0 || !mayStand()) {
       node.arm(Timeout.ELECTION, leftNanos > 0 ? leftNanos : timeoutNanos);

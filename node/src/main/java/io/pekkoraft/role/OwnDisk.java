@@ -59,6 +59,16 @@ final class OwnDisk {
     return node.durableHardState().startOf(node.self(), node.identity().incarnation());
   }
 
+  /**
+   * Tells all other members of this start, unless it is the first. A second process with this name
+   * is noticed sooner that way.
+   */
+  void greetAll() {
+    if (!fresh) {
+      node.sendToOthers(new PeerMessage.OtherLife(node.state().term()));
+    }
+  }
+
   /** Whether this start has not yet learnt what a peer knows of those before it. */
   boolean mustAsk(NodeId peer) {
     return !fresh && !answered.contains(peer);

@@ -3,7 +3,6 @@ package io.pekkoraft.role;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.message.PeerMessage.OtherLife;
 import io.pekkoraft.state.LogRecovery;
 import io.pekkoraft.state.NodeState;
 
@@ -43,10 +42,7 @@ public final class Recovering extends Role {
       return fail("the journal cannot be used: " + e.getMessage(), e);
     }
     node.recovered(state, recovered.log().fresh());
-    if (!recovered.log().fresh()) {
-      node.sendToOthers(
-          new OtherLife(state.term())); // a second process of this name is noticed sooner
-    }
+    node.ownDisk().greetAll();
     return become(Follower.afterRecovery(node), "recovered " + state.log());
   }
 
