@@ -94,7 +94,7 @@ class DocumentedBlocksTest {
     assertThat(onAllPages("[ `]-P(\\w+)"))
         .isNotEmpty()
         .allMatch(profile -> isIn("/pom.xml", "<id>" + profile + "</id>"));
-    assertThat(onAllPages("-D(raft\\.[\\w.]*\\w)"))
+    assertThat(onAllPages("-D(raft\\.[\\w.-]*\\w)"))
         .isNotEmpty()
         .allMatch(property -> isIn(".java", '"' + property + '"'));
     assertThat(onAllPages("-D(?:it\\.)?test='?(?!None)([\\w#]+)"))
