@@ -26,7 +26,7 @@ class DamageWhileRunningTest {
 
   @TempDir Path directory;
 
-  private record Shop(RaftGroup busy, RaftGroup quiet) {
+  private record Shop(RaftMember busy, RaftGroup quiet) {
     static Shop start(Systems systems, String id) {
       PekkoRaft raft = PekkoRaft.get(systems.start(id, SMALL));
       return new Shop(raft.start("busy", new Counter()), raft.start("quiet", new Counter()));
@@ -76,12 +76,14 @@ class DamageWhileRunningTest {
       flip(systems.data("b").resolve("journal"), "a quiet order");
 
       int orders = 1;
-      while (voter(a.busy(), "b") == inBusy && orders < 1_000) {
+      while (voter(a.quiet(), "b") == inQuiet && orders < 1_000) {
         assertThat(Systems.count(a.busy(), "order " + orders)).isEqualTo(++orders);
       }
-      awaitNewVoter(a.busy(), inBusy);
-      assertThat(Systems.count(a.quiet(), "another order")).isEqualTo(2); // b cannot take it
       awaitNewVoter(a.quiet(), inQuiet);
+      assertThat(Systems.count(a.quiet(), "another order")).isEqualTo(2);
+      // The busy member has lost nothing. It returns only if one of its writes met the failed log.
+      assertThat(Systems.count(b.busy(), "order " + orders)).isEqualTo(++orders);
+      Systems.await("b votes", () -> voter(a.busy(), "b") == b.busy().identity().incarnation());
 
       systems.kill("c"); // so that b counts
       assertThat(Systems.count(b.quiet(), "a third order")).isEqualTo(3);

@@ -43,7 +43,6 @@ class ProductSwarmTest {
 
   @Test
   @Tag("sweep")
-  @EnabledIfSystemProperty(named = "raft.swarm.seeds", matches = "\\d+")
   @Timeout(value = 12, unit = TimeUnit.HOURS) // the number of seeds is an option
   void many_seeds_keep_all_promises_and_reach_every_situation() throws Exception {
     Sweep sweep = Sweep.of(FIRST, SEEDS, THREADS, KEEPS_GOING);

@@ -38,7 +38,7 @@ class MemberReturnsTest {
       include classpath("pekko-raft-application.conf")
       pekko-raft.direct-completion = on
       pekko-raft.retained-log-bytes = 32 KiB
-      pekko-raft.persistence.journal { segment-size = 16 KiB, rewrite-segments = 2 }
+      pekko-raft.persistence.journal { segment-size = 16 KiB, rewrite-segments = 2, rewrite-below = 0.5 }
       """;
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(12);
 
@@ -81,7 +81,11 @@ class MemberReturnsTest {
   }
 
   private record Shop(
-      RaftMember busy, RaftMember quiet, Versions versions, RaftStructures structures) {}
+      RaftMember busy,
+      RaftMember quiet,
+      RaftMember filler,
+      Versions versions,
+      RaftStructures structures) {}
 
   private final Map<String, Shop> processes = new HashMap<>();
   private int newestVersion = 1;
@@ -98,6 +102,7 @@ class MemberReturnsTest {
         new Shop(
             busy,
             raft.start("quiet", versions),
+            raft.start("filler", new Structures()),
             versions,
             RaftStructures.of(system, busy, state, TIME_TO_LIVE)));
   }
@@ -130,14 +135,14 @@ class MemberReturnsTest {
     return cluster.now().toString();
   }
 
-  /** The log moves the quiet group's old entries when the busy one has written enough. */
+  /** The log moves the old entries of both groups when the filler has written enough. */
   private void damageUntilBothMembersHaveReturned() {
     Shop b = process("b");
     long busy = b.busy().identity().incarnation();
     long quiet = b.quiet().identity().incarnation();
     cluster.machine("b").disk().damageOldestSegment();
     for (int i = 0; i < 100 && b.busy().identity().incarnation() == busy; i++) {
-      in("a", () -> process("a").busy().propose(new byte[4 << 10], Duration.ofSeconds(2)));
+      in("a", () -> process("a").filler().propose(new byte[4 << 10], Duration.ofSeconds(2)));
       cluster.elapse(Duration.ofMillis(50));
     }
     writeQuietly();

@@ -10,6 +10,7 @@ import io.pekkoraft.persistence.JournalRefusedException.Reason;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
 import io.pekkoraft.persistence.wal.EventsLostException;
 import io.pekkoraft.persistence.wal.WalDamagedException;
+import io.pekkoraft.persistence.wal.WalStores;
 import java.util.List;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -70,6 +71,9 @@ class JournalActor extends AbstractPersistentActor {
   /** Asks for a part of the log. */
   record Read(long firstIndex, long maxBytes) implements NoSerializationVerificationNeeded {}
 
+  /** The shared log was damaged, and events of this journal may be lost. */
+  private record Lost(RuntimeException cause) implements NoSerializationVerificationNeeded {}
+
   /** A descriptor on its way to the snapshot store, and the sequence number it is saved at. */
   private record Saving(Compact asked, long sequenceNr) {}
 
@@ -88,6 +92,7 @@ class JournalActor extends AbstractPersistentActor {
   private long savedSequenceNr;
   private long pageEnd;
   private boolean failed;
+  private Runnable endWatch = () -> {};
 
   /** Only {@link #create} makes one. */
   private JournalActor(JournalSettings settings, Journal.Listener listener) {
@@ -153,6 +158,13 @@ class JournalActor extends AbstractPersistentActor {
         Persistence.get(getContext().getSystem())
             .journalConfigFor(journalPluginId(), ConfigFactory.empty());
     getContext().setReceiveTimeout(plugin.getDuration("recovery-event-timeout"));
+    ActorRef self = getSelf();
+    endWatch =
+        WalStores.watch(
+            getContext().getSystem(),
+            plugin,
+            persistenceId(),
+            cause -> self.tell(new Lost(cause), ActorRef.noSender()));
     replayNextPage();
   }
 
@@ -245,6 +257,7 @@ class JournalActor extends AbstractPersistentActor {
         .match(ReplayedMessage.class, one -> orFail(() -> onReplayed(one.persistent())))
         .match(RecoverySuccess.class, page -> orFail(this::replayNextPage))
         .match(ReplayMessagesFailure.class, failure -> fail(failure.cause()))
+        .match(Lost.class, lost -> fail(lost.cause()))
         .match(ReceiveTimeout.class, timeout -> onSilence())
         .match(SaveSnapshotSuccess.class, saved -> orFail(this::onSaved))
         .match(SaveSnapshotFailure.class, failure -> orFail(() -> onSaveFailed(failure.cause())))
@@ -362,6 +375,12 @@ class JournalActor extends AbstractPersistentActor {
   @Override
   public void preRestart(Throwable reason, scala.Option<Object> message) {
     fail(reason);
+  }
+
+  @Override
+  public void postStop() throws Exception {
+    endWatch.run();
+    super.postStop();
   }
 
   private static boolean isDamage(Throwable cause) {

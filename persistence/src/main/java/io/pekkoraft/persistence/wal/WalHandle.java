@@ -1,6 +1,9 @@
 package io.pekkoraft.persistence.wal;
 
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Where the store of a directory is found, also after it was opened again. Safe for any thread. */
@@ -14,12 +17,17 @@ final class WalHandle {
   /** A store, or why it could not be opened: asked again, the answer is the same. */
   record Opened(@Nullable WalStore store, @Nullable RuntimeException failure) {}
 
+  private record Watcher(String persistenceId, Consumer<RuntimeException> onLoss) {}
+
   private final Opening opening;
+  private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
   private volatile Opened opened;
+  private boolean isClosed;
 
   WalHandle(Opening opening) {
     this.opening = opening;
     this.opened = opening.open();
+    awaitDamage();
   }
 
   /** A handle that was never openable. */
@@ -47,8 +55,7 @@ final class WalHandle {
     if (old != null && old.ended() == null) {
       return old;
     }
-    close(old);
-    opened = opening.open();
+    openAgain();
     return store();
   }
 
@@ -59,20 +66,66 @@ final class WalHandle {
    * @param setAside makes room for it
    */
   synchronized WalStore replaceDamaged(Runnable setAside) {
-    WalStore old = opened.store();
-    WalException ended = old == null ? null : old.ended();
-    if (ended != null && ended.getCause() instanceof WalDamagedException) {
-      close(old);
-      opened = opening.open();
-    }
+    reopenIfDamaged();
     if (opened.failure() instanceof WalDamagedException) {
       setAside.run();
-      opened = opening.open();
+      openAgain();
     }
     return store();
   }
 
-  private static void close(@Nullable WalStore store) {
+  /** See {@link WalStores#watch}. */
+  Runnable watch(String persistenceId, Consumer<RuntimeException> onLoss) {
+    Watcher watcher = new Watcher(persistenceId, onLoss);
+    watchers.add(watcher);
+    tellIfLost(watcher);
+    return () -> watchers.remove(watcher);
+  }
+
+  /** Closes the store; damage that it has met no longer opens it again. */
+  synchronized void close() {
+    isClosed = true;
+    closeStore();
+  }
+
+  private void awaitDamage() {
+    WalStore store = opened.store();
+    if (store != null) {
+      store.afterDamage(this::reopenForWatchers);
+    }
+  }
+
+  private synchronized void reopenForWatchers() {
+    if (!isClosed && !watchers.isEmpty()) {
+      reopenIfDamaged();
+    }
+  }
+
+  private void reopenIfDamaged() {
+    WalStore old = opened.store();
+    WalException ended = old == null ? null : old.ended();
+    if (ended != null && ended.getCause() instanceof WalDamagedException) {
+      openAgain();
+    }
+  }
+
+  private void openAgain() {
+    closeStore();
+    opened = opening.open();
+    awaitDamage();
+    watchers.forEach(this::tellIfLost);
+  }
+
+  private void tellIfLost(Watcher watcher) {
+    try {
+      store().requireWhole(watcher.persistenceId());
+    } catch (RuntimeException lostOrNotOpen) {
+      watcher.onLoss().accept(lostOrNotOpen);
+    }
+  }
+
+  private void closeStore() {
+    WalStore store = opened.store();
     if (store != null) {
       store.closeQuietly();
     }

@@ -172,7 +172,8 @@ final class WalStore implements AutoCloseable {
     return index.highest(persistenceId);
   }
 
-  private void requireWhole(String persistenceId) {
+  /** Throws {@link EventsLostException} if events of the id may be lost. */
+  void requireWhole(String persistenceId) {
     if (index.isLost(persistenceId)) {
       throw new EventsLostException(storage.describe(), persistenceId);
     }
@@ -275,6 +276,11 @@ final class WalStore implements AutoCloseable {
   /** Why the store serves nothing any more, or null. */
   @Nullable WalException ended() {
     return writer.ended();
+  }
+
+  /** Runs a task in the background once the store has met damage. The task may close the store. */
+  void afterDamage(Runnable task) {
+    writer.afterDamage(task);
   }
 
   WalCounters counters() {

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -105,6 +106,33 @@ public final class WalStores implements Extension {
     }
   }
 
+  /**
+   * Reports lost events of an id without waiting for its next write. A log that is watched is
+   * opened again as soon as it meets damage, which shows the ids that have lost events.
+   *
+   * @param journal the section of a journal's configuration; other plug-ins are not watched
+   * @param onLoss called by any thread, possibly more than once, and also if the log cannot be
+   *     opened again; must not block
+   * @return ends the watch
+   */
+  public static Runnable watch(
+      org.apache.pekko.actor.ActorSystem system,
+      Config journal,
+      String persistenceId,
+      Consumer<RuntimeException> onLoss) {
+    WalHandle found =
+        isWal(journal)
+            ? get(system)
+                .opened
+                .get(WalSettings.from(journal, system.settings().config()).directory())
+            : null;
+    return found == null ? () -> {} : found.watch(persistenceId, onLoss);
+  }
+
+  private static boolean isWal(Config journal) {
+    return journal.getString("class").equals(WalJournal.class.getName());
+  }
+
   private void setAside(WalSettings settings) {
     try (Storage files = provider(settings).open(settings.directory())) {
       String suffix = SetAside.all(files);
@@ -120,9 +148,7 @@ public final class WalStores implements Extension {
   /** Null if the journal is not one of these. */
   private @Nullable WalSettings settings(String journal) {
     Config section = system.settings().config().getConfig(journal);
-    return section.getString("class").equals(WalJournal.class.getName())
-        ? WalSettings.from(section, system.settings().config())
-        : null;
+    return isWal(section) ? WalSettings.from(section, system.settings().config()) : null;
   }
 
   /**
@@ -235,11 +261,6 @@ public final class WalStores implements Extension {
 
   /** Only for a system that terminates; does nothing the second time. Blocks. */
   public void closeAll() {
-    for (WalHandle handle : opened.values()) {
-      WalStore store = handle.storeOrNull();
-      if (store != null) {
-        store.closeQuietly();
-      }
-    }
+    opened.values().forEach(WalHandle::close);
   }
 }

@@ -4,6 +4,7 @@ import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,6 +54,7 @@ final class WalWriter {
 
   private volatile boolean closed;
   private volatile @Nullable WalFailedException failure;
+  private final CompletableFuture<Boolean> damageFound = new CompletableFuture<>();
   private final AtomicLong batches = new AtomicLong();
   private final AtomicLong events = new AtomicLong();
 
@@ -333,6 +335,14 @@ final class WalWriter {
     } finally {
       lock.unlock();
     }
+    if (cause instanceof WalDamagedException) {
+      damageFound.complete(true);
+    }
+  }
+
+  /** Runs a task in the background once the store has met damage. The task may close the store. */
+  void afterDamage(Runnable task) {
+    var unused = damageFound.thenRunAsync(task, executors.background());
   }
 
   private void drain(WalException reason) {

@@ -1,0 +1,110 @@
+package io.pekkoraft.simulated;
+
+import static io.pekkoraft.simulated.Tallies.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.structures.Structures;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The log of b is damaged, and the group that has lost events there writes nothing. */
+@ExtendWith(QuietLog.class)
+class QuietGroupDamageTest {
+  private static final String CONFIG =
+      """
+      include classpath("pekko-raft-application.conf")
+      pekko-raft.direct-completion = on
+      pekko-raft.retained-log-bytes = 32 KiB
+      pekko-raft.persistence.journal { segment-size = 16 KiB, rewrite-segments = 2 }
+      """;
+  private static final NodeId B = NodeId.of("b");
+
+  /** Enough for the log to move the events of its oldest segment, and so to read them. */
+  private static final int MOST_WRITES = 100;
+
+  @SuppressWarnings("NullAway.Init") // each test starts it
+  private ApplicationCluster cluster;
+
+  private void start(String readmission) {
+    cluster =
+        ApplicationTestKit.of(
+                system ->
+                    List.of("busy", "quiet")
+                        .forEach(group -> PekkoRaft.get(system).start(group, new Structures())))
+            .config(CONFIG + "pekko-raft.node.readmission = " + readmission)
+            .start();
+    cluster.elapse(Duration.ofSeconds(5));
+  }
+
+  private <T> T ask(String name, String group, Function<RaftMember, CompletionStage<T>> request) {
+    CompletionStage<T> answer =
+        cluster.on(name, system -> request.apply(PekkoRaft.get(system).group(group).orElseThrow()));
+    return cluster.await("an answer", PATIENCE.multipliedBy(2), answer);
+  }
+
+  private long incarnation(String group) {
+    return cluster.on(
+        "b", system -> PekkoRaft.get(system).group(group).orElseThrow().identity().incarnation());
+  }
+
+  /** Each write is followed by a pause, so the damage is found while no member writes. */
+  private void damageAndWriteUntil(BooleanSupplier noticed) {
+    cluster.machine("b").disk().damageOldestSegment();
+    for (int i = 0; i < MOST_WRITES && !noticed.getAsBoolean(); i++) {
+      ask("a", "busy", busy -> busy.propose(new byte[4 << 10], PATIENCE));
+      cluster.elapse(Duration.ofMillis(200));
+    }
+  }
+
+  @Test
+  void its_member_returns_without_a_write_and_counts_afterwards() {
+    start("automatic");
+    long old = incarnation("quiet");
+    long intact = incarnation("busy");
+
+    damageAndWriteUntil(() -> incarnation("quiet") != old);
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertThat(incarnation("quiet")).isNotEqualTo(old);
+    assertThat(incarnation("busy")).as("its damaged events were deleted before").isEqualTo(intact);
+    Configuration members = ask("a", "quiet", RaftMember::status).configuration();
+    assertThat(members.has(B, incarnation("quiet"))).isTrue();
+    assertThat(members.isVoter(B)).isTrue();
+    cluster.crash("c");
+    cluster.elapse(Duration.ofSeconds(5));
+    Outcome write = ask("a", "quiet", quiet -> quiet.propose(new byte[1], PATIENCE));
+    assertThat(write).isInstanceOf(Outcome.Committed.class);
+  }
+
+  @Test
+  void its_member_fails_without_a_write_if_an_operator_has_to_readmit_it() {
+    start("by-operator");
+
+    damageAndWriteUntil(() -> quietRole() == RaftStatus.Role.FAILED);
+
+    assertThat(quietRole()).isEqualTo(RaftStatus.Role.FAILED);
+  }
+
+  private RaftStatus.Role quietRole() {
+    return ask("b", "quiet", RaftMember::status).role();
+  }
+
+  @AfterEach
+  void end() {
+    cluster.close();
+  }
+}
