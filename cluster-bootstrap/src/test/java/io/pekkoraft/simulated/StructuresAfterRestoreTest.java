@@ -1,0 +1,253 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Codec;
+import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.cluster.BackedUpGroups;
+import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.cluster.LostMajority;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.structures.RaftEntry;
+import io.pekkoraft.structures.RaftHolding;
+import io.pekkoraft.structures.RaftMap;
+import io.pekkoraft.structures.RaftStructures;
+import io.pekkoraft.structures.Structures;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.Disk;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * The process d has no member, and keeps running while the group is restored from a backup or
+ * recovered from a member that was behind. Either way, the end of the log is lost.
+ */
+@ExtendWith(QuietLog.class)
+class StructuresAfterRestoreTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration TIME_TO_LIVE = Duration.ofSeconds(10);
+  private static final Instant TIME_OF_DAY = Instant.parse("2026-01-01T00:01:00Z");
+  private static final List<String> MEMBERS = List.of("a", "b", "c");
+  private static final String REMOTE = "d";
+  private static final String MEMBER =
+      """
+      pekko-raft.node.data-dir = /data
+      pekko-raft.node.members = [
+        { id = a, host = a, port = 2551 }
+        { id = b, host = b, port = 2551 }
+        { id = c, host = c, port = 2551 }
+      ]
+      """;
+
+  enum Tool {
+    RESTORE,
+    RECOVER
+  }
+
+  private final Path files;
+  private final Map<String, RaftStructures> structures = new HashMap<>();
+  private final ApplicationCluster cluster =
+      ApplicationTestKit.of(this::main)
+          .config("include classpath(\"pekko-raft-application.conf\")\npekko.loglevel = OFF")
+          .processes(4)
+          .config("a", MEMBER)
+          .config("b", MEMBER)
+          .config("c", MEMBER)
+          .config(REMOTE, "pekko-raft.node { id = \"\", data-dir = \"\" }")
+          .start();
+
+  StructuresAfterRestoreTest(@TempDir Path files) {
+    this.files = files;
+  }
+
+  private void main(ActorSystem<?> system) {
+    String id = system.settings().config().getString("pekko-raft.node.id");
+    if (id.isEmpty()) {
+      DistantGroup group = DistantGroup.at(system, "shared", "pekko://application@a:2551");
+      structures.put(REMOTE, RaftStructures.of(system, group, TIME_TO_LIVE));
+    } else {
+      Structures here = new Structures();
+      RaftMember member = PekkoRaft.get(system).start("shared", here);
+      structures.put(id, RaftStructures.of(system, member, here, TIME_TO_LIVE));
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RESTORE, 0", "RESTORE, 40", "RECOVER, 0", "RECOVER, 40"})
+  void old_watches_are_forgotten_and_new_ones_work(Tool tool, int newWrites) throws IOException {
+    put(REMOTE, "kept");
+    keepThisState(tool);
+    Values old = new Values();
+    on(REMOTE, one -> config(one).watch("", 0, old));
+    for (int i = 0; i < 10; i++) {
+      put(REMOTE, "lost");
+    }
+    cluster.await("all changes", LIMIT, () -> old.values.size() == 11);
+    RaftMap.Entries<String> before = done(REMOTE, one -> config(one).entries("", "", LIMIT));
+
+    cluster.isolate(REMOTE);
+    goBack(tool);
+    assertThat(done("a", one -> config(one).get("k", LIMIT)).value()).isEqualTo("kept");
+    for (int i = 0; i < newWrites; i++) { // with 40 the new log passes the old revision
+      put("a", "new");
+    }
+    cluster.heal();
+
+    cluster.await("the old watcher is told", LIMIT, () -> old.isForgotten);
+    assertThat(old.values).hasSize(11);
+    for (String process : List.of("a", REMOTE)) {
+      Values resumed = new Values();
+      on(process, one -> config(one).watch("", before.epoch(), before.revision(), resumed));
+      cluster.await("the resumed watcher is told", LIMIT, () -> resumed.isForgotten);
+      assertThat(resumed.values).isEmpty();
+    }
+
+    RaftMap.Entries<String> after = done(REMOTE, one -> config(one).entries("", "", LIMIT));
+    assertThat(after.revision() > before.revision()).isEqualTo(newWrites > 0);
+    Values fresh = new Values();
+    on(REMOTE, one -> config(one).watch("", after.epoch(), after.revision(), fresh));
+    cluster.elapse(Duration.ofSeconds(1));
+    put("a", "newest");
+    cluster.await("the next change", LIMIT, () -> !fresh.values.isEmpty());
+    assertThat(fresh.values).containsExactly("newest");
+    assertThat(fresh.isForgotten).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void holders_and_waiters_are_told_and_their_names_become_free(Tool tool) throws IOException {
+    RaftHolding lock = done(REMOTE, one -> one.lock("kept").acquire(LIMIT));
+    RaftHolding key = done(REMOTE, one -> config(one).register("key", "d", LIMIT));
+    CompletionStage<TypedOutcome<RaftHolding>> waiter =
+        on(REMOTE, one -> one.lock("kept").acquire(LIMIT.multipliedBy(10)));
+    keepThisState(tool);
+    RaftHolding unknown = done(REMOTE, one -> one.lock("lost").acquire(LIMIT));
+    List<RaftHolding> holdings = List.of(lock, key, unknown);
+
+    goBack(tool);
+
+    CompletableFuture<TypedOutcome<RaftHolding>> nextLock =
+        on("a", one -> one.lock("kept").acquire(LIMIT)).toCompletableFuture();
+    CompletableFuture<TypedOutcome<RaftHolding>> nextKey =
+        on("a", one -> config(one).register("key", "a", LIMIT)).toCompletableFuture();
+    holdings.forEach(holding -> cluster.await("the loss", TIME_TO_LIVE, holding.lost()));
+    assertThat(holdings).noneMatch(RaftHolding::isHeld);
+    assertThat(nextLock).isNotDone();
+    assertThat(nextKey).isNotDone();
+    assertThat(cluster.await("the waiter is told", TIME_TO_LIVE, waiter))
+        .isInstanceOf(TypedOutcome.Unanswered.class);
+
+    RaftHolding successor = done("a", one -> one.lock("lost").acquire(LIMIT));
+    assertThat(successor.token()).isGreaterThan(unknown.token());
+    assertThat(cluster.await("the lock", LIMIT, nextLock).answer().token())
+        .isGreaterThan(lock.token());
+    assertThat(cluster.await("the key", LIMIT, nextKey).answer().isHeld()).isTrue();
+
+    holdings.forEach(holding -> done(REMOTE, any -> holding.release(LIMIT)));
+    assertThat(done(REMOTE, one -> config(one).get("key", LIMIT)).value()).isEqualTo("a");
+    for (String name : List.of("kept", "lost")) {
+      List<String> owners = done(REMOTE, one -> one.lock(name).owners(LIMIT));
+      assertThat(owners).hasSize(1);
+    }
+    assertThat(done(REMOTE, one -> one.lock("another").acquire(LIMIT)).isHeld()).isTrue();
+  }
+
+  /** The new group will have what was done up to now, and nothing later. */
+  private void keepThisState(Tool tool) {
+    cluster.elapse(Duration.ofSeconds(1));
+    if (tool == Tool.RESTORE) {
+      RaftMember member = PekkoRaft.get(cluster.system("a")).group("shared").orElseThrow();
+      CompletionStage<Long> backup = on("a", any -> member.backup(files.resolve("backup"), LIMIT));
+      cluster.await("the backup", LIMIT, backup);
+    } else {
+      cluster.crash("a");
+    }
+  }
+
+  /** Stops the members, and starts a alone with the data directory that the tool has written. */
+  private void goBack(Tool tool) throws IOException {
+    MEMBERS.stream()
+        .filter(name -> tool == Tool.RESTORE || !name.equals("a"))
+        .forEach(cluster::crash);
+    Disk disk = cluster.machine("a").disk();
+    Path newDisk = Files.createDirectory(files.resolve("new"));
+    Path data = newDisk.resolve("data");
+    Random random = new Random(1);
+    if (tool == Tool.RESTORE) {
+      BackedUpGroups.of(List.of(files.resolve("backup")), unusable -> {})
+          .restore(NodeId.of("a"), "", data, false, random::nextLong, TIME_OF_DAY);
+    } else {
+      disk.settle();
+      disk.copy().writeTo(files.resolve("old"));
+      PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
+      try (LostMajority lost = LostMajority.of(List.of(files.resolve("old/data")), nowhere)) {
+        lost.startAnew(data, random::nextLong, TIME_OF_DAY);
+      }
+    }
+    disk.putBack(Disk.Copy.readFrom(newDisk));
+    cluster.start("a");
+  }
+
+  private <T> T on(String process, Function<RaftStructures, T> code) {
+    return cluster.on(
+        process, system -> code.apply(Objects.requireNonNull(structures.get(process))));
+  }
+
+  private <T> T done(
+      String process, Function<RaftStructures, CompletionStage<TypedOutcome<T>>> request) {
+    return cluster.await("an answer", LIMIT.plusSeconds(1), on(process, request)).answer();
+  }
+
+  private void put(String process, String value) {
+    done(process, one -> config(one).put("k", value, LIMIT));
+  }
+
+  private static RaftMap<String> config(RaftStructures structures) {
+    return structures.map("config", Codec.text());
+  }
+
+  private static final class Values implements RaftMap.Watcher<String> {
+    final List<String> values = new ArrayList<>();
+    boolean isForgotten;
+
+    @Override
+    public CompletionStage<?> changed(List<RaftEntry<String>> changes, long revision) {
+      changes.forEach(change -> values.add(change.value()));
+      return CompletableFuture.completedFuture(revision);
+    }
+
+    @Override
+    public void forgotten() {
+      isForgotten = true;
+    }
+  }
+}
