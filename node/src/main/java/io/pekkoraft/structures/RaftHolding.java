@@ -62,6 +62,9 @@ public final class RaftHolding {
    * The fencing token: greater than that of any earlier holder. Send it along with what you do, and
    * let the resource refuse whatever has a smaller one than it has seen: it may come from a process
    * that was frozen after it had looked at {@link #isHeld}.
+   *
+   * <p>The token of a registered key is its revision, which can be smaller after the group was
+   * recovered, restored or formed again. To fence a resource, use the token of a lock or latch.
    */
   public long token() {
     return token;
