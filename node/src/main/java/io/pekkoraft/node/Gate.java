@@ -570,7 +570,9 @@ public final class Gate {
     }
 
     private void finish(Outcome outcome) {
-      if (!taken.get()) {
+      // A leader parses these before it takes them, while another thread may end them.
+      boolean isParsed = kind == LogEntry.Kind.CONFIGURATION || kind == LogEntry.Kind.SKIP;
+      if (!taken.get() && !isParsed) {
         command = NOTHING; // The node may not look at it again for long; one that took it will.
       }
       slots.set(slot, null);

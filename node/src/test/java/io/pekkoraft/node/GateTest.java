@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.layout.WantedMembers;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,6 +87,23 @@ class GateTest {
     now.set(17);
     gate.draw().forEach(request -> request.complete(committed));
     assertThat(times).containsExactly(7L);
+  }
+
+  /** A leader parses these before it takes them, and would fail at an empty command. */
+  @Test
+  void a_change_of_members_and_a_skip_stay_readable_if_they_expire_after_they_were_drawn() {
+    Configuration members = new Configuration(List.of(new Member(new NodeId("a"), 1, "")));
+    SkippedEntry skip = new SkippedEntry(7, 42);
+    gate.submitMembers(members, members, SECOND);
+    gate.submitSkip(skip, SECOND);
+    List<ClientRequest> drawn = gate.draw();
+
+    now.addAndGet(SECOND.toNanos());
+    gate.expire();
+
+    assertThat(WantedMembers.ofBytes(drawn.get(0).command()).wanted()).isEqualTo(members);
+    assertThat(SkippedEntry.ofPayload(drawn.get(1).command())).isEqualTo(skip);
+    assertThat(drawn).noneMatch(ClientRequest::mayTakeEffect);
   }
 
   /** Its deadline comes, on the scheduler's thread, while the node is about to append it. */
