@@ -19,10 +19,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,9 @@ abstract class LoneMember {
 
   @TempDir Path temp;
   @Nullable ActorSystem<Void> started;
+
+  /** How long applying has taken, as the member sees it. Only a test moves this clock. */
+  final AtomicLong applyingNanos = new AtomicLong();
 
   ActorSystem<Void> start() {
     return start(Map.of());
@@ -61,9 +67,30 @@ abstract class LoneMember {
                         "pekko-raft.persistence.snapshot-store.directory",
                             temp.resolve("descriptors").toString())))
             .withFallback(ConfigFactory.load());
-    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "test", config);
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(),
+            "test",
+            BootstrapSetup.create(config).and(new TimeAndChance(this::nanos, new SecureRandom())));
     started = system;
     return system;
+  }
+
+  /**
+   * The real time, except where the member measures its state machine. There a pause of a busy
+   * machine would count as slowness, and move a quick state machine to its own thread for good.
+   */
+  private long nanos() {
+    boolean measuresApplying =
+        StackWalker.getInstance()
+            .walk(
+                frames ->
+                    frames
+                        .limit(3)
+                        .anyMatch(
+                            frame ->
+                                frame.getClassName().equals(StateMachinePort.class.getName())));
+    return measuresApplying ? applyingNanos.get() : System.nanoTime();
   }
 
   @AfterEach

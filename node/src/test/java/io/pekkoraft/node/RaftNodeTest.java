@@ -440,10 +440,7 @@ class RaftNodeTest extends LoneMember {
         new QuickSum() {
           @Override
           public byte[] apply(long index, byte[] command) {
-            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(command.length);
-            while (System.nanoTime() < end) {
-              Thread.onSpinWait();
-            }
+            applyingNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(command.length));
             return super.apply(index, command);
           }
         };
