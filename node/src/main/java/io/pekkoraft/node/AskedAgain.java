@@ -92,12 +92,14 @@ public final class AskedAgain {
     if (answer.isDone()) {
       return;
     }
+    // Set before the clock is read: if the deadline has already given the former outcome, no time
+    // is left, and the attempt does nothing.
+    ifOver =
+        new Outcome.Indeterminate("no answer within " + Gate.bounded(timeout).toMillis() + " ms");
     long leftNanos = deadlineNanos - time.monotonicNanos();
     boolean isLast = !actsOnce || leftNanos < 2 * attemptNanos;
     Duration left = Duration.ofNanos(isLast ? leftNanos : attemptNanos);
     attemptEndNanos = time.monotonicNanos() + attemptNanos;
-    ifOver =
-        new Outcome.Indeterminate("no answer within " + Gate.bounded(timeout).toMillis() + " ms");
     var unused = attempt.apply(left).thenAccept(this::answered);
   }
 
