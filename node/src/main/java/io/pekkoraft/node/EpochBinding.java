@@ -44,8 +44,8 @@ public final class EpochBinding {
   public static Outcome refusal(long present) {
     return new Outcome.Rejected(
         ("this request belongs to another epoch than %x: the group was recovered, restored or"
-             + " formed again. Discard its sessions, indexes and revisions, and read the state"
-             + " again")
+                + " formed again. Discard its sessions, indexes and revisions, and read the state"
+                + " again")
             .formatted(present));
   }
 }
