@@ -327,6 +327,8 @@ final class Courier {
       if (contact.process.equals(leader)) {
         leader = "";
       }
+      // It may be removed or cut off, while one of its group knows the new epoch's leader.
+      view.members().forEach(process -> contact(process, false));
     }
     for (long unknown : view.unknown()) {
       Sent sent = contact.sent.get(unknown);
