@@ -105,7 +105,7 @@ class CoordinationMutantsTest {
   void an_old_answer_that_is_believed() {
     isFound(
         "an old pong is accepted",
-        1L,
+        98L,
         () ->
             new CoordinationFaults() {
               @Override
@@ -189,14 +189,16 @@ class CoordinationMutantsTest {
   void a_decision_that_a_later_leader_can_append() {
     isFound(
         "commands are proposed in any term",
-        2550L,
-        () ->
-            new CoordinationFaults() {
-              @Override
-              long onlyInTerm(long honest) {
-                return 0;
-              }
-            });
+        3L,
+        seed ->
+            CoordinationScenarioTest.decisionOutlivesItsLeader(
+                seed,
+                new CoordinationFaults() {
+                  @Override
+                  long onlyInTerm(long honest) {
+                    return 0;
+                  }
+                }));
   }
 
   @Test

@@ -93,6 +93,48 @@ class CoordinationScenarioTest {
     return world;
   }
 
+  @Test
+  void a_late_decision_of_a_former_leader_takes_nothing_from_a_holder_that_is_heard_again() {
+    for (long seed = 1; seed <= 10; seed++) {
+      CoordinationSimulation world = decisionOutlivesItsLeader(seed, new CoordinationFaults());
+      await(world, NAME, world.simulation().nowNanos());
+    }
+  }
+
+  /**
+   * The leader decides to take the name from a holder that is cut off. Before that decision reaches
+   * its member, the cut heals and another leader renews the holder's lease.
+   */
+  static CoordinationSimulation decisionOutlivesItsLeader(long seed, CoordinationFaults faults) {
+    CoordinationSimulation world = world(seed, 0, 1, faults);
+    Simulation simulation = world.simulation();
+    world.setLongestGap(1_000_000);
+    await(world, NAME, 0);
+    simulation.elapse(Duration.ofSeconds(2));
+    SimulatedNode holder = holder(world);
+    List<SimulatedNode> others = simulation.nodes().stream().filter(n -> n != holder).toList();
+    handOver(simulation, others.get(0));
+    simulation.elapse(Duration.ofSeconds(2));
+
+    world.delayNextProposal(Duration.ofSeconds(2).toNanos());
+    others.forEach(other -> simulation.network().cut(holder.index(), other.index()));
+    assertThat(simulation.await(() -> !world.awaitsProposalToDelay(), Duration.ofSeconds(20)))
+        .isTrue();
+    simulation.network().healAll();
+    handOver(simulation, others.get(1));
+    simulation.elapse(Duration.ofSeconds(4));
+    return world;
+  }
+
+  private static void handOver(Simulation simulation, SimulatedNode successor) {
+    for (SimulatedNode node : simulation.nodes()) {
+      if (node.isLeader() && node != successor) {
+        simulation.transfer(node, successor.id(), Duration.ofSeconds(2));
+      }
+    }
+    assertThat(simulation.await(successor::isLeader, Duration.ofSeconds(20))).isTrue();
+  }
+
   /** From the crash to the first message that the successor handles. */
   private static long millisToSuccessor(long seed, boolean leads) {
     CoordinationSimulation world = world(seed, 0, 1);

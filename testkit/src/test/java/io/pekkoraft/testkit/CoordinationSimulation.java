@@ -32,6 +32,7 @@ final class CoordinationSimulation {
 
   private final CoordinationChecks checks;
   private long longestGapNanos = 20_000_000;
+  private long nextProposalDelayNanos;
   private boolean restless;
 
   /**
@@ -108,6 +109,21 @@ final class CoordinationSimulation {
   }
 
   // --- what there is
+
+  /** The next decision of a coordinator reaches its member so much later. */
+  void delayNextProposal(long nanos) {
+    nextProposalDelayNanos = nanos;
+  }
+
+  boolean awaitsProposalToDelay() {
+    return nextProposalDelayNanos > 0;
+  }
+
+  long takeProposalDelayNanos() {
+    long nanos = nextProposalDelayNanos;
+    nextProposalDelayNanos = 0;
+    return nanos;
+  }
 
   Simulation simulation() {
     return simulation;

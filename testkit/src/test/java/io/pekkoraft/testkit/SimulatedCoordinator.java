@@ -79,7 +79,7 @@ final class SimulatedCoordinator {
 
   private void propose(List<Proposal> proposals) {
     for (Proposal proposal : proposals) {
-      machine.later(untilHandled(), () -> propose(proposal));
+      machine.later(untilHandled() + world.takeProposalDelayNanos(), () -> propose(proposal));
     }
   }
 
