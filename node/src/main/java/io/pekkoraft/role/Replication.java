@@ -270,6 +270,8 @@ final class Replication {
     long from = position(progress, previous) == null ? previous : previous + 1;
     if (!node.snapshots().retention().hasLogFrom(from)) {
       startSnapshot(progress);
+    } else if (previous >= mayHave(progress)) {
+      return; // a witness that may have no more yet: each read would only lead to the next one
     } else if (progress.readFrom() != from && hasRoomForARead(progress)) {
       progress.readFrom(from);
       node.snapshots().readLog(from, APPENDS_READ * (long) node.settings().maxAppendBytes());
