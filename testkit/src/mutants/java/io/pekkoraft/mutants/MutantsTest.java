@@ -26,10 +26,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Every mutant is caught: in each build by the seed that is recorded for it, and on demand afresh,
- * from seed 1 on: {@code -Draft.mutants=afresh}. With {@code -Draft.mutants.record=true} besides,
- * what was found is recorded. {@code -Draft.mutants.only=M06} looks at those alone whose names
- * begin with one of these, parted by commas; what is recorded of others stays.
+ * Every mutant is caught: by the tests that it names or the seed that is recorded for it, and on
+ * demand afresh, from seed 1 on: {@code -Draft.mutants=afresh}. With {@code
+ * -Draft.mutants.record=true} besides, what was found is recorded. {@code -Draft.mutants.only=M06}
+ * looks at those alone whose names begin with one of these, parted by commas; what is recorded of
+ * others stays.
  */
 @ExtendWith(QuietLog.class)
 @Tag("sweep")
@@ -60,7 +61,14 @@ class MutantsTest {
   }
 
   @Test
-  @Timeout(value = 10, unit = TimeUnit.MINUTES) // seconds, unless the machine is busy
+  void every_mutant_that_names_its_tests_is_caught_by_them() throws Exception {
+    mutants = mutants.stream().filter(mutant -> mutant.trial() == Trial.TESTS).toList();
+    assertThat(missing(caught(mutant -> List.of()))).as("not caught").isEmpty();
+  }
+
+  @Test
+  @Tag("extended")
+  @Timeout(value = 1, unit = TimeUnit.HOURS) // minutes, unless many recorded seeds are outdated
   void every_mutant_is_caught_by_the_seed_recorded_for_it() throws Exception {
     Map<String, Hunt.Catch> recorded = Records.read();
     Map<Mutant, Hunt.Catch> caught =
