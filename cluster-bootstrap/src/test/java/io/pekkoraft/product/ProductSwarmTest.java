@@ -43,6 +43,12 @@ class ProductSwarmTest {
 
   @Test
   @Tag("sweep")
+  void twenty_more_seeds_keep_all_promises() throws Exception {
+    Sweep.of(3, 20, THREADS, false).requirePassed();
+  }
+
+  @Test
+  @Tag("extended")
   @Timeout(value = 12, unit = TimeUnit.HOURS) // the number of seeds is an option
   void many_seeds_keep_all_promises_and_reach_every_situation() throws Exception {
     Sweep sweep = Sweep.of(FIRST, SEEDS, THREADS, KEEPS_GOING);
