@@ -43,6 +43,8 @@
     <scala.version>2.13.18</scala.version>
     <typesafe.config.version>1.4.9</typesafe.config.version>
     <netty.version>4.1.141.Final</netty.version>
+    <jackson.version>2.21.6</jackson.version>
+    <picocli.version>4.7.7</picocli.version>
     <kryo.version>5.6.2</kryo.version>
     <pekko.management.version>1.1.1</pekko.management.version>
     <micrometer.version>1.17.3</micrometer.version>

@@ -30,6 +30,18 @@
       <!-- For the runnable node; an application that embeds groups needs no HTTP server. -->
       <optional>true</optional>
     </dependency>
+    <!-- These two are for the server and the tools. They are not optional, so that a project
+         which runs those with the dependencies of an earlier release keeps working. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <version>${jackson.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <version>${picocli.version}</version>
+    </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-stream_${scala.binary.version}</artifactId>

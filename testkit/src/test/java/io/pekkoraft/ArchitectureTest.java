@@ -43,6 +43,8 @@ final class ArchitectureTest {
   private static final String LEASE_CONTRACT = "io.pekkoraft.testkit.lease..";
   private static final String[] BOOTSTRAP = {
     "io.pekkoraft.bootstrap..",
+    "io.pekkoraft.server..",
+    "io.pekkoraft.cli..",
     "io.pekkoraft.cluster..",
     "io.pekkoraft.session..",
     "io.pekkoraft.singleton..",

@@ -1,7 +1,4 @@
-/**
- * The runnable node: one group with keys and values behind HTTP, as a process. Start at {@link
- * io.pekkoraft.bootstrap.Main}; the groups themselves are {@link io.pekkoraft.cluster}'s.
- */
+/** The released names of the main classes. They delegate to the server and the command line. */
 @InternalApi
 @NullMarked
 package io.pekkoraft.bootstrap;

@@ -1,8 +1,8 @@
 package io.pekkoraft.largestate;
 
 import io.pekkoraft.api.StateMachine;
-import io.pekkoraft.bootstrap.kv.KeyValueCommand;
-import io.pekkoraft.bootstrap.kv.KeyValueStore;
+import io.pekkoraft.server.kv.KeyValueCommand;
+import io.pekkoraft.server.kv.KeyValueStore;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -2,7 +2,7 @@ package io.pekkoraft.bootstrap.local;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
-import io.pekkoraft.bootstrap.members.Reply;
+import io.pekkoraft.server.members.Reply;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.pekkoraft.bootstrap.local;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.bootstrap.members.Reply;
+import io.pekkoraft.server.members.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

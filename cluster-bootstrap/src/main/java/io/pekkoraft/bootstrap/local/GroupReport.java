@@ -4,9 +4,9 @@ import static io.pekkoraft.bootstrap.local.AskedGroup.lacks;
 import static io.pekkoraft.bootstrap.local.AskedGroup.text;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.bootstrap.members.Reply;
-import io.pekkoraft.bootstrap.members.WhyBody;
 import io.pekkoraft.node.InWords;
+import io.pekkoraft.server.members.Reply;
+import io.pekkoraft.server.members.WhyBody;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

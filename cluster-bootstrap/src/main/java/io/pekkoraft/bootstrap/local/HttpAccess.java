@@ -1,7 +1,7 @@
 package io.pekkoraft.bootstrap.local;
 
-import io.pekkoraft.bootstrap.http.PemFiles;
 import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.server.http.PemFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

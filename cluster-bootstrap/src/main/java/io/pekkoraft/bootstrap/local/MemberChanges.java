@@ -5,7 +5,7 @@ import static io.pekkoraft.bootstrap.local.AskedGroup.shown;
 import static io.pekkoraft.bootstrap.local.AskedGroup.text;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.bootstrap.members.Reply;
+import io.pekkoraft.server.members.Reply;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

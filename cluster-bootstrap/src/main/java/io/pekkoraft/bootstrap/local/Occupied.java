@@ -1,6 +1,6 @@
 package io.pekkoraft.bootstrap.local;
 
-import io.pekkoraft.bootstrap.PortCheck;
+import io.pekkoraft.server.PortCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.pekkoraft.bootstrap.local;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.bootstrap.members.Reply;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
+import io.pekkoraft.server.members.Reply;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

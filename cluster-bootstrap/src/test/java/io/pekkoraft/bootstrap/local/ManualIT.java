@@ -2,7 +2,7 @@ package io.pekkoraft.bootstrap.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.bootstrap.Page;
+import io.pekkoraft.server.Page;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

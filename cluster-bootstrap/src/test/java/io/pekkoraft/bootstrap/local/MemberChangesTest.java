@@ -3,7 +3,7 @@ package io.pekkoraft.bootstrap.local;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.bootstrap.members.Reply;
+import io.pekkoraft.server.members.Reply;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Proxy;
 import java.util.Iterator;

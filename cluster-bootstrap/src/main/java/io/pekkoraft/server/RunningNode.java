@@ -1,0 +1,266 @@
+package io.pekkoraft.server;
+
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.bootstrap.page.StatusPage;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftGroupSetup;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.cluster.formation.Identity;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.metrics.RaftMetrics;
+import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.server.http.HttpApi;
+import io.pekkoraft.server.http.HttpProtection;
+import io.pekkoraft.server.http.HttpServer;
+import io.pekkoraft.server.http.ServedNode;
+import io.pekkoraft.server.kv.KeyValueStore;
+import io.pekkoraft.server.kv.NodeState;
+import io.pekkoraft.structures.Structures;
+import io.pekkoraft.transport.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.stream.Materializer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node of the runnable kind: a {@link RaftMember} with a key-value store and structures, and HTTP
+ * before it.
+ *
+ * <p>HTTP answers from the start; until the group is formed it says what is missing.
+ */
+final class RunningNode implements ServedNode {
+  private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+
+  private final ServerConfiguration configuration;
+  private final ActorSystem<Void> system;
+  private final NodeState state;
+  private final RaftMember member;
+  private final PrometheusMeterRegistry metrics;
+  private final StatusPage page;
+  private volatile int httpPort;
+
+  private RunningNode(
+      ServerConfiguration configuration,
+      ActorSystem<Void> system,
+      NodeState state,
+      RaftMember member,
+      PrometheusMeterRegistry metrics) {
+    this.configuration = configuration;
+    this.system = system;
+    this.state = state;
+    this.member = member;
+    this.metrics = metrics;
+    this.page = new StatusPage(system, List.of(configuration.group()));
+  }
+
+  /**
+   * Starts a node; returns once it serves HTTP, formed or not.
+   *
+   * @param onFailure told at most once, by any thread, if the node finds later that it cannot take
+   *     part
+   * @throws OperatorException if it cannot be started as it is configured
+   */
+  static RunningNode start(
+      ServerConfiguration configuration, Consumer<OperatorException> onFailure) {
+    PortCheck.require(
+        "node", "pekko-raft.node.members", configuration.bindHost(), configuration.self().port());
+    PortCheck.require(
+        "HTTP server",
+        "pekko-raft.node.http",
+        configuration.http().host(),
+        configuration.http().port());
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(),
+            ServerConfiguration.SYSTEM,
+            BootstrapSetup.create(configuration.all()).and(endsWith(onFailure)));
+    try {
+      PrometheusMeterRegistry metrics = metrics(system);
+      NodeState state = new NodeState();
+      RaftMember member =
+          PekkoRaft.get(system)
+              .start(
+                  RaftGroupSetup.of(configuration.group(), state)
+                      .onFailure(
+                          failure -> {
+                            if (!failure.takesPart()) {
+                              onFailure.accept(failure);
+                            }
+                          }));
+      RunningNode node = new RunningNode(configuration, system, state, member, metrics);
+      node.serveHttp();
+      return node;
+    } catch (RuntimeException | Error failed) {
+      system.terminate();
+      throw failed;
+    }
+  }
+
+  /**
+   * The member tells once that it cannot do something any more. If that was applying commands, its
+   * process goes on; and ends all the same if the member fails later.
+   */
+  private static NodeObservers endsWith(Consumer<OperatorException> onFailure) {
+    return new NodeObservers(
+        (group, self) ->
+            new NodeObserver() {
+              private boolean told;
+
+              @Override
+              public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
+                told |= cause != null;
+              }
+
+              @Override
+              public void failed(String reason, Throwable cause) {
+                if (told) {
+                  onFailure.accept(OperatorException.failed("the node takes no part: " + reason));
+                }
+              }
+            });
+  }
+
+  @SuppressWarnings("resource") // as long as the process: there is one node in it
+  private static PrometheusMeterRegistry metrics(ActorSystem<?> system) {
+    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    RaftMetrics.bind(system, registry);
+    new JvmMemoryMetrics().bindTo(registry);
+    new JvmGcMetrics().bindTo(registry);
+    new ProcessorMetrics().bindTo(registry);
+    return registry;
+  }
+
+  private void serveHttp() {
+    ServerConfiguration.Http http = configuration.http();
+    HttpApi api =
+        new HttpApi(
+            this,
+            Materializer.matFromSystem(system),
+            configuration.maxValueBytes(),
+            http.requestTimeout(),
+            http.changeMembers());
+    try {
+      ServerBinding binding =
+          HttpServer.bind(system, api, http.protection(), http.host(), http.port())
+              .toCompletableFuture()
+              .get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      httpPort = binding.localAddress().getPort();
+    } catch (ExecutionException | TimeoutException failed) {
+      throw OperatorException.configuration(
+          "the HTTP server cannot listen at "
+              + http.host()
+              + ":"
+              + http.port()
+              + " (pekko-raft.node.http): "
+              + failed.getCause());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw OperatorException.configuration("interrupted while starting");
+    }
+    LOG.info(
+        "node {} (pid {}) of {}/{}: HTTP at {}://{}:{}, peers at {}:{}, data in {}",
+        configuration.self().id(),
+        ProcessHandle.current().pid(),
+        configuration.node().cluster(),
+        configuration.group(),
+        http.protection().scheme(),
+        http.host(),
+        httpPort,
+        configuration.self().host(),
+        configuration.self().port(),
+        configuration.dataDirectory());
+  }
+
+  /**
+   * Stops serving, and ends the actor system, which lets go of the data directory. Returns when
+   * that is done.
+   */
+  public void stop() {
+    try {
+      CoordinatedShutdown.get(system)
+          .runAll(CoordinatedShutdown.jvmExitReason())
+          .toCompletableFuture()
+          .get(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException slow) {
+      LOG.warn("the node did not stop in order: {}", slow.toString());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Where HTTP is served; useful if any free port was asked for. */
+  public int httpPort() {
+    return httpPort;
+  }
+
+  @Override
+  public Identity identity() {
+    return member.identity();
+  }
+
+  @Override
+  public @Nullable RaftGroup group() {
+    return member.whyNotStarted().isEmpty() ? member : null;
+  }
+
+  @Override
+  public String whyNotStarted() {
+    return member.whyNotStarted();
+  }
+
+  @Override
+  public KeyValueStore store() {
+    return state.store();
+  }
+
+  @Override
+  public Structures structures() {
+    return state.structures();
+  }
+
+  @Override
+  public StatusPage page() {
+    return page;
+  }
+
+  @Override
+  public HttpProtection protection() {
+    return configuration.http().protection();
+  }
+
+  @Override
+  public String metrics() {
+    return metrics.scrape();
+  }
+
+  @Override
+  public @Nullable String httpAddress(NodeId id) {
+    return configuration.httpAddresses().get(id);
+  }
+
+  @Override
+  public String transport(String address) {
+    return Transport.of(system).describe(address);
+  }
+}

@@ -1,0 +1,98 @@
+package io.pekkoraft.server.http;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.server.json.Json;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.javadsl.StreamConverters;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code POST /snapshot} has the state machine write a snapshot; {@code GET /backup} is a backup of
+ * the group. Both cost as much as there is state, so they are for whoever may have a command
+ * skipped. A backup needs a majority, unless it is asked for with {@code ?consistency=local}.
+ */
+final class BackupRoute {
+  static final String SNAPSHOT = "/snapshot";
+  static final String BACKUP = "/backup";
+
+  /** Less than a connection may be idle. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private static final String STALE = "consistency=local";
+  private static final String NO_LEADER =
+      "a backup needs a leader. For a possibly stale one, use bin/raft backup --stale, or ?"
+          + STALE
+          + ". There is no leader: ";
+
+  private static final int CHUNK = 64 << 10;
+
+  private BackupRoute() {}
+
+  static boolean isFor(String path) {
+    return path.equals(SNAPSHOT) || path.equals(BACKUP);
+  }
+
+  static CompletionStage<HttpResponse> handle(HttpRequest request, String path, ServedNode node) {
+    boolean isBackup = path.equals(BACKUP);
+    if (!request.method().equals(isBackup ? HttpMethods.GET : HttpMethods.POST)) {
+      return now(Problem.methodNotAllowed(isBackup ? "GET, HEAD" : "POST"));
+    }
+    if (!SkipRoute.isAdministrator(request)) {
+      return now(
+          Problem.forbidden(
+              "snapshots and backups are made only for those who show a token, or ask from the"
+                  + " machine itself, at a loopback address; the node's HTTP has to listen there"));
+    }
+    RaftGroup group = node.group();
+    if (group == null) {
+      return now(Problem.unavailable("NoGroup", node.whyNotStarted()));
+    }
+    if (!isBackup) {
+      return group.snapshot(TIMEOUT).handle(BackupRoute::snapshot);
+    }
+    if (request.getUri().rawQueryString().filter(STALE::equals).isPresent()) {
+      return group.staleBackup(TIMEOUT).handle(BackupRoute::backup);
+    }
+    return group
+        .status()
+        .thenCompose(
+            status ->
+                status.leader() == null
+                    ? now(Problem.unavailable("NoSnapshot", NO_LEADER + status.reason()))
+                    : group.backup(TIMEOUT).handle(BackupRoute::backup));
+  }
+
+  private static HttpResponse snapshot(@Nullable Long index, @Nullable Throwable failure) {
+    return index == null ? refused(failure) : HttpApi.json(Json.render(Map.of("index", index)));
+  }
+
+  private static HttpResponse backup(@Nullable InputStream bytes, @Nullable Throwable failure) {
+    return bytes == null
+        ? refused(failure)
+        : HttpResponse.create()
+            .withEntity(
+                HttpEntities.create(
+                    ContentTypes.APPLICATION_OCTET_STREAM,
+                    StreamConverters.fromInputStream(() -> bytes, CHUNK)));
+  }
+
+  private static HttpResponse refused(@Nullable Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return Problem.unavailable(
+        "NoSnapshot", cause == null ? "" : String.valueOf(cause.getMessage()));
+  }
+
+  private static CompletionStage<HttpResponse> now(HttpResponse response) {
+    return CompletableFuture.completedFuture(response);
+  }
+}

@@ -1,0 +1,134 @@
+package io.pekkoraft.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.server.json.Json;
+import io.pekkoraft.server.members.Members;
+import io.pekkoraft.server.members.Reply;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * Who the members are, and how they change:
+ *
+ * <ul>
+ *   <li>{@code GET /members}
+ *   <li>{@code POST /members}: {@code {"id":"d"}} makes one a voter, and with {@code "votes":false}
+ *       a learner; {@code {"expected":[...],"members":[...]}} names all of them
+ *   <li>{@code DELETE /members/ID}
+ *   <li>{@code POST /transfer?to=ID}, or to whoever is best prepared
+ * </ul>
+ *
+ * <p>All but the first only if that is switched on, and from the machine itself or with a token.
+ */
+final class MembersRoute {
+  static final String PATH = "/members";
+  static final String ONE = PATH + "/";
+  static final String TRANSFER = "/transfer";
+  static final String SETTING = "pekko-raft.node.http.change-members";
+  static final int MAX_BODY_BYTES = 64 << 10;
+
+  private static final ConfigParseOptions JSON =
+      ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON);
+
+  private final ServedNode node;
+  private final Duration timeout;
+  private final boolean mayChange;
+
+  /**
+   * @param mayChange whether changes are switched on
+   */
+  MembersRoute(ServedNode node, Duration timeout, boolean mayChange) {
+    this.node = node;
+    this.timeout = timeout;
+    this.mayChange = mayChange;
+  }
+
+  static boolean isFor(String path) {
+    return path.equals(PATH) || path.startsWith(ONE) || path.equals(TRANSFER);
+  }
+
+  /**
+   * @param body of a {@code POST}
+   */
+  CompletionStage<HttpResponse> handle(HttpRequest request, String path, byte[] body) {
+    boolean gets = request.method().equals(HttpMethods.GET);
+    boolean posts = request.method().equals(HttpMethods.POST);
+    boolean deletes = request.method().equals(HttpMethods.DELETE);
+    if (path.equals(PATH) ? !gets && !posts : path.equals(TRANSFER) ? !posts : !deletes) {
+      return now(
+          Problem.methodNotAllowed(
+              path.equals(PATH) ? "GET, HEAD, POST" : path.equals(TRANSFER) ? "POST" : "DELETE"));
+    }
+    if (!gets && !(mayChange && SkipRoute.isAdministrator(request))) {
+      return now(
+          Problem.forbidden(
+              mayChange
+                  ? "the members are changed only for those who show a token, or ask from the"
+                      + " machine itself, at a loopback address; the node's HTTP has to listen"
+                      + " there"
+                  : "the members are not changed over HTTP here: "
+                      + SETTING
+                      + " (PEKKO_RAFT_HTTP_CHANGE_MEMBERS) is off"));
+    }
+    RaftGroup group = node.group();
+    if (group == null) {
+      return now(Problem.unavailable("NoGroup", node.whyNotStarted()));
+    }
+    Members members = new Members(Members.Group.of(group), node, timeout);
+    return ask(members, request, path, body).thenApply(MembersRoute::http);
+  }
+
+  private static CompletionStage<Reply> ask(
+      Members members, HttpRequest request, String path, byte[] body) {
+    if (path.equals(TRANSFER)) {
+      Map<String, String> parameters = request.getUri().query().toMap();
+      if (parameters.isEmpty()) {
+        return members.transfer("");
+      }
+      String to = parameters.get("to");
+      return parameters.size() > 1 || to == null || to.isEmpty()
+          ? malformed("it is /transfer?to=ID, or /transfer alone: to whoever is best prepared")
+          : members.transfer(to);
+    }
+    if (path.startsWith(ONE)) {
+      return members.remove(path.substring(ONE.length()));
+    }
+    if (request.method().equals(HttpMethods.GET)) {
+      return members.show();
+    }
+    try {
+      return members.change(
+          ConfigFactory.parseString(new String(body, UTF_8), JSON).root().unwrapped());
+    } catch (ConfigException wrong) {
+      return malformed(String.valueOf(wrong.getMessage()));
+    }
+  }
+
+  private static CompletionStage<Reply> malformed(String why) {
+    return CompletableFuture.completedFuture(Reply.notDone("Malformed", Reply.NOT_DONE, why));
+  }
+
+  private static HttpResponse http(Reply reply) {
+    if (!reply.isDone()) {
+      return Problem.of(reply);
+    }
+    HttpResponse answer = HttpApi.json(Json.render(reply.body()));
+    Long index = reply.index();
+    return index == null ? answer : answer.addHeader(HttpApi.index(HttpApi.RAFT_INDEX, index));
+  }
+
+  private static CompletionStage<HttpResponse> now(HttpResponse response) {
+    return CompletableFuture.completedFuture(response);
+  }
+}

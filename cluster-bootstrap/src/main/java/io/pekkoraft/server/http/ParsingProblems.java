@@ -1,0 +1,30 @@
+package io.pekkoraft.server.http;
+
+import org.apache.pekko.event.LoggingAdapter;
+import org.apache.pekko.http.ParsingErrorHandler;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.scaladsl.model.ErrorInfo;
+import org.apache.pekko.http.scaladsl.model.StatusCode;
+import org.apache.pekko.http.scaladsl.model.StatusCodes;
+import org.apache.pekko.http.scaladsl.settings.ServerSettings;
+
+/**
+ * Answers what is so malformed that it does not get as far as {@link HttpApi}. Made by Pekko, by
+ * its name.
+ */
+public final class ParsingProblems extends ParsingErrorHandler {
+
+  @Override
+  public HttpResponse handle(
+      StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
+    log.debug("a request is refused with {}: {}", status, error.formatPretty());
+    boolean ofTarget =
+        status.equals(StatusCodes.BadRequest()) && error.summary().contains("target");
+    return Problem.unreadable(
+        status,
+        ofTarget
+            ? "in an address, a letter beyond ASCII and a percent sign are percent-encoded: %C3%BC"
+                + " for \u00FC"
+            : error.summary());
+  }
+}

@@ -1,0 +1,231 @@
+package io.pekkoraft.server.http;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.server.json.Json;
+import io.pekkoraft.server.members.Reply;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpCharsets;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.StatusCode;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * Errors as {@code application/problem+json} (RFC 9457). Beside its usual members each has {@code
+ * outcome}, a fixed word for programs, and {@code done}: {@code "no"} if the request certainly had
+ * no effect, {@code "unknown"} if it may have one, {@code "partly"} if some of its writes certainly
+ * had theirs, and the others had not, or if newcomers were admitted that do not vote yet.
+ */
+final class Problem {
+  private static final ContentType.WithFixedCharset PROBLEM_JSON =
+      ContentTypes.create(
+          MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8));
+  private static final Duration SOON = Duration.ofSeconds(1);
+
+  private Problem() {}
+
+  static HttpResponse notFound(String detail) {
+    return problem(StatusCodes.NOT_FOUND, "NotFound", Reply.NOT_DONE, detail);
+  }
+
+  static HttpResponse malformed(String detail) {
+    return problem(StatusCodes.BAD_REQUEST, "Malformed", Reply.NOT_DONE, detail);
+  }
+
+  static HttpResponse tooLarge(String detail) {
+    return problem(StatusCodes.CONTENT_TOO_LARGE, "TooLarge", Reply.NOT_DONE, detail);
+  }
+
+  /** A key is not as it was to be. */
+  static HttpResponse notMet(String detail) {
+    return problem(StatusCodes.PRECONDITION_FAILED, "NotMet", Reply.NOT_DONE, detail);
+  }
+
+  static HttpResponse held(String detail) {
+    return problem(StatusCodes.CONFLICT, "Held", Reply.NOT_DONE, detail);
+  }
+
+  static HttpResponse gone(String detail) {
+    return problem(StatusCodes.GONE, "Forgotten", Reply.NOT_DONE, detail);
+  }
+
+  static HttpResponse bodyTimedOut() {
+    return problem(
+        StatusCodes.REQUEST_TIMEOUT,
+        "TimedOut",
+        Reply.NOT_DONE,
+        "the request's body did not arrive in time");
+  }
+
+  static HttpResponse unauthorized(String detail) {
+    return problem(StatusCodes.UNAUTHORIZED, "Unauthorized", Reply.NOT_DONE, detail)
+        .addHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
+  }
+
+  static HttpResponse forbidden(String detail) {
+    return problem(StatusCodes.FORBIDDEN, "Forbidden", Reply.NOT_DONE, detail);
+  }
+
+  static HttpResponse methodNotAllowed(String allowed) {
+    return problem(
+            StatusCodes.METHOD_NOT_ALLOWED,
+            "MethodNotAllowed",
+            Reply.NOT_DONE,
+            "allowed here: " + allowed)
+        .addHeader(RawHeader.create("Allow", allowed));
+  }
+
+  /** What a request about the members that was not done means over HTTP. */
+  static HttpResponse of(Reply reply) {
+    StatusCode status =
+        switch (reply.outcome()) {
+          case "Malformed" -> StatusCodes.BAD_REQUEST;
+          case "NotFound" -> StatusCodes.NOT_FOUND;
+          case "NotCaughtUp", "Indeterminate" -> StatusCodes.GATEWAY_TIMEOUT;
+          case "NoGroup", "NoLeader", "NotLeader", "NewLeader", "NoLiveMajority", "Aborted" ->
+              StatusCodes.SERVICE_UNAVAILABLE;
+          default -> StatusCodes.CONFLICT;
+        };
+    HttpResponse problem = problem(status, reply.outcome(), reply.done(), reply.detail());
+    return status.equals(StatusCodes.SERVICE_UNAVAILABLE)
+        ? problem.addHeader(retryAfter(SOON))
+        : problem;
+  }
+
+  /** What Pekko refuses before anybody sees the request. */
+  static HttpResponse unreadable(StatusCode status, String detail) {
+    return problem(status, "Malformed", Reply.NOT_DONE, detail);
+  }
+
+  /** For requests that a server which ends cannot answer any more. */
+  static HttpResponse stopping() {
+    return problem(
+        StatusCodes.SERVICE_UNAVAILABLE,
+        "Stopping",
+        Reply.MAY_BE_DONE,
+        "this node stops: ask another one");
+  }
+
+  /** The node has no group to serve yet, or takes no part in it. */
+  static HttpResponse unavailable(String outcome, String detail, Duration retryAfter) {
+    return problem(StatusCodes.SERVICE_UNAVAILABLE, outcome, Reply.NOT_DONE, detail)
+        .addHeader(retryAfter(retryAfter));
+  }
+
+  static HttpResponse unavailable(String outcome, String detail) {
+    return unavailable(outcome, detail, SOON);
+  }
+
+  /** For what the heap has no room for; the log says more. */
+  static HttpResponse overloaded() {
+    return unavailable("Overloaded", "this node's memory has no room for it; its log says more");
+  }
+
+  static HttpResponse internal() {
+    return problem(
+        StatusCodes.INTERNAL_SERVER_ERROR,
+        "InternalError",
+        Reply.MAY_BE_DONE,
+        "see the node's log");
+  }
+
+  /**
+   * What a proposal that was not committed means over HTTP.
+   *
+   * @throws IllegalArgumentException if it was committed
+   */
+  static HttpResponse of(Outcome outcome) {
+    if (outcome instanceof Outcome.NoLeader none) {
+      return unavailable("NoLeader", none.reason());
+    }
+    if (outcome instanceof Outcome.NotLeader other) {
+      return unavailable("NotLeader", Reply.leaderIs(other.leader()));
+    }
+    if (outcome instanceof Outcome.Overloaded overloaded) {
+      return unavailable("Overloaded", "too much is waiting already", overloaded.retryAfter());
+    }
+    if (outcome instanceof Outcome.MemberFailed failed) {
+      return unavailable("MemberFailed", failed.reason(), Duration.ofSeconds(30));
+    }
+    if (outcome instanceof Outcome.Indeterminate unknown) {
+      return problem(
+          StatusCodes.GATEWAY_TIMEOUT, "Indeterminate", Reply.MAY_BE_DONE, unknown.reason());
+    }
+    if (outcome instanceof Outcome.TimedOut late) {
+      String detail = "not even begun after " + late.after().toMillis() + " ms";
+      return problem(StatusCodes.GATEWAY_TIMEOUT, "TimedOut", Reply.NOT_DONE, detail);
+    }
+    if (outcome instanceof Outcome.TooLarge large) {
+      return tooLarge(
+          "a command has at most "
+              + large.limitBytes()
+              + " bytes; pekko-raft.max-command-bytes, on all members, allows larger ones");
+    }
+    if (outcome instanceof Outcome.Rejected rejected) {
+      return problem(StatusCodes.CONFLICT, "Rejected", Reply.NOT_DONE, rejected.reason());
+    }
+    throw new IllegalArgumentException("not a problem: " + outcome);
+  }
+
+  /** A read was to include the log up to an index, which this node has not applied in time. */
+  static HttpResponse notApplied(Outcome.TimedOut late, long wanted, long applied) {
+    String detail =
+        "after %d ms this node has applied the log up to %d, not up to %d"
+            .formatted(late.after().toMillis(), applied, wanted);
+    return problem(StatusCodes.GATEWAY_TIMEOUT, "TimedOut", Reply.NOT_DONE, detail);
+  }
+
+  /**
+   * What became of many writes, of which some are done or may be. Those that are not listed are
+   * done.
+   */
+  static HttpResponse ofMany(
+      Outcome first, int written, List<String> notWritten, List<String> unknown) {
+    Map<String, Object> more = new LinkedHashMap<>();
+    more.put("written", written);
+    more.put("notWritten", notWritten);
+    more.put("unknown", unknown);
+    String detail =
+        "written: %d, not written: %d, unknown: %d; the first that failed: %s"
+            .formatted(written, notWritten.size(), unknown.size(), first);
+    return unknown.isEmpty()
+        ? problem(StatusCodes.SERVICE_UNAVAILABLE, "PartlyWritten", Reply.PARTLY_DONE, detail, more)
+            .addHeader(retryAfter(SOON))
+        : problem(StatusCodes.GATEWAY_TIMEOUT, "Indeterminate", Reply.MAY_BE_DONE, detail, more);
+  }
+
+  private static HttpHeader retryAfter(Duration after) {
+    return RawHeader.create("Retry-After", Long.toString(wholeSeconds(after)));
+  }
+
+  private static long wholeSeconds(Duration duration) {
+    return Math.max(1, duration.plusMillis(999).toSeconds());
+  }
+
+  private static HttpResponse problem(
+      StatusCode status, String outcome, String done, String detail) {
+    return problem(status, outcome, done, detail, Map.of());
+  }
+
+  private static HttpResponse problem(
+      StatusCode status, String outcome, String done, String detail, Map<String, ?> more) {
+    Map<String, Object> members = new LinkedHashMap<>(more);
+    members.put("type", "about:blank");
+    members.put("title", status.reason());
+    members.put("status", status.intValue());
+    members.put("detail", detail);
+    members.put("outcome", outcome);
+    members.put("done", done);
+    return HttpResponse.create()
+        .withStatus(status)
+        .withEntity(HttpEntities.create(PROBLEM_JSON, Json.render(members)));
+  }
+}

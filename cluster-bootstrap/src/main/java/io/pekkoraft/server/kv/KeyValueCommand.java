@@ -1,0 +1,170 @@
+package io.pekkoraft.server.kv;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A command of {@link KeyValueStore}, and its bytes in the log. Version 1:
+ *
+ * <pre>
+ * version      1 byte     1
+ * operation    1 byte     1 put, 2 get, 3 delete, 4 several puts
+ * key length   2 bytes    1 to 512, big-endian
+ * key          UTF-8
+ * value        the rest   only of a put
+ * </pre>
+ *
+ * <p>In several puts each value has its length before it, in 4 bytes; then the next key length
+ * follows.
+ */
+public sealed interface KeyValueCommand {
+
+  /** Bytes of UTF-8 that a key may have. */
+  int MAX_KEY_BYTES = 512;
+
+  /** Bytes that a value may have at most, whatever is configured. */
+  int MAX_VALUE_BYTES = 1 << 20;
+
+  /** What a command with a single key has at most beside its value. */
+  int MAX_BYTES_BESIDE_VALUE = Codec.HEADER_BYTES + MAX_KEY_BYTES;
+
+  /** Sets a key's value. */
+  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  record Put(String key, byte[] value) implements KeyValueCommand {}
+
+  /** Reads a key's value, in the order of the log: that is what makes the answer linearizable. */
+  record Get(String key) implements KeyValueCommand {}
+
+  /** Removes a key, if it is there. */
+  record Delete(String key) implements KeyValueCommand {}
+
+  /** Sets the values of several keys, one after the other; all of them or none. */
+  record Puts(List<Put> puts) implements KeyValueCommand {}
+
+  /**
+   * @throws IllegalArgumentException if a key or a value is longer than allowed, or a key is empty
+   */
+  default byte[] toBytes() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    bytes.write(Codec.VERSION);
+    if (this instanceof Puts several) {
+      bytes.write(Codec.PUTS);
+      for (Put put : several.puts) {
+        Codec.writeKey(bytes, put.key);
+        bytes.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(put.value.length).array());
+        bytes.writeBytes(Codec.checked(put.value));
+      }
+    } else if (this instanceof Put put) {
+      bytes.write(Codec.PUT);
+      Codec.writeKey(bytes, put.key);
+      bytes.writeBytes(Codec.checked(put.value));
+    } else if (this instanceof Get get) {
+      bytes.write(Codec.GET);
+      Codec.writeKey(bytes, get.key);
+    } else if (this instanceof Delete delete) {
+      bytes.write(Codec.DELETE);
+      Codec.writeKey(bytes, delete.key);
+    }
+    return bytes.toByteArray();
+  }
+
+  /**
+   * Reads what {@link #toBytes} wrote.
+   *
+   * @throws IllegalArgumentException if it is something else. An unknown version is that too: a
+   *     member that guessed at what a newer one means would come to another state
+   */
+  static KeyValueCommand fromBytes(byte[] command) {
+    if (command.length < Codec.HEADER_BYTES) {
+      throw new IllegalArgumentException("a key-value command of " + command.length + " bytes");
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(command);
+    byte version = bytes.get();
+    if (version != Codec.VERSION) {
+      throw new IllegalArgumentException(
+          "a key-value command of version "
+              + version
+              + "; this one reads only version "
+              + Codec.VERSION);
+    }
+    byte operation = bytes.get();
+    if (operation == Codec.PUTS) {
+      List<Put> puts = new ArrayList<>();
+      while (bytes.hasRemaining()) {
+        String key = Codec.readKey(bytes);
+        int length = bytes.remaining() < Integer.BYTES ? -1 : bytes.getInt();
+        puts.add(new Put(key, Codec.read(bytes, length)));
+      }
+      return new Puts(puts);
+    }
+    String key = Codec.readKey(bytes);
+    return Codec.build(operation, key, Codec.read(bytes, bytes.remaining()));
+  }
+
+  /** The numbers of the format. */
+  final class Codec {
+    private static final byte VERSION = 1;
+    private static final int HEADER_BYTES = 4;
+    private static final byte PUT = 1;
+    private static final byte GET = 2;
+    private static final byte DELETE = 3;
+    private static final byte PUTS = 4;
+
+    private Codec() {}
+
+    private static void writeKey(ByteArrayOutputStream bytes, String key) {
+      byte[] utf8 = key.getBytes(StandardCharsets.UTF_8);
+      if (utf8.length < 1 || utf8.length > MAX_KEY_BYTES) {
+        throw new IllegalArgumentException(
+            "a key has 1 to " + MAX_KEY_BYTES + " bytes of UTF-8, not " + utf8.length);
+      }
+      bytes.write(utf8.length >> Byte.SIZE);
+      bytes.write(utf8.length);
+      bytes.writeBytes(utf8);
+    }
+
+    private static byte[] checked(byte[] value) {
+      if (value.length > MAX_VALUE_BYTES) {
+        throw new IllegalArgumentException(
+            "a value has at most " + MAX_VALUE_BYTES + " bytes, not " + value.length);
+      }
+      return value;
+    }
+
+    private static String readKey(ByteBuffer bytes) {
+      int length = bytes.remaining() < Short.BYTES ? 0 : bytes.getShort() & 0xFFFF;
+      if (length < 1 || length > MAX_KEY_BYTES || length > bytes.remaining()) {
+        throw new IllegalArgumentException(
+            "a key-value command with a key of " + length + " bytes");
+      }
+      return new String(read(bytes, length), StandardCharsets.UTF_8);
+    }
+
+    private static byte[] read(ByteBuffer bytes, int length) {
+      if (length < 0 || length > bytes.remaining()) {
+        throw new IllegalArgumentException("a key-value command that ends within a value");
+      }
+      byte[] read = new byte[length];
+      bytes.get(read);
+      return read;
+    }
+
+    private static KeyValueCommand build(byte operation, String key, byte[] value) {
+      if (operation != PUT && value.length > 0) {
+        throw new IllegalArgumentException(
+            "bytes follow the key of a key-value command that has no value");
+      }
+      return switch (operation) {
+        case PUT -> new Put(key, value);
+        case GET -> new Get(key);
+        case DELETE -> new Delete(key);
+        default ->
+            throw new IllegalArgumentException(
+                "a key-value command with the operation " + operation);
+      };
+    }
+  }
+}

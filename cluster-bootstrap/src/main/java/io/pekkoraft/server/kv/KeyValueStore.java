@@ -1,0 +1,203 @@
+package io.pekkoraft.server.kv;
+
+import io.pekkoraft.api.CapturableMap;
+import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.server.kv.KeyValueCommand.Delete;
+import io.pekkoraft.server.kv.KeyValueCommand.Get;
+import io.pekkoraft.server.kv.KeyValueCommand.Put;
+import io.pekkoraft.server.kv.KeyValueCommand.Puts;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keys and values, sorted by key so that equal states give equal snapshots. {@link #view} may be
+ * read by any thread while commands are applied.
+ *
+ * <p>A snapshot is, version 1: version (1 byte), index of the last applied command (8 bytes), count
+ * (4 bytes), then for each key its length (2 bytes), UTF-8, the value's length (4 bytes) and the
+ * value; integers are big-endian.
+ */
+public final class KeyValueStore implements StateMachine {
+  private static final byte SNAPSHOT_VERSION = 1;
+
+  /** What an entry of the map takes beside the letters of its key and its value. */
+  private static final int BYTES_BESIDE = 120;
+
+  private volatile View view = new View();
+
+  /**
+   * What this member has applied: perhaps behind the group, never ahead of it.
+   *
+   * <p>Read {@link #appliedIndex} first: what is read afterwards is at least as new.
+   */
+  public static final class View {
+    private final CapturableMap<String, byte[]> map = new CapturableMap<>();
+    private volatile long appliedIndex;
+    private final AtomicLong bytes = new AtomicLong();
+
+    private View() {}
+
+    /** Index of the last applied command; entries that are no commands do not count. */
+    public long appliedIndex() {
+      return appliedIndex;
+    }
+
+    /** About how much memory keys and values take. */
+    public long bytes() {
+      return bytes.get();
+    }
+
+    private byte @Nullable [] put(Put put) {
+      return changed(put.key(), put.value(), map.put(put.key(), put.value()));
+    }
+
+    private byte @Nullable [] remove(String key) {
+      return changed(key, null, map.remove(key));
+    }
+
+    /** Returns the value before. */
+    private byte @Nullable [] changed(String key, byte @Nullable [] now, byte @Nullable [] before) {
+      bytes.addAndGet(taken(key, now) - taken(key, before));
+      return before;
+    }
+
+    private static long taken(String key, byte @Nullable [] value) {
+      return value == null ? 0 : BYTES_BESIDE + key.length() + value.length;
+    }
+
+    /** Shows changes while they happen. */
+    public NavigableMap<String, byte[]> entries() {
+      return map.asMap();
+    }
+  }
+
+  public View view() {
+    return view;
+  }
+
+  @Override
+  public byte[] apply(long index, byte[] bytes) {
+    View now = view;
+    KeyValueCommand command = KeyValueCommand.fromBytes(bytes);
+    KeyValueResult result;
+    if (command instanceof Put put) {
+      result = new KeyValueResult(now.put(put) != null, null);
+    } else if (command instanceof Delete delete) {
+      result = new KeyValueResult(now.remove(delete.key()) != null, null);
+    } else if (command instanceof Puts several) {
+      several.puts().forEach(now::put);
+      result = new KeyValueResult(true, null);
+    } else {
+      result = get((Get) command);
+    }
+    now.appliedIndex = index;
+    return result.toBytes();
+  }
+
+  private KeyValueResult get(Get get) {
+    byte[] value = view.map.get(get.key());
+    return new KeyValueResult(value != null, value);
+  }
+
+  /**
+   * @param query a {@link Get}
+   */
+  @Override
+  public byte[] query(byte[] query) {
+    if (KeyValueCommand.fromBytes(query) instanceof Get get) {
+      return get(get).toBytes();
+    }
+    throw new IllegalArgumentException("a read that would write");
+  }
+
+  @Override
+  public boolean appliesQuickly() {
+    return true;
+  }
+
+  @Override
+  public void writeSnapshot(OutputStream stream) throws IOException {
+    try (CapturedState captured = capture()) {
+      captured.writeTo(stream);
+    }
+  }
+
+  @Override
+  public CapturedState capture() {
+    return new Captured(view.appliedIndex, view.map.capture());
+  }
+
+  private record Captured(long appliedIndex, CapturableMap.View<String, byte[]> map)
+      implements CapturedState {
+
+    @Override
+    public void writeTo(OutputStream stream) throws IOException {
+      DataOutputStream out = new DataOutputStream(new BufferedOutputStream(stream, 1 << 16));
+      out.writeByte(SNAPSHOT_VERSION);
+      out.writeLong(appliedIndex);
+      out.writeInt(map.size());
+      for (Map.Entry<String, byte[]> entry : map) {
+        byte[] key = entry.getKey().getBytes(StandardCharsets.UTF_8);
+        out.writeShort(key.length);
+        out.write(key);
+        out.writeInt(entry.getValue().length);
+        out.write(entry.getValue());
+      }
+      out.flush();
+    }
+
+    @Override
+    public void close() {
+      map.close();
+    }
+  }
+
+  @Override
+  public void restore(InputStream stream) throws IOException {
+    DataInputStream in = new DataInputStream(new BufferedInputStream(stream, 1 << 16));
+    byte version = in.readByte();
+    if (version != SNAPSHOT_VERSION) {
+      throw new IOException(
+          "a key-value snapshot of version " + version + "; this one reads only 1");
+    }
+    View restored = new View();
+    restored.appliedIndex = in.readLong();
+    int count = in.readInt();
+    for (int i = 0; i < count; i++) {
+      byte[] key = read(in, in.readUnsignedShort(), KeyValueCommand.MAX_KEY_BYTES);
+      byte[] value = read(in, in.readInt(), KeyValueCommand.MAX_VALUE_BYTES);
+      restored.put(shared(new String(key, StandardCharsets.UTF_8), value));
+    }
+    if (in.read() >= 0) {
+      throw new IOException("bytes follow the end of a key-value snapshot");
+    }
+    view = restored;
+  }
+
+  /** Both states are in the heap until the new one is whole: what they share is there once. */
+  private Put shared(String key, byte[] value) {
+    byte[] present = view.map.get(key);
+    return new Put(key, present != null && Arrays.equals(present, value) ? present : value);
+  }
+
+  private static byte[] read(DataInputStream in, int length, int limit) throws IOException {
+    if (length < 0 || length > limit) {
+      throw new IOException("a key-value snapshot claims a field of " + length + " bytes");
+    }
+    byte[] bytes = new byte[length];
+    in.readFully(bytes);
+    return bytes;
+  }
+}

@@ -1,0 +1,320 @@
+package io.pekkoraft.server.members;
+
+import io.pekkoraft.api.MemberProgress;
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Shows and changes the members of one group, as they are named in JSON. */
+public final class Members {
+  private static final String ID = "id";
+  private static final String VOTES = "votes";
+  private static final String ADDRESS = "address";
+  private static final String INCARNATION = "incarnation";
+  private static final String MEMBERS = "members";
+  private static final String EXPECTED = "expected";
+  private static final int HEX = 16;
+
+  /** What of a member can be said in a request; the others are told for people. */
+  private static final Set<String> KNOWN =
+      Set.of(
+          ID,
+          VOTES,
+          ADDRESS,
+          INCARNATION,
+          Whereabouts.WITNESS,
+          "http",
+          "leads",
+          "leaves",
+          "reachedBy",
+          "answers",
+          "lacks",
+          "snapshotBytes");
+
+  private final Group group;
+  private final Whereabouts where;
+  private final Duration timeout;
+
+  /** A group, wherever the member is that is asked: as {@link RaftGroup} has it. */
+  public interface Group {
+    CompletionStage<RaftStatus> status();
+
+    CompletionStage<MembershipOutcome> changeMembers(
+        Configuration expected, Configuration wanted, Duration timeout);
+
+    CompletionStage<TransferOutcome> transferLeadership(@Nullable NodeId to, Duration timeout);
+
+    /** One that has a member in this process. */
+    static Group of(RaftGroup group) {
+      return new Group() {
+        @Override
+        public CompletionStage<RaftStatus> status() {
+          return group.status();
+        }
+
+        @Override
+        public CompletionStage<MembershipOutcome> changeMembers(
+            Configuration expected, Configuration wanted, Duration timeout) {
+          return group.changeMembers(expected, wanted, timeout);
+        }
+
+        @Override
+        public CompletionStage<TransferOutcome> transferLeadership(
+            @Nullable NodeId to, Duration timeout) {
+          return group.transferLeadership(to, timeout);
+        }
+      };
+    }
+  }
+
+  /**
+   * @param timeout of each request
+   */
+  public Members(Group group, Whereabouts where, Duration timeout) {
+    this.group = group;
+    this.where = where;
+    this.timeout = timeout;
+  }
+
+  // --- changing them
+
+  /**
+   * Makes one member a voter, {@code id: d}, or with {@code votes: false} a learner, also one that
+   * has yet to join; or gives the group all of {@code members}, if the present ones are those
+   * {@code expected}.
+   */
+  public CompletionStage<Reply> change(Map<String, ?> asked) {
+    return change(
+        present -> {
+          if (asked.containsKey(EXPECTED) && !isExpected(present, asked.get(EXPECTED))) {
+            throw new RefusedException(
+                "OtherMembers", "the members are others than expected: " + present.describe());
+          }
+          return wanted(present, asked);
+        });
+  }
+
+  public CompletionStage<Reply> remove(String id) {
+    return change(
+        present -> {
+          NodeId member = NodeId.of(id);
+          if (present.member(member) == null) {
+            throw new RefusedException("NotFound", "'" + id + "' is no member of the group");
+          }
+          return present.without(member);
+        });
+  }
+
+  private CompletionStage<Reply> change(UnaryOperator<Configuration> wanted) {
+    return group.status().thenCompose(status -> change(status, wanted));
+  }
+
+  private CompletionStage<Reply> change(RaftStatus status, UnaryOperator<Configuration> change) {
+    if (!isFormed(status)) {
+      return now(notFormed(status));
+    }
+    Configuration present = status.configuration().settled();
+    Configuration wanted;
+    try {
+      wanted = change.apply(present);
+    } catch (RefusedException refused) {
+      return now(Reply.refused(refused.outcome, String.valueOf(refused.getMessage())));
+    } catch (IllegalArgumentException wrong) {
+      return now(Reply.refused("Malformed", String.valueOf(wrong.getMessage())));
+    }
+    return group
+        .changeMembers(present, wanted, timeout)
+        .thenApply(
+            outcome ->
+                outcome instanceof MembershipOutcome.Changed changed
+                    ? Reply.done(
+                        changed.index(), Map.of(MEMBERS, list(changed.members(), null, List.of())))
+                    : Reply.of(outcome));
+  }
+
+  private static boolean isFormed(RaftStatus status) {
+    return status.group().incarnation() != 0;
+  }
+
+  private static Reply notFormed(RaftStatus status) {
+    return Reply.refused("NoGroup", status.reason());
+  }
+
+  private static final class RefusedException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+    private final String outcome;
+
+    RefusedException(String outcome, String message) {
+      super(message);
+      this.outcome = outcome;
+    }
+  }
+
+  private static Configuration wanted(Configuration present, Map<String, ?> asked) {
+    if (!asked.containsKey(MEMBERS)) {
+      Member member = member(present, asked);
+      return isVoter(asked)
+          ? present.withVoter(member)
+          : present.withLearner(member.onlyLearning(true));
+    }
+    if (!asked.keySet().equals(Set.of(MEMBERS, EXPECTED))) {
+      throw new IllegalArgumentException(
+          "a whole list is {\"expected\":[...],\"members\":[...]}: the present members, as GET"
+              + " /members has them, and the wanted ones");
+    }
+    return configuration(present, asked.get(MEMBERS));
+  }
+
+  private static Configuration configuration(Configuration present, @Nullable Object list) {
+    if (!(list instanceof List<?> entries)) {
+      throw new IllegalArgumentException("the members are a list");
+    }
+    List<Member> voters = new ArrayList<>();
+    List<Member> learners = new ArrayList<>();
+    for (Object entry : entries) {
+      Map<?, ?> asked = entry instanceof Map<?, ?> map ? map : Map.of(ID, entry);
+      Member member = member(present, asked);
+      boolean learnt = present.member(member.id()) != null && !present.isVoter(member.id());
+      if (isVoter(asked)) {
+        voters.add(member);
+      } else {
+        learners.add(learnt ? member : member.onlyLearning(true));
+      }
+    }
+    return new Configuration(voters, learners);
+  }
+
+  private static boolean isExpected(Configuration present, @Nullable Object list) {
+    try {
+      return present.isSameAs(configuration(present, list));
+    } catch (RefusedException another) {
+      return false;
+    }
+  }
+
+  private static boolean isVoter(Map<?, ?> asked) {
+    Object votes = asked.get(VOTES);
+    if (votes != null && !(votes instanceof Boolean)) {
+      throw new IllegalArgumentException("\"votes\" is true or false");
+    }
+    return !Boolean.FALSE.equals(votes);
+  }
+
+  /** A present member by its id alone; a new one by what its own status says of it. */
+  private static Member member(Configuration present, Map<?, ?> asked) {
+    if (!KNOWN.containsAll(asked.keySet()) || !(asked.get(ID) instanceof String id)) {
+      throw new IllegalArgumentException(
+          "a member is {\"id\":\"d\"}, with \"votes\":false if it is to be a learner, and for one"
+              + " that is new with \"address\" and \"incarnation\" as its own GET /status has"
+              + " them");
+    }
+    Member known = present.member(NodeId.of(id));
+    if (asked.get(INCARNATION) instanceof String incarnation
+        && asked.get(ADDRESS) instanceof String address) {
+      long number = Long.parseUnsignedLong(incarnation, HEX);
+      return known != null && known.incarnation() == number
+          ? known
+          : new Member(
+              NodeId.of(id), number, address, Boolean.TRUE.equals(asked.get(Whereabouts.WITNESS)));
+    }
+    if (!isVoter(asked)) {
+      return known == null ? Member.toLearn(NodeId.of(id)) : known;
+    }
+    if (known == null || !known.hasJoined()) {
+      throw new RefusedException(
+          "UnknownMember",
+          "'"
+              + id
+              + "' is no member, and this node does not know where it is. Start it with"
+              + " PEKKO_RAFT_JOIN=true: then it joins by itself. Or say its \"address\" and"
+              + " \"incarnation\", as its own GET /status has them");
+    }
+    return known;
+  }
+
+  // --- who leads
+
+  /** Hands the leadership over, to whoever is best prepared if {@code to} is empty. */
+  public CompletionStage<Reply> transfer(String to) {
+    NodeId target;
+    try {
+      target = to.isEmpty() ? null : NodeId.of(to);
+    } catch (IllegalArgumentException wrong) {
+      return now(Reply.refused("Malformed", String.valueOf(wrong.getMessage())));
+    }
+    return group
+        .transferLeadership(target, timeout)
+        .thenApply(
+            outcome ->
+                outcome instanceof TransferOutcome.Transferred done
+                    ? Reply.done(null, Map.of("leader", where.describe(done.leader())))
+                    : Reply.of(outcome));
+  }
+
+  // --- telling them
+
+  /** Who they are, which part each has, and how far each is if the member that is asked leads. */
+  public CompletionStage<Reply> show() {
+    return group
+        .status()
+        .thenApply(
+            status -> isFormed(status) ? Reply.done(null, members(status)) : notFormed(status));
+  }
+
+  private Map<String, @Nullable Object> members(RaftStatus status) {
+    Map<String, @Nullable Object> answer = new LinkedHashMap<>();
+    NodeId leader = status.leader();
+    answer.put("node", status.node().value());
+    answer.put("leader", leader == null ? null : where.describe(leader));
+    answer.put("term", status.term());
+    answer.put("commitIndex", status.commitIndex());
+    answer.put("changing", status.configuration().isJoint());
+    answer.put(MEMBERS, list(status.configuration(), leader, status.progress()));
+    answer.put("reason", status.reason());
+    answer.put("autopilot", status.autopilot());
+    return answer;
+  }
+
+  private List<Object> list(
+      Configuration members, @Nullable NodeId leader, List<MemberProgress> progress) {
+    List<Object> list = new ArrayList<>();
+    for (Member known : members.members()) {
+      Map<String, @Nullable Object> member = where.describe(known);
+      boolean leaves = members.isVoter(known.id()) && !members.isStayingVoter(known.id());
+      member.put(VOTES, members.isVoter(known.id()));
+      if (leaves) {
+        member.put("leaves", true);
+      }
+      if (leader != null) {
+        member.put("leads", known.id().equals(leader));
+      }
+      for (MemberProgress far : progress) {
+        if (far.member().equals(known.id())) {
+          member.put("answers", far.answers());
+          member.put("lacks", far.lacks());
+          member.put("snapshotBytes", far.snapshotBytes());
+        }
+      }
+      list.add(member);
+    }
+    return list;
+  }
+
+  private static CompletionStage<Reply> now(Reply reply) {
+    return CompletableFuture.completedFuture(reply);
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.pekkoraft.bootstrap.http;
-
-import org.jspecify.annotations.NullMarked;

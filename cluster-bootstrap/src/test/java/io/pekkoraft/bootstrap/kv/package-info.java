@@ -1,4 +1,0 @@
-@NullMarked
-package io.pekkoraft.bootstrap.kv;
-
-import org.jspecify.annotations.NullMarked;

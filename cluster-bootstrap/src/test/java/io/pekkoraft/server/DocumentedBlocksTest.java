@@ -1,0 +1,133 @@
+package io.pekkoraft.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** What the documentation quotes or points to is in the project. */
+class DocumentedBlocksTest {
+  private static final Path PROJECT = Path.of("..");
+  private static final Pattern LAYOUT =
+      Pattern.compile("(?<!:)//.*|(?s:/\\*.*?\\*/|<!--.*?-->)|\\s");
+
+  /** Sources and POMs, by their paths. */
+  private static final Map<String, String> FILES = new TreeMap<>();
+
+  @BeforeAll
+  static void read() throws IOException {
+    List<Path> files = new ArrayList<>(List.of(PROJECT.resolve("pom.xml")));
+    for (String module : List.of("persistence", "node", "testkit", "cluster-bootstrap")) {
+      files.add(PROJECT.resolve(module).resolve("pom.xml"));
+      try (Stream<Path> all = Files.walk(PROJECT.resolve(module).resolve("src"))) {
+        all.filter(file -> file.toString().matches(".*\\.(java|xml)")).forEach(files::add);
+      }
+    }
+    for (Path file : files) {
+      FILES.put(file.toString(), Files.readString(file));
+    }
+  }
+
+  @AfterAll
+  static void forget() {
+    FILES.clear();
+  }
+
+  private static Stream<String> files(String partOfPath) {
+    return FILES.entrySet().stream()
+        .filter(file -> file.getKey().contains(partOfPath))
+        .map(Map.Entry::getValue);
+  }
+
+  private static boolean isIn(String partOfPath, String text) {
+    return files(partOfPath).anyMatch(file -> file.contains(text));
+  }
+
+  private static String withoutLayout(String text) {
+    return LAYOUT.matcher(text).replaceAll("");
+  }
+
+  /** What the pattern finds on any page is, but for layout and comments, in one of those files. */
+  private static void assertQuoted(String pattern, String partOfPath) throws IOException {
+    List<String> sources = files(partOfPath).map(DocumentedBlocksTest::withoutLayout).toList();
+    assertThat(onAllPages(pattern))
+        .isNotEmpty()
+        .filteredOn(shown -> sources.stream().noneMatch(s -> s.contains(withoutLayout(shown))))
+        .as("shown, but in no file of %s", partOfPath)
+        .isEmpty();
+  }
+
+  private static List<String> onAllPages(String pattern) throws IOException {
+    return Page.all().stream().flatMap(page -> page.find(pattern).stream()).toList();
+  }
+
+  /** {@code DocumentedExamplesTest} compares the blocks that name their source. */
+  @Test
+  void java_is_compiled() throws IOException {
+    assertQuoted("(?s)(?<!-->\n)```java\n(.*?)```", "/example/");
+  }
+
+  @Test
+  void dependencies_are_those_of_projects_that_are_built() throws IOException {
+    assertQuoted("(?s)<dependency>.*?</dependency>", "/src/it/");
+  }
+
+  @Test
+  void the_header_of_a_backup_is_one_that_is_read() throws IOException {
+    assertQuoted("```\n(pekko-raft backup, [^`]*)```", "/BackupFileTest.java");
+  }
+
+  /** Maven is content with a profile, a test or a property that does not exist. */
+  @Test
+  void maven_commands_name_profiles_tests_and_properties_that_exist() throws IOException {
+    assertThat(onAllPages("[ `]-P(\\w+)"))
+        .isNotEmpty()
+        .allMatch(profile -> isIn("/pom.xml", "<id>" + profile + "</id>"));
+    assertThat(onAllPages("-D(raft\\.[\\w.-]*\\w)"))
+        .isNotEmpty()
+        .allMatch(property -> isIn(".java", '"' + property + '"'));
+    assertThat(onAllPages("-D(?:it\\.)?test='?(?!None)([\\w#]+)"))
+        .isNotEmpty()
+        .allMatch(DocumentedBlocksTest::isTest);
+  }
+
+  private static boolean isTest(String name) {
+    String[] parts = name.split("#", -1);
+    return isIn('/' + parts[0] + ".java", parts.length == 1 ? "" : ' ' + parts[1] + '(');
+  }
+
+  @Test
+  void links_lead_to_files_and_headings_that_exist() throws IOException {
+    List<Page> pages = new ArrayList<>(Page.all());
+    pages.add(Page.of("CHANGELOG.md"));
+    for (Page page : pages) {
+      for (String link : page.find("]\\((?!https?:)([^)]+)\\)")) {
+        String[] parts = link.split("#", -1);
+        String target =
+            parts[0].isEmpty()
+                ? page.name()
+                : Path.of(page.name()).resolveSibling(parts[0]).toString();
+        assertThat(PROJECT.resolve(target)).as("%s in %s", link, page).exists();
+        if (parts.length > 1) {
+          assertThat(anchors(Page.of(target))).as("%s in %s", link, page).contains(parts[1]);
+        }
+      }
+    }
+  }
+
+  private static Stream<String> anchors(Page page) {
+    return page.find("(?m)^#+ (.*)").stream()
+        .map(title -> title.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-'));
+  }
+}

@@ -1,0 +1,89 @@
+package io.pekkoraft.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.util.ByteString;
+
+/** What people type on the machine of a node, without a socket. */
+final class Curl {
+  private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
+
+  private final HttpApi api;
+  private final Materializer materializer;
+
+  Curl(ServedNode node, Materializer materializer) {
+    this.api = new HttpApi(node, materializer, 1000, Duration.ofSeconds(30), true);
+    this.materializer = materializer;
+  }
+
+  /** A line of the documentation; what stands behind {@code #} is in the answer. */
+  String type(String line) {
+    String[] parts = line.split(" +# ", 2);
+    HttpResponse response = ask(parts[0]).join();
+    String answer = response.status().intValue() + " " + begin(response);
+    if (parts.length > 1) {
+      assertThat(answer).as(line).contains(parts[1]);
+    } else {
+      assertThat(answer).as(line).startsWith("20");
+    }
+    return answer;
+  }
+
+  CompletableFuture<HttpResponse> ask(String line) {
+    List<String> words = new ArrayList<>();
+    Matcher matcher = WORD.matcher(line);
+    while (matcher.find()) {
+      words.add(matcher.group(1) == null ? matcher.group(2) : matcher.group(1));
+    }
+    String target = words.get(words.size() - 1).replaceFirst("http://127.0.0.1:808[123]", "");
+    HttpRequest request =
+        HttpRequest.create(target)
+            .addHeader(RawRequestURI.create(target))
+            .addAttribute(
+                AttributeKeys.remoteAddress,
+                RemoteAddress.create(InetAddress.getLoopbackAddress()));
+    int header = words.indexOf("-H");
+    int method = words.indexOf("-X");
+    int body = Math.max(words.indexOf("-d"), words.indexOf("--data-binary"));
+    if (header > 0) {
+      String[] named = words.get(header + 1).split(": ", 2);
+      request = request.addHeader(RawHeader.create(named[0], named[1]));
+    }
+    if (body > 0) {
+      request = request.withMethod(HttpMethods.POST).withEntity(words.get(body + 1));
+    }
+    if (method > 0) {
+      request = request.withMethod(HttpMethods.lookup(words.get(method + 1)).orElseThrow());
+    }
+    return api.handle(request).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS);
+  }
+
+  /** A watch has no end. */
+  String begin(HttpResponse response) {
+    return response
+        .entity()
+        .getDataBytes()
+        .take(1)
+        .runFold(ByteString.emptyByteString(), ByteString::concat, materializer)
+        .toCompletableFuture()
+        .orTimeout(60, TimeUnit.SECONDS)
+        .join()
+        .utf8String();
+  }
+}

@@ -1,0 +1,438 @@
+package io.pekkoraft.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.bootstrap.local.LoadFile;
+import io.pekkoraft.bootstrap.local.Loader;
+import io.pekkoraft.bootstrap.local.NodeClient;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.persistence.snapshot.BackupFile;
+import io.pekkoraft.persistence.snapshot.BackupHeader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
+import org.apache.pekko.stream.Materializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What arrives at the port, byte by byte, and what comes back. */
+class HttpServerTest {
+  private final OneNode node = new OneNode();
+  private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "http");
+  private int port;
+
+  @BeforeEach
+  void serve() {
+    port = serve(system, Duration.ofSeconds(30));
+  }
+
+  private int serve(ActorSystem<Void> by, Duration timeout) {
+    return serve(node, by, timeout);
+  }
+
+  private static int serve(OneNode served, ActorSystem<Void> by, Duration timeout) {
+    HttpApi api = new HttpApi(served, Materializer.matFromSystem(by), 1000, timeout, true);
+    return HttpServer.bind(by, api, HttpProtection.none(), "127.0.0.1", 0)
+        .toCompletableFuture()
+        .join()
+        .localAddress()
+        .getPort();
+  }
+
+  @AfterEach
+  void stop() {
+    system.terminate();
+    system.getWhenTerminated().toCompletableFuture().join();
+  }
+
+  @Test
+  void a_key_is_what_was_named_whatever_steps_it_looks_like() throws IOException {
+    assertThat(ask("PUT /kv/b", "the first")).startsWith("HTTP/1.1 204");
+    for (String path : List.of("a/../b", "a/%2E%2E/b", "..", ".", "%2e%2E/kv/b", "./b", "//b")) {
+      assertThat(ask("PUT /kv/" + path, path)).as(path).startsWith("HTTP/1.1 204");
+      assertThat(ask("GET /kv/" + path, "")).as(path).endsWith("\r\n\r\n" + path);
+    }
+    assertThat(ask("DELETE /kv/x/../b", "")).startsWith("HTTP/1.1 204");
+    assertThat(ask("GET /kv/b", "")).endsWith("the first");
+    assertThat(node.store.view().entries())
+        .containsOnlyKeys("b", "a/../b", "..", ".", "../kv/b", "./b", "//b");
+  }
+
+  @Test
+  void what_the_status_says_to_type_skips_the_command_that_stopped_applying() throws IOException {
+    node.stopped = new StoppedApplying(17, -2, "no code", "skip it");
+    String status = ask("GET /status", "");
+    assertThat(status).contains("\"cause\":\"no code\"", "curl -X POST 'http://127.0.0.1:");
+    String typed =
+        status.substring(status.indexOf("/skip?"), status.indexOf("'\"", status.indexOf("/skip?")));
+    assertThat(typed).isEqualTo("/skip?index=17&hash=fffffffffffffffe");
+    assertThat(ask("POST " + typed, "")).startsWith("HTTP/1.1 200").contains("\"skipped\":17");
+    assertThat(ask("POST /skip?index=17&hash=1", "")).startsWith("HTTP/1.1 409");
+    assertThat(ask("POST /skip?index=17", "")).startsWith("HTTP/1.1 400").contains("hash=HASH");
+    assertThat(ask("GET " + typed, "")).startsWith("HTTP/1.1 405");
+  }
+
+  @Test
+  void the_status_says_which_process_it_is() throws IOException {
+    assertThat(new NodeClient("127.0.0.1:" + port).status().orElseThrow().pid())
+        .isEqualTo(ProcessHandle.current().pid());
+  }
+
+  @Test
+  void only_the_machine_itself_may_have_a_command_skipped() throws IOException {
+    node.stopped = new StoppedApplying(17, 1, "no code", "skip it");
+    for (String from : List.of("10.0.0.9", "127.0.0.1")) {
+      HttpRequest request =
+          HttpRequest.POST("/skip?index=17&hash=1")
+              .addAttribute(
+                  AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getByName(from)));
+      int answer =
+          SkipRoute.handle(request, node, Duration.ofSeconds(30))
+              .toCompletableFuture()
+              .join()
+              .status()
+              .intValue();
+      assertThat(answer).as(from).isEqualTo(from.startsWith("127") ? 200 : 403);
+    }
+  }
+
+  @Test
+  void only_the_machine_itself_may_have_snapshots_and_backups() throws IOException {
+    for (String from : List.of("10.0.0.9", "127.0.0.1")) {
+      HttpRequest request =
+          HttpRequest.POST("/snapshot")
+              .addAttribute(
+                  AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getByName(from)));
+      HttpResponse answer =
+          BackupRoute.handle(request, "/snapshot", node).toCompletableFuture().join();
+      assertThat(answer.status().intValue()).as(from).isEqualTo(from.startsWith("127") ? 200 : 403);
+    }
+    assertThat(ask("POST /snapshot", "")).contains("{\"index\":0}");
+    assertThat(ask("GET /snapshot", "")).startsWith("HTTP/1.1 405");
+    assertThat(ask("POST /backup", "")).startsWith("HTTP/1.1 405");
+  }
+
+  @Test
+  void a_backup_that_is_fetched_is_a_file_only_if_it_is_whole(@TempDir Path directory)
+      throws IOException {
+    NodeClient client = new NodeClient("127.0.0.1:" + port);
+    Path file = directory.resolve("kv.backup");
+    assertThat(client.backup(file).orElseThrow().detail())
+        .isEqualTo("no snapshot: the disk is full");
+
+    byte[] state = new byte[200_000];
+    GroupIdentity group = new GroupIdentity("demo", "kv", 1);
+    String hash = HexFormat.of().formatHex(sha256(state));
+    BackupHeader header =
+        new BackupHeader(group, new LogPosition(1, 7), 1, Instant.EPOCH, state.length, hash);
+    byte[] whole = BackupFile.of(header, new ByteArrayInputStream(state)).readAllBytes();
+    node.backup = Arrays.copyOf(whole, whole.length - 1);
+    assertThatThrownBy(() -> client.backup(file)).hasMessageContaining("is cut off");
+    assertThat(file).doesNotExist();
+
+    node.backup = whole;
+    assertThat(client.backup(file).orElseThrow().body().get("index")).isEqualTo(7L);
+    assertThat(Files.readAllBytes(file)).isEqualTo(whole);
+  }
+
+  private static byte[] sha256(byte[] bytes) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(bytes);
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void text_is_kept_and_shown_as_it_was_typed() throws IOException {
+    ask("PUT /kv/two%20words%2B1", "v");
+    ask("PUT /kv/50%25", "v");
+    ask("PUT /kv/Gr%C3%B6%C3%9Fe", "v");
+    ask("PUT /kv/%F0%9F%99%82", "v");
+    ask("PUT /kv/%EF%BF%BD", "v");
+    ask("PUT /kv/line%0Abreak%09tab%00", "v");
+    ask("PUT http://here/kv/whole%20address", "v");
+    assertThat(node.store.view().entries())
+        .containsOnlyKeys(
+            "two words+1", "50%", "Größe", "🙂", "\uFFFD", "line\nbreak\ttab\0", "whole address");
+    assertThat(ask("GET /kv-local", ""))
+        .contains("two words%2B1\tdg==\n", "50%25\t", "Größe\t", "🙂\t", "line%0Abreak%09tab%00\t");
+  }
+
+  @Test
+  void a_letter_that_cannot_be_taken_as_it_is_is_refused_with_its_code() throws IOException {
+    assertThat(ask("PUT /kv/a|{b}", "v")).startsWith("HTTP/1.1 204");
+    assertThat(node.store.view().entries()).containsOnlyKeys("a|{b}");
+    assertThat(ask("PUT /kv/für", "v")).startsWith("HTTP/1.1 400").contains("%C3%BC for ü");
+  }
+
+  @Test
+  void a_question_mark_does_not_cut_a_key_off() throws IOException {
+    assertThat(ask("PUT /kv/why?", "v")).startsWith("HTTP/1.1 400").contains("%3F");
+    assertThat(ask("PUT /kv/why%3F", "v")).startsWith("HTTP/1.1 204");
+    assertThat(ask("GET /status?now", "")).startsWith("HTTP/1.1 200");
+    assertThat(node.store.view().entries()).containsOnlyKeys("why?");
+  }
+
+  @Test
+  void what_the_server_refuses_by_itself_is_a_problem_too() throws IOException {
+    assertRefused(ask("PUT /kv/%zz", "v"), 400);
+    assertRefused(ask("PUT /kv/" + "k".repeat(10_000), "v"), 414);
+    assertRefused(ask("GET /kv/k HTTP/1.1\r\nX: " + "x".repeat(10_000), ""), 431);
+    assertRefused(ask("JUMP /kv/k", ""), 501);
+  }
+
+  @Test
+  void a_body_of_any_size_that_is_too_large_is_refused_with_the_limit_and_its_key()
+      throws IOException {
+    for (int bytes : List.of(1001, 9 << 20, 20 << 20)) {
+      String answer = ask("PUT /kv/k", "v".repeat(bytes));
+      assertRefused(answer, 413);
+      assertThat(answer).contains("at most 1000 bytes", "pekko-raft.node.max-value-bytes");
+    }
+    assertThat(ask("PUT /kv/k HTTP/1.1\r\nExpect: 100-continue", "v".repeat(1001)))
+        .startsWith("HTTP/1.1 413");
+  }
+
+  private static void assertRefused(String answer, int status) {
+    assertThat(answer)
+        .startsWith("HTTP/1.1 " + status)
+        .contains("application/problem+json", "\"done\":\"no\"");
+  }
+
+  @Test
+  void head_is_answered_as_get_without_a_body() throws IOException {
+    ask("PUT /kv/k", "value");
+    for (String path :
+        List.of("/kv/k", "/kv-local/k", "/kv-local", "/status", "/ready", "/alive")) {
+      assertThat(ask("HEAD " + path, "")).startsWith("HTTP/1.1 200").endsWith("\r\n\r\n");
+    }
+    assertThat(ask("HEAD /kv/none", "")).startsWith("HTTP/1.1 404").endsWith("\r\n\r\n");
+  }
+
+  @Test
+  void a_probe_says_by_its_status_code_whether_the_node_serves() throws IOException {
+    assertThat(ask("GET /ready", "")).startsWith("HTTP/1.1 200");
+    node.leader = null;
+    assertThat(ask("GET /ready", "")).startsWith("HTTP/1.1 503").contains("NotReady");
+    assertThat(ask("GET /alive", "")).startsWith("HTTP/1.1 200");
+    node.role = RaftStatus.Role.FAILED;
+    assertThat(ask("GET /ready", "")).startsWith("HTTP/1.1 503");
+    assertThat(ask("GET /alive", "")).startsWith("HTTP/1.1 503").contains("quoted");
+    assertThat(ask("GET /status", "")).startsWith("HTTP/1.1 200");
+    node.formed = false;
+    assertThat(ask("GET /ready", "")).startsWith("HTTP/1.1 503").contains("waiting for b");
+    assertThat(ask("GET /alive", "")).startsWith("HTTP/1.1 200");
+  }
+
+  @Test
+  void a_write_that_waits_while_the_node_stops_is_of_unknown_outcome() {
+    node.silent = true;
+    CompletableFuture<String> put = CompletableFuture.supplyAsync(() -> asked("PUT /kv/k", "v"));
+    while (node.offered.isZero()) {
+      LockSupport.parkNanos(1_000_000); // until it has been proposed
+    }
+    CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
+    assertThat(put.join())
+        .startsWith("HTTP/1.1 504")
+        .contains("this node stops", "\"done\":\"unknown\"");
+  }
+
+  @Test
+  void a_file_is_loaded_without_byte_order_mark_and_blank_lines_and_blanks_of_keys_are_told(
+      @TempDir Path data) throws Exception {
+    Path file = Files.writeString(data.resolve("keys.txt"), "\uFEFFfirst\r\nsecond \r\n  \r\n");
+    Files.writeString(
+        data.resolve("cluster.conf"),
+        "pekko-raft.node.members = [{ id = a, host = \"127.0.0.1\", port = 1, http-port = %d }]"
+            .formatted(port));
+    Process load =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                LoadFile.class.getName(),
+                "--data",
+                data.toString(),
+                "--file",
+                file.toString())
+            .redirectErrorStream(true)
+            .start();
+    String said = new String(load.getInputStream().readAllBytes(), UTF_8);
+    assertThat(load.waitFor()).as(said).isZero();
+    assertThat(said).contains("1 lines are skipped: empty", "1 keys begin or end with a blank");
+    assertThat(node.store.view().entries()).containsOnlyKeys("first", "second ");
+  }
+
+  /** One whose connection finds no room in the queue is not refused: it tries again for seconds. */
+  @Test
+  void all_clients_of_a_node_that_died_can_come_to_another_one_at_once() throws IOException {
+    List<Socket> clients = new ArrayList<>();
+    ActorSystem<Void> other = withLimit(1024);
+    try {
+      assertThat(connect(clients, serve(other, Duration.ofSeconds(30)), 1000)).hasSize(1000);
+    } finally {
+      end(other, clients);
+    }
+  }
+
+  @Test
+  void beyond_the_limit_of_connections_each_is_refused_at_once_and_probes_are_answered()
+      throws IOException {
+    List<Socket> clients = new ArrayList<>();
+    ActorSystem<Void> small = withLimit(2);
+    try {
+      port = serve(small, Duration.ofMinutes(1));
+      connect(clients, port, 2 + Connections.ANSWERED_BEYOND + 20);
+      List<String> answers = new ArrayList<>();
+      for (Socket client : clients.subList(2, clients.size())) {
+        answers.add(answered(client, "PUT /kv/k", "v"));
+      }
+      for (String probe : List.of("/alive", "/ready", "/status")) {
+        assertThat(ask("GET " + probe, "")).startsWith("HTTP/1.1 200");
+      }
+      answers.add(answered(clients.get(0), "PUT /kv/k", "v"));
+      answers.add(answered(clients.get(1), "PUT /kv/k", "v"));
+      assertThat(answers).filteredOn(answer -> answer.startsWith("HTTP/1.1 204")).hasSize(2);
+      assertThat(answers)
+          .filteredOn(answer -> !answer.startsWith("HTTP/1.1 204"))
+          .allMatch(answer -> answer.isEmpty() || answer.contains("\r\nRetry-After: "))
+          .anyMatch(answer -> answer.startsWith("HTTP/1.1 503"));
+    } finally {
+      end(small, clients);
+    }
+  }
+
+  private static ActorSystem<Void> withLimit(int connections) {
+    return ActorSystem.create(
+        Behaviors.empty(),
+        "other",
+        ConfigFactory.parseString("pekko.http.server.max-connections = " + connections)
+            .withFallback(
+                ConfigFactory.parseResources("pekko-raft-node.conf").withOnlyPath("pekko.http"))
+            .withFallback(ConfigFactory.load()));
+  }
+
+  private static List<Socket> connect(List<Socket> clients, int port, int count)
+      throws IOException {
+    for (int i = 0; i < count; i++) {
+      Socket client = new Socket();
+      clients.add(client);
+      client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 10_000);
+    }
+    return clients;
+  }
+
+  private static void end(ActorSystem<Void> system, List<Socket> clients) throws IOException {
+    for (Socket client : clients) {
+      client.close();
+    }
+    system.terminate();
+    system.getWhenTerminated().toCompletableFuture().join();
+  }
+
+  @Test
+  void a_load_asks_another_node_when_one_is_too_busy_to_read_what_it_is_sent() throws Exception {
+    NodeClient tooBusy = new NodeClient("127.0.0.1:" + serve(system, Duration.ofNanos(1)));
+    assertThat(tooBusy.put("k", new byte[1]).join().statusCode()).isEqualTo(408);
+    Loader loader = new Loader(List.of(tooBusy, new NodeClient("127.0.0.1:" + port)), 1);
+    loader.load(Map.of("k", new byte[1]));
+    assertThat(loader.acknowledged()).isEqualTo(1);
+    assertThat(node.store.view().entries()).containsOnlyKeys("k");
+  }
+
+  @Test
+  void a_load_gives_each_node_its_share_and_little_to_one_that_refuses() throws Exception {
+    OneNode other = new OneNode();
+    int otherPort = serve(other, system, Duration.ofSeconds(30));
+    Loader loader =
+        new Loader(
+            List.of(new NodeClient("127.0.0.1:" + port), new NodeClient("127.0.0.1:" + otherPort)),
+            1);
+    loader.load(Map.of("1", new byte[0], "2", new byte[0], "3", new byte[0], "4", new byte[0]));
+    assertThat(node.index).isEqualTo(2);
+    assertThat(other.index).isEqualTo(2);
+
+    other.refusal = new Outcome.NoLeader("it looks for one");
+    loader.load(Map.of("5", new byte[0], "6", new byte[0]));
+    assertThat(node.index).isEqualTo(4);
+    assertThat(loader.retries()).isPositive();
+  }
+
+  /** Each value takes a command for itself, and the second one is refused. */
+  @Test
+  void a_load_sends_again_only_what_is_not_written() throws Exception {
+    Outcome refused = new Outcome.Overloaded(Duration.ofMillis(50));
+    node.refusals.addAll(List.of(Optional.empty(), Optional.of(refused)));
+    Loader loader = new Loader(List.of(new NodeClient("127.0.0.1:" + port)), 16);
+    loader.load(Map.of("a", new byte[900], "b", new byte[900]));
+    assertThat(loader.acknowledged()).isEqualTo(2);
+    assertThat(loader.retries()).isEqualTo(1);
+    assertThat(loader.lastIndex()).isEqualTo(2);
+    assertThat(node.store.view().entries()).containsOnlyKeys("a", "b");
+  }
+
+  private String asked(String line, String body) {
+    try {
+      return ask(line, body);
+    } catch (IOException e) {
+      return e.toString();
+    }
+  }
+
+  /** Sends a request as it stands, which no client library would, and reads all of the answer. */
+  private String ask(String line, String body) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return ask(socket, line, body);
+    }
+  }
+
+  private static String ask(Socket socket, String line, String body) throws IOException {
+    String first = line.contains(" HTTP/") ? line : line + " HTTP/1.1";
+    String head = first + "\r\nHost: here\r\nConnection: close\r\nContent-Length: ";
+    byte[] bytes = body.getBytes(UTF_8);
+    socket.getOutputStream().write((head + bytes.length + "\r\n\r\n" + body).getBytes(UTF_8));
+    return new String(socket.getInputStream().readAllBytes(), UTF_8);
+  }
+
+  /** Nothing if the connection is closed without an answer. */
+  private static String answered(Socket client, String line, String body) {
+    try {
+      return ask(client, line, body);
+    } catch (IOException closed) {
+      return "";
+    }
+  }
+}

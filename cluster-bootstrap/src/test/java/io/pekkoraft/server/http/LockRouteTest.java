@@ -1,0 +1,138 @@
+package io.pekkoraft.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.Materializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Locks over HTTP, when requests give up, are repeated or arrive late. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class LockRouteTest {
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final Materializer materializer = Materializer.matFromSystem(kit.system());
+  private OneNode node = new OneNode();
+  private Curl curl = new Curl(node, materializer);
+
+  @BeforeEach
+  void begin() {
+    node = new OneNode();
+    curl = new Curl(node, materializer);
+  }
+
+  @AfterAll
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  private String acquire(String owner) {
+    return curl.type("curl -X POST '/locks/l?ttl=60s&owner=" + owner + "'")
+        .replaceFirst("(?s).*\"token\":([0-9]+).*", "$1");
+  }
+
+  /** A withdrawal could arrive late, when another request of the same owner has the lock. */
+  @Test
+  void a_wait_ends_by_log_time_and_proposes_nothing_when_it_does() {
+    acquire("ann");
+    CompletableFuture<HttpResponse> bob =
+        curl.ask("curl -X POST '/locks/l?owner=bob&ttl=60s&wait=1ms'");
+    curl.type("curl /locks/l  # \"waiting\":1");
+    node.elapse(Duration.ofMillis(1));
+    assertThat(curl.begin(bob.join())).contains("\"outcome\":\"Held\"", "ann");
+    assertThat(node.index).as("two requests and the passing of time").isEqualTo(3);
+    curl.type("curl /locks/l  # \"waiting\":0");
+  }
+
+  @Test
+  void a_request_that_gives_up_leaves_the_place_of_another_request_alone() {
+    acquire("ann");
+    CompletableFuture<HttpResponse> patient =
+        curl.ask("curl -X POST '/locks/l?owner=bob&ttl=60s&wait=20s'");
+    curl.type("curl /locks/l  # \"waiting\":1");
+    curl.type("curl -X POST '/locks/l?owner=bob&ttl=60s'  # \"outcome\":\"Held\"");
+    curl.type("curl /locks/l  # \"waiting\":1");
+    curl.type("curl -X DELETE '/locks/l?owner=ann'");
+    assertThat(curl.begin(patient.join())).contains("\"token\":");
+  }
+
+  @Test
+  void a_waiter_whose_node_cannot_follow_the_queue_is_not_told_that_nothing_was_done() {
+    acquire("ann");
+    CompletableFuture<HttpResponse> bob =
+        curl.ask("curl -X POST '/locks/l?owner=bob&ttl=60s&wait=20s'");
+    curl.type("curl /locks/l  # \"waiting\":1");
+    OneNode failing = node;
+    synchronized (failing) {
+      node.refusal = new Outcome.MemberFailed("the disk has failed");
+      node.elapse(Duration.ofSeconds(20));
+    }
+    assertThat(curl.begin(bob.join())).contains("\"outcome\":\"Indeterminate\"");
+  }
+
+  /** The client counts the time to live from its retry, so the retry has to renew the lock. */
+  @Test
+  void a_retry_with_the_same_idempotency_key_gets_the_same_token_and_renews_the_lock() {
+    String request = "curl -H 'Idempotency-Key: k' -X POST '/locks/l?owner=ann&ttl=60s'";
+    String first = curl.type(request);
+    node.elapse(Duration.ofSeconds(40));
+    awaitNextMillisecond();
+    assertThat(curl.type(request)).isEqualTo(first);
+    node.elapse(Duration.ofSeconds(40));
+    curl.type("curl /locks/l  # \"owner\":\"ann\"");
+
+    curl.type("curl -X DELETE '/locks/l?owner=ann'");
+    curl.type(request + "  # \"outcome\":\"Rejected\"");
+    curl.type("curl /locks/l  # \"owners\":[]");
+  }
+
+  @Test
+  void a_retry_with_the_same_idempotency_key_goes_on_waiting_in_the_queue() {
+    acquire("ann");
+    String request = "curl -H 'Idempotency-Key: k' -X POST '/locks/l?owner=bob&ttl=60s&wait=20s'";
+    CompletableFuture<HttpResponse> first = curl.ask(request);
+    curl.type("curl /locks/l  # \"waiting\":1");
+    awaitNextMillisecond();
+    CompletableFuture<HttpResponse> retry = curl.ask(request);
+    curl.type("curl -X DELETE '/locks/l?owner=ann'");
+    assertThat(curl.begin(retry.join())).contains("\"token\":").isEqualTo(curl.begin(first.join()));
+  }
+
+  /** From then on the same request becomes a command with another time of day. */
+  private static void awaitNextMillisecond() {
+    long now = System.currentTimeMillis();
+    while (System.currentTimeMillis() == now) {
+      Thread.onSpinWait();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void a_late_release_with_a_token_does_not_free_the_next_grant_of_its_owner(int version) {
+    node.state.useVersion(version);
+    String release = "curl -X DELETE '/locks/l?owner=ann&token=" + acquire("ann") + "'";
+    curl.type(release + "  # 204");
+    String second = acquire("ann");
+    curl.type(release + "  # \"outcome\":\"NotMet\"");
+    curl.type("curl -X DELETE '/locks/l?owner=bob&token=" + second + "'  # 412");
+    curl.type("curl /locks/l  # \"token\":" + second);
+    curl.type("curl -X DELETE '/locks/l?owner=ann&token=0'  # 400");
+    curl.type("curl -X DELETE '/locks/l?owner=ann&token='  # 400");
+    curl.type("curl -X DELETE '/locks/l?owner=ann&token=" + Long.MAX_VALUE + "'  # 400");
+  }
+
+  @Test
+  void the_node_has_version_2_in_which_another_number_of_permits_is_refused() {
+    node.state.useVersion(node.state.newestVersion());
+    acquire("ann");
+    curl.type("curl -X POST '/locks/l?owner=bob&ttl=60s&permits=3'  # is held with permits=1");
+  }
+}

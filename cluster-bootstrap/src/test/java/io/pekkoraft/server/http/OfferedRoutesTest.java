@@ -1,0 +1,66 @@
+package io.pekkoraft.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.Materializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The HTTP requests of a release keep their answers. Each line of its {@code requests.txt} has a
+ * request and, after {@code #}, the status, headers and JSON fields that the release answered with.
+ * Answers may gain headers and fields.
+ */
+class OfferedRoutesTest {
+  private static final Path REQUESTS = Path.of("src/test/compatibility/f2333219/requests.txt");
+  private static final Pattern FIELD = Pattern.compile("\"outcome\":\"\\w+\"|\"\\w+\":");
+
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final OneNode node = new OneNode();
+  private final Curl curl = new Curl(node, Materializer.matFromSystem(kit.system()));
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  @Test
+  void each_request_gets_the_status_headers_and_fields_that_the_release_gave() throws IOException {
+    List<Member> members =
+        Stream.of("a", "b", "c", "d")
+            .map(id -> new Member(NodeId.of(id), 1, "pekko://s@h"))
+            .toList();
+    node.members = new Configuration(members.subList(0, 3), members.subList(3, 4));
+    node.backup = new byte[] {1};
+    List<String> lines = Files.readAllLines(REQUESTS);
+    assertThat(lines).hasSizeGreaterThan(40);
+    for (String line : lines) {
+      String[] parts = line.split(" +# ", 2);
+      node.stopped =
+          line.contains("/skip") ? new StoppedApplying(17, 0x89abcdef01234567L, "a", "b") : null;
+      assertThat(shape(curl.ask(parts[0]).join())).as(line).contains(parts[1].split(" ", -1));
+    }
+  }
+
+  private Set<String> shape(HttpResponse response) {
+    Set<String> shape = new LinkedHashSet<>();
+    shape.add(Integer.toString(response.status().intValue()));
+    response.getHeaders().forEach(header -> shape.add(header.name()));
+    FIELD.matcher(curl.begin(response)).results().forEach(field -> shape.add(field.group()));
+    return shape;
+  }
+}

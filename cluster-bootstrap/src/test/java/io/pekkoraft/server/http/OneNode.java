@@ -1,0 +1,281 @@
+package io.pekkoraft.server.http;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.MemberProgress;
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.cluster.formation.Identity;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.server.kv.KeyValueStore;
+import io.pekkoraft.server.kv.NodeState;
+import io.pekkoraft.structures.Structures;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+
+/** A group of one that commits at once, or refuses as it is told. */
+final class OneNode implements ServedNode, RaftGroup {
+  final NodeState state = new NodeState();
+  final KeyValueStore store = state.store();
+  long index;
+  boolean formed = true;
+  volatile boolean silent;
+  volatile @Nullable ReadConsistency asked;
+  volatile @Nullable NodeId leader = NodeId.of("b");
+  volatile String leaderHttp = "127.0.0.1:8082";
+  volatile RaftStatus.Role role = RaftStatus.Role.FOLLOWER;
+  @Nullable Outcome refusal;
+  volatile long epoch = 1;
+
+  /** If it is set, the answer to every read that is not local. */
+  volatile @Nullable Outcome cutOff;
+
+  /** What becomes of the next proposals; empty for those that are committed. */
+  final Queue<Optional<Outcome>> refusals = new ArrayDeque<>();
+
+  private final Map<String, Once> once = new HashMap<>();
+  volatile @Nullable StoppedApplying stopped;
+  volatile Duration offered = Duration.ZERO;
+  volatile Configuration members =
+      new Configuration(List.of(new Member(NodeId.of("a"), 1, "pekko://s@h:1")));
+  List<MemberProgress> progress = List.of();
+  boolean removed;
+  volatile @Nullable Duration age = Duration.ZERO;
+  volatile @Nullable MembershipOutcome refusedMembers;
+  volatile byte[] backup = {};
+  private Duration logTime = Duration.ZERO;
+
+  @Override
+  public synchronized CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    offered = timeout;
+    if (silent) {
+      return new CompletableFuture<>();
+    }
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(refusal);
+    }
+    Optional<Outcome> next = refusals.isEmpty() ? Optional.empty() : refusals.remove();
+    if (next.isPresent()) {
+      return CompletableFuture.completedFuture(next.get());
+    }
+    index++;
+    return CompletableFuture.completedFuture(
+        new Outcome.Committed(index, state.apply(new Now(index, logTime), command)));
+  }
+
+  @Override
+  public synchronized CompletionStage<ReadOutcome> read(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    offered = timeout;
+    asked = consistency;
+    Outcome alone = cutOff;
+    if (alone != null && !(consistency instanceof ReadConsistency.Local)) {
+      return CompletableFuture.completedFuture(new ReadOutcome.Refused(alone));
+    }
+    if (silent) {
+      return new CompletableFuture<>();
+    }
+    return CompletableFuture.completedFuture(
+        refusal != null
+            ? new ReadOutcome.Refused(refusal)
+            : new ReadOutcome.Answered(index, state.query(query)));
+  }
+
+  /** Lets log time go on, with an entry that says so. */
+  synchronized void elapse(Duration more) {
+    logTime = logTime.plus(more);
+    index++;
+    state.timer(new Now(index, logTime), "pekko-raft.structures");
+  }
+
+  /** No session ends. */
+  private record Now(long index, Duration time) implements CommandContext {
+    @Override
+    public int version() {
+      return 1;
+    }
+
+    @Override
+    public long term() {
+      return 1;
+    }
+
+    @Override
+    public long session() {
+      return 0;
+    }
+
+    @Override
+    public void startTimer(String name, Duration after) {}
+
+    @Override
+    public void cancelTimer(String name) {}
+
+    @Override
+    public void effect(byte[] content) {}
+  }
+
+  @Override
+  public CompletionStage<Outcome> proposeInTerm(long term, byte[] command, Duration timeout) {
+    return propose(command, timeout);
+  }
+
+  /** Remembers keys for good. */
+  @Override
+  public CompletionStage<Outcome> proposeOnce(
+      String key, Duration remembered, byte[] command, Duration timeout) {
+    return once.computeIfAbsent(key, first -> new Once(command, propose(command, timeout)))
+        .answerTo(command);
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // compared by its content
+  private record Once(byte[] command, CompletionStage<Outcome> answer) {
+    CompletionStage<Outcome> answerTo(byte[] other) {
+      return Arrays.equals(command, other)
+          ? answer
+          : CompletableFuture.completedFuture(new Outcome.Rejected("another command"));
+    }
+  }
+
+  /** Skips what it says it has stopped at, and nothing else. */
+  @Override
+  public CompletionStage<Outcome> skip(long entry, long chainHash, Duration timeout) {
+    StoppedApplying at = stopped;
+    return CompletableFuture.completedFuture(
+        at != null && at.index() == entry && at.chainHash() == chainHash
+            ? new Outcome.Committed(entry + 1, new byte[0])
+            : new Outcome.Rejected("another chain hash"));
+  }
+
+  @Override
+  public CompletionStage<Long> snapshot(Duration timeout) {
+    return CompletableFuture.completedFuture(index);
+  }
+
+  @Override
+  public CompletionStage<InputStream> backup(Duration timeout) {
+    return backup.length == 0
+        ? CompletableFuture.failedFuture(new IOException("no snapshot: the disk is full"))
+        : CompletableFuture.completedFuture(new ByteArrayInputStream(backup));
+  }
+
+  @Override
+  public @Nullable Leadership leadership() {
+    return null;
+  }
+
+  @Override
+  public CompletionStage<TransferOutcome> transferLeadership(
+      @Nullable NodeId to, Duration timeout) {
+    return CompletableFuture.completedFuture(
+        to == null ? new TransferOutcome.NotLeader(null) : new TransferOutcome.Transferred(to, 4));
+  }
+
+  @Override
+  public CompletionStage<MembershipOutcome> changeMembers(
+      Configuration expected, Configuration wanted, Duration timeout) {
+    MembershipOutcome refused = refusedMembers;
+    if (refused != null) {
+      return CompletableFuture.completedFuture(refused);
+    }
+    members = wanted;
+    return CompletableFuture.completedFuture(new MembershipOutcome.Changed(7, wanted));
+  }
+
+  @Override
+  public CompletionStage<Done> stop(Duration timeout) {
+    return CompletableFuture.completedFuture(Done.done());
+  }
+
+  @Override
+  public CompletionStage<RaftStatus> status() {
+    return CompletableFuture.completedFuture(
+        new RaftStatus(
+            new GroupIdentity("demo", "kv", 1),
+            NodeId.of("a"),
+            role,
+            3,
+            leader,
+            index,
+            index,
+            index,
+            index,
+            1,
+            0,
+            members,
+            "a \"quoted\" reason",
+            stopped,
+            progress,
+            "c is gone",
+            removed,
+            age,
+            1));
+  }
+
+  @Override
+  public long epoch() {
+    return epoch;
+  }
+
+  @Override
+  public Identity identity() {
+    return new Identity("demo", "kv", NodeId.of("a"), 1);
+  }
+
+  @Override
+  public @Nullable RaftGroup group() {
+    return formed ? this : null;
+  }
+
+  @Override
+  public String whyNotStarted() {
+    return "waiting for b";
+  }
+
+  @Override
+  public KeyValueStore store() {
+    return store;
+  }
+
+  @Override
+  public Structures structures() {
+    return state.structures();
+  }
+
+  @Override
+  public String metrics() {
+    return "index " + index + "\n";
+  }
+
+  @Override
+  public @Nullable String httpAddress(NodeId member) {
+    return member.equals(NodeId.of("b")) ? leaderHttp : null;
+  }
+
+  @Override
+  public String transport(String address) {
+    return "a connection";
+  }
+}

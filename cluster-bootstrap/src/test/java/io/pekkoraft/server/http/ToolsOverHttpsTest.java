@@ -1,0 +1,220 @@
+package io.pekkoraft.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.bootstrap.local.LoadFile;
+import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cluster.Certificates;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.Materializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code bin/raft} and {@code bin/load} at a node whose certificate names 127.0.0.1. */
+@Tag("slow")
+class ToolsOverHttpsTest {
+  private static final String AUTHORITIES = "PEKKO_RAFT_TOOL_AUTHORITIES";
+  private static final String CERTIFICATE = "PEKKO_RAFT_TOOL_CERTIFICATE";
+  private static final String KEY = "PEKKO_RAFT_TOOL_KEY";
+  private static final String SNAPSHOT = "has a snapshot up to entry";
+  private static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "https");
+
+  @TempDir static Path directory;
+
+  private final OneNode node = new OneNode();
+  private final Map<String, String> variables =
+      new HashMap<>(Map.of(AUTHORITIES, file("node.crt")));
+
+  @BeforeAll
+  static void makeKeys() throws Exception {
+    for (String name : List.of("node", "worker")) {
+      Certificates certificates = new Certificates(Files.createDirectory(directory.resolve(name)));
+      certificates.create("key", name.equals("node") ? "IP:127.0.0.1" : "DNS:worker.invalid");
+      KeyStore keys = certificates.keys("key");
+      Files.writeString(directory.resolve(name + ".crt"), HttpProtectionTest.certificate(keys));
+      Files.writeString(directory.resolve(name + ".key"), HttpProtectionTest.key(keys));
+    }
+    Files.writeString(directory.resolve("token"), "sesame");
+  }
+
+  @AfterAll
+  static void stop() {
+    SYSTEM.terminate();
+    SYSTEM.getWhenTerminated().toCompletableFuture().join();
+  }
+
+  private static String file(String name) {
+    return directory.resolve(name).toString();
+  }
+
+  private int serve(HttpProtection protection) {
+    node.leader = NodeId.of("a"); // no other one is asked
+    return serve(node, protection);
+  }
+
+  private static int serve(OneNode served, HttpProtection protection) {
+    HttpApi api =
+        new HttpApi(served, Materializer.matFromSystem(SYSTEM), 1000, Duration.ofSeconds(20), true);
+    return HttpServer.bind(SYSTEM, api, protection, "127.0.0.1", 0)
+        .toCompletableFuture()
+        .join()
+        .localAddress()
+        .getPort();
+  }
+
+  private int serve(String certificate) {
+    return serve(protection(certificate));
+  }
+
+  /** With that certificate; it knows the token and the worker. */
+  private static HttpProtection protection(String certificate) {
+    return HttpProtection.of(
+        directory.resolve("token"),
+        directory.resolve(certificate + ".crt"),
+        directory.resolve(certificate + ".key"),
+        directory.resolve("worker.crt"));
+  }
+
+  private String raft(int code, String... arguments) {
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    int ended = RaftTool.run(variables, said, arguments);
+    assertThat(ended).as(said.toString(UTF_8)).isEqualTo(code);
+    return said.toString(UTF_8);
+  }
+
+  @Test
+  void all_may_look_and_who_shows_the_token_or_a_certificate_may_administer() {
+    String url = "https://127.0.0.1:" + serve("node");
+    assertThat(raft(0, "status", "--node", url + "/")).contains("a  follower  term 3");
+    assertThat(raft(1, "snapshot", "--node", url)).contains("its token");
+
+    variables.put("PEKKO_RAFT_HTTP_TOKEN_FILE", file("token"));
+    assertThat(raft(0, "snapshot", "--node", url)).contains(SNAPSHOT);
+
+    variables.remove("PEKKO_RAFT_HTTP_TOKEN_FILE");
+    variables.putAll(Map.of(CERTIFICATE, file("worker.crt"), KEY, file("worker.key")));
+    assertThat(raft(0, "snapshot", "--node", url)).contains(SNAPSHOT);
+  }
+
+  @Test
+  void the_leader_is_asked_over_https_too() {
+    OneNode follower = new OneNode();
+    follower.leaderHttp = "127.0.0.1:" + serve("node");
+    node.members = node.members.withLearner(new Member(NodeId.of("new"), 1, "pekko://s@h:2"));
+    String url = "https://127.0.0.1:" + serve(follower, protection("node"));
+    assertThat(raft(0, "members", "--node", url)).containsPattern("new +learns");
+  }
+
+  @Test
+  void every_command_says_what_to_do_about_a_certificate_that_is_not_trusted() {
+    String url = "https://127.0.0.1:" + serve("node");
+    variables.put(AUTHORITIES, file("worker.crt"));
+    for (String command :
+        List.of("status", "members", "why", "incident", "snapshot", "transfer", "backup")) {
+      String said =
+          command.equals("backup")
+              ? raft(1, command, file("kv.backup"), "--node", url)
+              : raft(1, command, "--node", url, "--wait", "0");
+      assertThat(said).as(command).contains("is not trusted", AUTHORITIES);
+    }
+    variables.remove(AUTHORITIES);
+    assertThat(raft(1, "status", "--node", url)).contains("is not trusted");
+  }
+
+  @Test
+  void a_trusted_certificate_of_another_host_is_refused() {
+    variables.put(AUTHORITIES, file("worker.crt"));
+    assertThat(raft(1, "status", "--node", "https://127.0.0.1:" + serve("worker")))
+        .contains("is refused", "ask the node by a name that it has");
+  }
+
+  @Test
+  void who_takes_the_wrong_scheme_is_told_the_right_one() {
+    String secure = "127.0.0.1:" + serve("node");
+    String plain = "127.0.0.1:" + serve(HttpProtection.none());
+    assertThat(raft(1, "status", "--node", secure)).contains("--node https://" + secure);
+    assertThat(raft(1, "status", "--node", "https://" + plain)).contains("--node http://" + plain);
+    assertThat(raft(0, "status", "--node", "http://" + plain)).contains("a  follower");
+    assertThat(raft(2, "status", "--node", "tls://" + plain)).contains("https://HOST:PORT");
+  }
+
+  @Test
+  void a_backup_that_fails_says_whether_the_member_or_the_file_is_the_cause() {
+    String plain = "127.0.0.1:" + serve(HttpProtection.none());
+    assertThat(raft(1, "backup", file("kv.backup"), "--node", plain))
+        .contains("at a, no snapshot: the disk is full");
+    node.backup = new byte[] {1};
+    assertThat(raft(1, "backup", file("kv.backup"), "--node", plain))
+        .contains("at a, the backup broke off");
+    String tooLong = file("k".repeat(250));
+    assertThat(raft(1, "backup", tooLong, "--node", plain))
+        .contains(tooLong + " cannot be written");
+  }
+
+  @Test
+  void files_that_cannot_be_used_are_named_where_they_are_needed() {
+    String plain = "127.0.0.1:" + serve(HttpProtection.none());
+    variables.put(AUTHORITIES, file("none.crt"));
+    raft(0, "status", "--node", plain);
+    assertThat(raft(2, "status", "--node", "https://" + plain)).contains(AUTHORITIES, "none.crt");
+    variables.put(CERTIFICATE, file("worker.crt"));
+    assertThat(raft(2, "status", "--node", "https://" + plain)).contains(KEY, "set together");
+  }
+
+  @Test
+  void a_local_cluster_with_certificates_is_asked_over_https(@TempDir Path data)
+      throws IOException {
+    String members =
+        "pekko-raft.node.members = [{ id = a, host = \"127.0.0.1\", port = 1, http-port = %d }]\n"
+            .formatted(serve("node"));
+    for (String certificate : List.of("node.crt", "${PEKKO_RAFT_NODE_ID}\".crt\"")) {
+      Files.writeString(
+          data.resolve("cluster.conf"),
+          members + "pekko-raft.node.http.tls.certificate = " + certificate);
+      raft(0, "status", "--data", data.toString());
+    }
+    Files.writeString(data.resolve("cluster.conf"), members);
+    raft(1, "status", "--data", data.toString());
+    variables.put("PEKKO_RAFT_HTTP_CERTIFICATE", file("node.crt"));
+    raft(0, "status", "--data", data.toString());
+  }
+
+  @Test
+  void a_file_is_loaded_over_https() throws Exception {
+    Files.writeString(directory.resolve("keys.txt"), "first\nsecond\n");
+    ProcessBuilder load =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                LoadFile.class.getName(),
+                "--node",
+                "https://127.0.0.1:" + serve("node"),
+                "--file",
+                file("keys.txt"))
+            .redirectErrorStream(true);
+    load.environment().putAll(variables);
+    load.environment().put("PEKKO_RAFT_HTTP_TOKEN_FILE", file("token"));
+    Process process = load.start();
+    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(said).isZero();
+    assertThat(node.store.view().entries()).containsOnlyKeys("first", "second");
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.pekkoraft.server.http;
+
+import org.jspecify.annotations.NullMarked;

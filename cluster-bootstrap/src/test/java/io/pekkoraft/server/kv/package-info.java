@@ -1,0 +1,4 @@
+@NullMarked
+package io.pekkoraft.server.kv;
+
+import org.jspecify.annotations.NullMarked;
