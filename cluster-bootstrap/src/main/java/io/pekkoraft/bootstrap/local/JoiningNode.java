@@ -1,26 +1,10 @@
 package io.pekkoraft.bootstrap.local;
 
-import io.pekkoraft.bootstrap.Main;
-import java.io.IOException;
-import java.nio.file.Path;
-
-/**
- * A node that joins the cluster of {@code bin/run-cluster}: lists it there, and starts it. Its
- * arguments are the cluster's file and the node's name, which is in the environment too.
- */
+/** The released main class of {@code bin/run-node ID --join}. */
 public final class JoiningNode {
-  private static final int WRONG_USE = 2;
-
   private JoiningNode() {}
 
   public static void main(String[] arguments) {
-    try {
-      boolean witness = Boolean.parseBoolean(System.getenv("PEKKO_RAFT_WITNESS"));
-      ClusterFile.add(Path.of(arguments[0]), arguments[1], witness);
-    } catch (IOException wrong) {
-      new Console().say("run-node: " + wrong.getMessage());
-      System.exit(WRONG_USE);
-    }
-    Main.main(new String[] {"--config", arguments[0]});
+    io.pekkoraft.cli.JoiningNode.main(arguments);
   }
 }

@@ -1,8 +1,4 @@
-/**
- * To try a group out on one machine: {@link io.pekkoraft.bootstrap.local.LocalCluster} runs its
- * nodes as processes, {@link io.pekkoraft.bootstrap.local.LoadFile} writes the lines of a file into
- * it and looks for them on every node.
- */
+/** The released names of the tools' main classes. They delegate to {@code io.pekkoraft.cli}. */
 @InternalApi
 @NullMarked
 package io.pekkoraft.bootstrap.local;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pekkoraft.bootstrap.local.NodeClient;
+import io.pekkoraft.cli.NodeClient;
 import io.pekkoraft.cluster.Certificates;
 import java.io.IOException;
 import java.net.URI;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.pekkoraft.bootstrap.local;
-
-import org.jspecify.annotations.NullMarked;

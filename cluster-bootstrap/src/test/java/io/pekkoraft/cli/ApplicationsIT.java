@@ -1,0 +1,184 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Applications with a member in them, of {@code src/it}, as the jars that their users start: on
+ * this Java, then on the others that {@code -Dapplications.java=/path/to/java,/another/java} names,
+ * each going on with what the one before has stored. {@code mvn -Papplications -pl
+ * cluster-bootstrap -am verify -Dtest=None -Dit.test=ApplicationsIT}.
+ */
+@EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
+class ApplicationsIT {
+  private static final int ENDED_BY_SIGTERM = 143;
+  private static final Pattern HTTP_PORT = Pattern.compile("Tomcat started on port (\\d+)");
+  private static final Pattern VISITORS = Pattern.compile("visitors: (\\d+)");
+
+  /** Of Java, of Pekko, of SLF4J; a stack trace. Where the machine is busy, a group forms late. */
+  private static final Pattern WARNING =
+      Pattern.compile("WARN(?!.* is not formed yet)|ERROR|SLF4J|^\\s+at ");
+
+  @TempDir private Path directory;
+
+  /** With the file that each one writes to. */
+  private final Map<Process, Path> processes = new LinkedHashMap<>();
+
+  @AfterEach
+  void end() {
+    processes.keySet().forEach(Process::destroyForcibly);
+  }
+
+  @Test
+  void spring_boot_asks_its_group_from_threads_with_another_class_loader() throws Exception {
+    int count = 0;
+    for (String java : javas()) {
+      String port = Integer.toString(FreePorts.take());
+      start(
+          java,
+          "spring-boot",
+          Map.of(
+              "SHOP_PORT",
+              port,
+              "SHOP_DATA",
+              directory.resolve("data").toString(),
+              "SERVER_PORT",
+              "0"));
+      String http = "http://127.0.0.1:" + await(HTTP_PORT, 1).get(0) + "/visitors";
+      count++;
+      assertThat(visit(URI.create(http))).as(java).isEqualTo("" + count);
+      stop();
+    }
+  }
+
+  @Test
+  void three_processes_of_one_shaded_jar_form_a_group() throws Exception {
+    int count = 0;
+    for (String java : javas()) {
+      List<Integer> ports = FreePorts.take(3);
+      Map<String, String> variables = new HashMap<>();
+      for (int i = 0; i < 3; i++) {
+        variables.put(
+            "SHOP_PORT_" + ProcessGroup.IDS.get(i).toUpperCase(Locale.ROOT), "" + ports.get(i));
+      }
+      for (int i = 0; i < 3; i++) {
+        String id = ProcessGroup.IDS.get(i);
+        variables.put("SHOP_ID", id);
+        variables.put("SHOP_PORT", "" + ports.get(i));
+        variables.put("SHOP_DATA", directory.resolve(id).toString());
+        start(java, "shaded-jar", variables);
+      }
+      assertThat(await(VISITORS, 3))
+          .as(java)
+          .containsExactlyInAnyOrder("" + (count + 1), "" + (count + 2), "" + (count + 3));
+      count += 3;
+      stop();
+    }
+  }
+
+  private static List<String> javas() {
+    String own = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String others = System.getProperty("raft.applications.java", "");
+    return Stream.concat(Stream.of(own), Stream.of(others.split(",", -1)))
+        .map(String::strip)
+        .filter(java -> !java.isEmpty())
+        .toList();
+  }
+
+  private void start(String java, String application, Map<String, String> variables)
+      throws IOException {
+    Path jar =
+        Path.of(System.getProperty("raft.applications"), application, "target", "application.jar");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            java,
+            "-Xmx256m",
+            // As docs/embedding.md says.
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "--sun-misc-unsafe-memory-access=allow",
+            // With less than two, as on a small machine, the common pool is not used.
+            "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2",
+            "-jar",
+            jar.toString());
+    builder.environment().putAll(variables);
+    Path log = Files.createTempFile(directory, application, ".log");
+    processes.put(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
+  }
+
+  /** Waits until the pattern was written so often; its first group, each time. */
+  private List<String> await(Pattern pattern, int times) {
+    List<String> found = new ArrayList<>();
+    Await.until(
+        times + " times " + pattern,
+        () -> {
+          found.clear();
+          pattern.matcher(output()).results().forEach(match -> found.add(match.group(1)));
+          return found.size() == times || !processes.keySet().stream().allMatch(Process::isAlive);
+        },
+        this::output);
+    assertThat(found).as("%s", output()).hasSize(times);
+    return found;
+  }
+
+  private String visit(URI address) {
+    List<String> answers = new ArrayList<>();
+    HttpClient client = HttpClient.newHttpClient();
+    HttpRequest request =
+        HttpRequest.newBuilder(address).POST(HttpRequest.BodyPublishers.noBody()).build();
+    Await.until(
+        "an answer",
+        () -> {
+          HttpResponse<String> answer =
+              client.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+          answers.add(answer.body());
+          return answer.statusCode() == 200; // else there was no leader yet
+        },
+        () -> answers + "\n" + output());
+    return answers.get(answers.size() - 1);
+  }
+
+  private void stop() throws InterruptedException {
+    processes.keySet().forEach(Process::destroy);
+    for (Process process : processes.keySet()) {
+      assertThat(process.waitFor(1, TimeUnit.MINUTES)).as("it ends; %s", output()).isTrue();
+      assertThat(process.exitValue()).as("%s", output()).isEqualTo(ENDED_BY_SIGTERM);
+    }
+    assertThat(output().lines()).noneMatch(line -> WARNING.matcher(line).find());
+    processes.clear();
+  }
+
+  /** All that the running processes have written so far. */
+  private String output() {
+    StringBuilder output = new StringBuilder();
+    try {
+      for (Path log : processes.values()) {
+        output.append(Files.readString(log));
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+    return output.toString();
+  }
+}

@@ -1,0 +1,82 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageProvider;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A process that cannot go on ends, also when its actor system runs already. Two places see to it:
+ * {@code RunningNode} ends the actor system, {@code Main} exits with the code. Either alone is
+ * enough, so this fails only when both of them let the error pass.
+ */
+@Tag("slow")
+class ErrorAtStartIT {
+  private static final int UNEXPECTED = 1;
+
+  /** A class of the configuration that cannot be initialized, which is an {@link Error}. */
+  public static final class Broken implements StorageProvider {
+    private static final int NUMBER = Integer.parseInt("none");
+
+    @Override
+    public Storage open(Path directory) throws IOException {
+      throw new IOException("no storage " + NUMBER);
+    }
+  }
+
+  @Test
+  void an_error_while_the_node_starts_ends_the_process_with_a_code_and_is_printed(
+      @TempDir Path directory) throws Exception {
+    List<Integer> ports = FreePorts.take(2);
+    Path configuration = directory.resolve("node.conf");
+    Files.writeString(
+        configuration,
+        "pekko-raft.node.members = [ "
+            + ProcessGroup.entry("a", ports.get(0), ports.get(1))
+            + "]\npekko-raft.node.storage-provider = \""
+            + Broken.class.getName()
+            + "\"\n");
+    ConcurrentLinkedQueue<String> output = new ConcurrentLinkedQueue<>();
+    ChildNode node =
+        ChildNode.start("a", configuration, directory.resolve("a"), "160m", output::add);
+    // A process that does not end is killed, and that is another code.
+    assertThat(node.awaitEnd(Duration.ofMinutes(2))).as("%s", output).isEqualTo(UNEXPECTED);
+    assertThat(String.join("\n", output))
+        .contains("ExceptionInInitializerError", "NumberFormatException");
+  }
+
+  @Test
+  void without_the_library_for_http_the_node_says_which_one_it_needs() throws Exception {
+    String libraries =
+        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> !entry.contains("pekko-http"))
+            .collect(Collectors.joining(File.pathSeparator));
+    Process node =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                libraries,
+                "io.pekkoraft.bootstrap.Main")
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(node.waitFor()).as(output).isEqualTo(OperatorException.CONFIGURATION);
+    assertThat(output).startsWith("pekko-raft: ").contains("org.apache.pekko:pekko-http_2.13");
+  }
+}

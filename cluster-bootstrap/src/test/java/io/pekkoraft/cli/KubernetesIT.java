@@ -1,0 +1,120 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPairGenerator;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A Kubernetes API server takes the file of the manual, every field of it. {@code
+ * -Draft.kubernetes=DIR} says where {@code etcd}, {@code kube-apiserver} and {@code kubectl} are.
+ */
+@Tag("extended")
+@EnabledIfSystemProperty(named = "raft.kubernetes", matches = ".+")
+class KubernetesIT {
+  private static final Path PROGRAMS = Path.of(System.getProperty("raft.kubernetes", ""));
+  private static final Path FILE =
+      Path.of("../docs/operations/kubernetes.yaml").toAbsolutePath().normalize();
+
+  @TempDir Path home;
+
+  private final List<Process> servers = new ArrayList<>();
+
+  @AfterEach
+  void end() {
+    Collections.reverse(servers);
+    servers.forEach(server -> server.destroy());
+    servers.forEach(server -> server.onExit().join());
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  private ProcessBuilder program(String name, String... arguments) {
+    List<String> command = new ArrayList<>(List.of(PROGRAMS.resolve(name).toString()));
+    command.addAll(List.of(arguments));
+    return new ProcessBuilder(command)
+        .directory(home.toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(home.resolve(name + ".log").toFile());
+  }
+
+  private int kubectl(String server, String... arguments) throws Exception {
+    ProcessBuilder program = program("kubectl", arguments);
+    program
+        .command()
+        .addAll(List.of("--server", server, "--token", "secret", "--insecure-skip-tls-verify"));
+    program.environment().put("KUBECONFIG", home.resolve("none").toString());
+    return program.start().waitFor();
+  }
+
+  @Test
+  void an_api_server_knows_every_field() throws Exception {
+    String etcd = "http://127.0.0.1:" + freePort();
+    String peers = "http://127.0.0.1:" + freePort();
+    servers.add(
+        program(
+                "etcd",
+                "--data-dir=etcd",
+                "--listen-client-urls=" + etcd,
+                "--advertise-client-urls=" + etcd,
+                "--listen-peer-urls=" + peers,
+                "--initial-advertise-peer-urls=" + peers,
+                "--initial-cluster=default=" + peers)
+            .start());
+    KeyPairGenerator keys = KeyPairGenerator.getInstance("RSA");
+    keys.initialize(2048);
+    String key =
+        Base64.getMimeEncoder(64, new byte[] {'\n'})
+            .encodeToString(keys.generateKeyPair().getPrivate().getEncoded());
+    Files.writeString(
+        home.resolve("key"),
+        "-----BEGIN PRIVATE KEY-----\n" + key + "\n-----END PRIVATE KEY-----\n");
+    Files.writeString(home.resolve("tokens"), "secret,admin,1,\"system:masters\"\n");
+    int port = freePort();
+    servers.add(
+        program(
+                "kube-apiserver",
+                "--etcd-servers=" + etcd,
+                "--cert-dir=certificates",
+                "--bind-address=127.0.0.1",
+                "--advertise-address=127.0.0.1",
+                "--secure-port=" + port,
+                "--service-account-key-file=key",
+                "--service-account-signing-key-file=key",
+                "--service-account-issuer=https://localhost",
+                "--token-auth-file=tokens",
+                "--service-cluster-ip-range=10.99.0.0/24",
+                "--disable-admission-plugins=ServiceAccount")
+            .start());
+    String server = "https://127.0.0.1:" + port;
+    Await.until(
+        "the API server is ready",
+        () -> {
+          try {
+            return kubectl(server, "get", "namespace", "default") == 0;
+          } catch (Exception e) {
+            throw new IllegalStateException(e);
+          }
+        },
+        () -> home);
+    int result = kubectl(server, "apply", "--validate=strict", "-f", FILE.toString());
+    assertThat(result).as(Files.readString(home.resolve("kubectl.log"))).isZero();
+  }
+}

@@ -1,0 +1,106 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.bootstrap.Main;
+import io.pekkoraft.cluster.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What somebody reads who follows the README, and whether it is so. */
+@Tag("slow")
+class LocalClusterIT {
+  private static final int WRONG_USE = 2;
+
+  @TempDir Path data;
+
+  /** Has a port at which nobody listens, nor anybody else can meanwhile. */
+  private final Socket nobody = new Socket();
+
+  private Tool unansweredLoad;
+
+  /** It waits for a while: meanwhile the cluster runs. */
+  @BeforeEach
+  void loadIntoNothing(@TempDir Path other) throws IOException {
+    nobody.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    int port = nobody.getLocalPort();
+    Files.writeString(
+        other.resolve(ClusterFile.NAME),
+        "pekko-raft.node.members = [" + ProcessGroup.entry("a", port, port) + "]");
+    unansweredLoad = Tool.start(LoadFile.class, "--data", other);
+  }
+
+  @AfterEach
+  void end() throws IOException {
+    unansweredLoad.close();
+    nobody.close();
+  }
+
+  @Test
+  void a_node_that_was_started_again_by_hand_outlives_the_others_and_is_told_of() throws Exception {
+    List<Integer> free = FreePorts.take(2);
+    try (Tool cluster = runCluster(free)) {
+      cluster.awaitSaid("==> leader: a (pid ");
+      NodeClient client = new NodeClient("127.0.0.1:" + free.get(1));
+      long first = client.status().orElseThrow().pid();
+      assertRefused(free, first);
+
+      ProcessHandle.of(first).orElseThrow().destroyForcibly();
+      cluster.awaitSaid("Start it again in another terminal: bin/run-node a " + data);
+      try (Tool again =
+          Tool.start(
+              Main.class,
+              Map.of(
+                  "PEKKO_RAFT_NODE_ID", "a", "PEKKO_RAFT_DATA_DIR", data.resolve("a").toString()),
+              "--config",
+              data.resolve(ClusterFile.NAME))) {
+        again.awaitSaid("node a (pid " + again.pid() + ")");
+        cluster.awaitSaid("==> leader: a (pid " + again.pid() + ")");
+        cluster.stop();
+        assertThat(cluster.awaitEnd()).as(cluster.said()).isZero();
+        assertThat(cluster.said()).contains("still run").endsWith("kill " + again.pid());
+        assertRefused(free, again.pid());
+        assertThat(client.put("k", new byte[1]).join().statusCode()).isEqualTo(204);
+      }
+    }
+    assertThat(data.resolve("a/IDENTITY")).exists();
+
+    assertThat(unansweredLoad.awaitEnd()).as(unansweredLoad.said()).isEqualTo(WRONG_USE);
+    assertThat(unansweredLoad.said()).contains("nobody answers at 127.0.0.1:", "running?");
+  }
+
+  private void assertRefused(List<Integer> ports, long pid) throws Exception {
+    try (Tool second = runCluster(ports)) {
+      assertThat(second.awaitEnd()).as(second.said()).isEqualTo(WRONG_USE);
+      assertThat(second.said())
+          .contains("nothing was started or deleted", data.resolve("a").toString())
+          .contains("port " + ports.get(0), "port " + ports.get(1))
+          .contains("kill " + pid + "\n");
+    }
+  }
+
+  private Tool runCluster(List<Integer> ports) throws IOException {
+    return Tool.start(
+        LocalCluster.class,
+        "--fresh",
+        "--nodes",
+        1,
+        "--data",
+        data,
+        "--port",
+        ports.get(0),
+        "--http-port",
+        ports.get(1));
+  }
+}

@@ -1,0 +1,45 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two of four disks are lost, and somebody does what the manual says, word by word. */
+@Tag("extended")
+class LostMajorityIT {
+  private static final String ANEW = "Start anew";
+
+  @TempDir Path home;
+
+  @Test
+  void the_commands_of_the_manual_start_the_group_anew() throws Exception {
+    try (Manual manual = new Manual("docs/operations/lost-majority.md", home)) {
+      try (Tool cluster = manual.begin("bin/run-cluster --nodes 4")) {
+        cluster.awaitSaid("==> leader: ");
+        manual.write("greeting");
+        cluster.stop();
+        cluster.awaitEnd();
+      }
+      manual.type("mkdir copies && cp -Rp data/a data/c copies && rm -r data/b data/d");
+      manual.means("bin/raft recover", "echo yes | bin/raft recover");
+
+      assertThat(manual.type(ANEW, "bin/raft recover data/a"))
+          .contains("group 'kv', members: a, b, c, d", "goes on from a");
+      manual.begin(ANEW, "bin/run-node a").awaitSaid("HTTP at");
+      manual.type(ANEW, "mv data/c data/c.kept");
+      manual.begin(ANEW, "bin/run-node c --join").awaitSaid("HTTP at");
+      assertThat(manual.type(ANEW, "bin/raft add c")).endsWith("c votes");
+      assertThat(manual.type("curl -s --retry 20 http://127.0.0.1:8083/kv/greeting"))
+          .endsWith("greeting");
+
+      manual.means("/var/lib/shop", "copies/a");
+      manual.means("/mnt/copy-of-", "copies/");
+      assertThat(manual.type("Several survivors", "bin/raft recover /var/lib/shop /mnt/copy-of-c"))
+          .contains("a has entries", "c has entries", "done: start 'a'");
+      assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
+    }
+  }
+}

@@ -1,0 +1,326 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.server.Page;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whoever types what the manual says gets what it promises. */
+@Tag("extended")
+class ManualIT {
+  private static final String MEMBERS = "docs/operations/members.md";
+  private static final String BACKUP = "docs/operations/backup.md";
+  private static final String TROUBLE = "docs/operations/troubleshoot.md";
+  private static final int WRONG_USE = 2;
+  private static final int REFUSED = 3;
+  private static final String AUTOPILOT = "Let the group replace lost members";
+
+  @TempDir Path directory;
+
+  private static void kill(Tool cluster, String node) {
+    Matcher line = Pattern.compile("(?m)^  " + node + "  pid (\\d+) ").matcher(cluster.said());
+    assertThat(line.find()).as(cluster.said()).isTrue();
+    ProcessHandle process = ProcessHandle.of(Long.parseLong(line.group(1))).orElseThrow();
+    process.destroyForcibly();
+    process.onExit().join();
+  }
+
+  @Test
+  void the_first_minutes_go_as_the_readme_says_and_the_log_tool_reads_what_they_leave()
+      throws Exception {
+    try (Manual manual = new Manual("README.md", directory)) {
+      String tryIt = "Try it";
+      Tool cluster = manual.begin(tryIt, "bin/run-cluster");
+      cluster.awaitSaid("==> leader: ");
+      manual.means("mvn ", "true "); // this build
+      manual.type(tryIt, "mvn -B -ntp verify");
+      manual.means("curl ", "curl -s --retry 20 "); // a busy machine elects anew
+      manual.type(tryIt, "curl -X PUT --data-binary hello http://127.0.0.1:8081/kv/greeting");
+      assertThat(manual.type(tryIt, "curl http://127.0.0.1:8082/kv/greeting")).endsWith("hello");
+      assertThat(manual.type(tryIt, "bin/load")).contains("are on each of the 3 nodes");
+
+      Matcher leader = Pattern.compile("==> leader: (\\w) \\(pid (\\d+)").matcher(cluster.said());
+      assertThat(leader.find()).isTrue();
+      manual.means("<pid of the leader>", leader.group(2));
+      manual.means("<its name>", leader.group(1));
+      manual.type(tryIt, "kill -9 <pid of the leader>");
+      Tool again = manual.begin(tryIt, "bin/run-node <its name>");
+      again.awaitSaid(" leads term ");
+      Tool d = manual.begin(tryIt, "bin/run-node d --join");
+      assertThat(manual.type("bin/raft add d")).endsWith("d votes");
+      assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
+      end(d);
+      end(again);
+      end(cluster);
+
+      manual.turnTo("docs/storage.md");
+      for (String command : List.of("verify", "dump", "stats", "repair --torn-tail")) {
+        manual.type("The storage tool", "bin/log-tool " + command + " data/a");
+      }
+      archiveClasses(manual);
+      assertThat(manual.left()).as("commands that nobody has tried").containsOnlyKeys("PostgreSQL");
+    }
+  }
+
+  /** The log tool stands for the application. */
+  private static void archiveClasses(Manual manual) throws Exception {
+    manual.turnTo("docs/operations/tune.md");
+    manual.type("cp -R '" + Path.of("target/lib").toAbsolutePath() + "' lib");
+    manual.means(
+        "com.example.Shop", "-Xlog:class+load io.pekkoraft.persistence.tool.LogTool stats data/a");
+    String quicker = "A quicker start";
+    manual.type(quicker, "java -XX:ArchiveClassesAtExit=shop.jsa -cp 'lib/*' com.example.Shop");
+    assertThat(
+            manual.type(
+                quicker, "java -XX:SharedArchiveFile=shop.jsa -cp 'lib/*' com.example.Shop"))
+        .contains("LogTool source: shared objects file");
+  }
+
+  @Test
+  void a_node_that_is_secured_as_the_manual_says_takes_writes_with_a_token_or_a_certificate()
+      throws Exception {
+    Page secure = Page.of("docs/operations/secure.md");
+    Page node = Page.of("docs/node.md");
+    try (Manual manual = new Manual(secure.name(), directory)) {
+      manual.means("10.0.0.1", "127.0.0.1");
+      String passwords = "export KEY_STORE_PASSWORD=secret TRUST_STORE_PASSWORD=another\n";
+      manual.type(passwords + secure.blocks("").get(0));
+      manual.type(
+          "echo 0123456789abcdef0123456789abcdef > raft-token && cp authority.crt clients.crt");
+      Files.writeString(
+          directory.resolve("FILE"),
+          (node.blocks("hocon").get(0) + String.join("", secure.blocks("hocon")))
+              .replaceAll(".*id = [bc],.*", "")
+              .replaceAll("/(etc/shop|etc/raft|run/secrets|var/lib)/", "")
+              .replace("10.0.0.1", "127.0.0.1")
+              .replace(
+                  "2551, http-port = 8080", manual.port() + ", http-port = " + manual.httpPort()));
+      Tool a = manual.begin(passwords + node.blocks("").get(0));
+      a.awaitSaid("a leads term ");
+      a.awaitSaid("HTTP at");
+
+      String curl =
+          "curl -s -w '%{http_code}' --cacert authority.crt https://127.0.0.1:8081/kv/key";
+      String put = curl + " -X PUT -d value";
+      assertThat(manual.type(put)).endsWith("401");
+      assertThat(manual.type(put + " -H \"Authorization: Bearer $(cat raft-token)\""))
+          .isEqualTo("204");
+      assertThat(manual.type(put + " --cert node.crt --key node.key")).isEqualTo("204");
+      assertThat(manual.type(curl)).isEqualTo("value200");
+      assertThat(
+              manual.type(
+                  passwords + "bin/raft members --config FILE --member 127.0.0.1:" + manual.port()))
+          .containsPattern("a +leads ");
+
+      assertThat(manual.type(secure.blocks("").get(1).replace(":8080", ":" + manual.httpPort())))
+          .contains("kv.backup has all up to entry");
+      assertThat(
+              manual.type(
+                  "PEKKO_RAFT_TOOL_AUTHORITIES=authority.crt bin/raft incident --node"
+                      + " https://127.0.0.1:8081"))
+          .contains("no invariant is violated");
+    }
+  }
+
+  @Test
+  void members_come_go_and_come_back_by_the_commands_of_the_manual() throws Exception {
+    try (Manual others = new Manual(MEMBERS, directory.resolve("others"));
+        Manual manual = new Manual(MEMBERS, directory.resolve("members"))) {
+      // That takes 20 s, in which the rest is done.
+      others.type(AUTOPILOT, "export JAVA_TOOL_OPTIONS=-Dpekko-raft.autopilot.replace-after=20s");
+      Tool itself = others.begin(AUTOPILOT, "bin/run-cluster");
+      itself.awaitSaid("==> leader: ");
+      others.begin(AUTOPILOT, "bin/run-node d --join");
+      itself.awaitSaid("the members are a, b, c, d (learns)");
+      kill(itself, "b");
+
+      Tool cluster = manual.begin("bin/run-cluster");
+      cluster.awaitSaid("==> leader: ");
+      changeMembers(manual, cluster);
+
+      itself.awaitSaid("d, a standby, votes in its place");
+      manual.left().remove(AUTOPILOT);
+      assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
+    }
+  }
+
+  @Test
+  void who_is_on_call_is_told_what_is_wrong_by_the_commands_of_the_manual() throws Exception {
+    try (Manual manual = new Manual(TROUBLE, directory)) {
+      Tool cluster = manual.begin("bin/run-cluster");
+      cluster.awaitSaid("==> leader: ");
+      kill(cluster, "b");
+      kill(cluster, "c");
+      cluster.awaitSaid("==> no leader");
+      assertThat(manual.type("Writes are refused, or nobody leads", "bin/raft why"))
+          .contains("a knows no leader in term ", "no answer from [b, c]");
+      manual.begin("bin/run-node b");
+      manual.write("back"); // a leader hands over only to a member that has answered it
+      assertThat(manual.type("bin/raft transfer")).endsWith(" leads");
+      assertThat(manual.type("One member is behind, or odd", "bin/raft why b"))
+          .containsPattern("b (leads|follows a in) term ")
+          .contains("what has changed:");
+      assertThat(manual.type("Leaders change too often", "bin/raft incident"))
+          .contains("c gives no record", "no invariant is violated", "picture: incident-");
+      assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
+    }
+  }
+
+  private static void changeMembers(Manual manual, Tool cluster) throws Exception {
+    assertThat(manual.type("See who is a member", "bin/raft members"))
+        .contains("a  ", "b  ", "c  ", "  leads  ", "  votes  ", "  has all  ");
+
+    Tool d = manual.begin("Add a member", "bin/run-node d --join");
+    assertThat(manual.type("Add a member", "bin/raft add d")).endsWith("d votes");
+    askAsApplication(manual);
+
+    assertThat(manual.type("Remove a member", "bin/raft remove d"))
+        .endsWith("d is no member any more");
+    cluster.awaitSaid("d no member");
+    d.stop();
+    assertThat(d.awaitEnd()).as(d.said()).isZero();
+
+    manual.begin("Replace a member", "bin/run-node e --join");
+    assertThat(manual.type("Replace a member", "bin/raft replace a e"))
+        .contains("e votes")
+        .endsWith("a is no member any more");
+    kill(cluster, "a");
+
+    String lost = "Replace a lost disk";
+    kill(cluster, "c");
+    manual.type("rm -r data/c");
+    Tool refused = manual.begin("PEKKO_RAFT_READMISSION=by-operator bin/run-node c");
+    assertThat(refused.awaitEnd()).isEqualTo(REFUSED);
+    assertThat(refused.said()).contains("NEEDS_READMISSION");
+    assertThat(manual.type(lost, "bin/raft remove c")).endsWith("c is no member any more");
+    manual.type(lost, "rm -r data/c");
+    manual.begin(lost, "bin/run-node c --join");
+    assertThat(manual.type("bin/raft add c")).endsWith("c votes");
+
+    String learner = "Keep a copy that does not vote";
+    manual.type("rm -r data/d"); // it was removed
+    manual.begin(learner, "bin/run-node d --join --learner");
+    assertThat(manual.type(learner, "bin/raft add d --learner"))
+        .containsPattern("d (learns|will learn)$"); // it may be sooner than the node
+
+    String witness = "A witness instead of a third machine";
+    manual.begin(witness, "bin/run-node w --join --witness");
+    assertThat(manual.type(witness, "bin/raft add w")).endsWith("w votes");
+
+    if (Pattern.compile("b +leads ").matcher(manual.type("bin/raft members")).find()) {
+      manual.type("bin/raft transfer c");
+    }
+    assertThat(manual.type("Choose who leads", "bin/raft transfer b")).endsWith("b leads");
+    assertThat(manual.type("bin/raft members"))
+        .containsPattern("b +leads ")
+        .containsPattern("c +votes ")
+        .containsPattern("d +learns ")
+        .containsPattern("e +votes ")
+        .containsPattern("w +witness ");
+  }
+
+  /** The runnable node is one, with a single group. */
+  private static void askAsApplication(Manual manual) throws Exception {
+    String asking = "Ask an application";
+    manual.means("10.0.0.1:2551", "127.0.0.1:" + manual.port());
+    Files.writeString(
+        manual.directory().resolve("application.conf"),
+        "include classpath(\"pekko-raft-application.conf\")");
+    assertThat(manual.type(asking, "bin/raft --member 10.0.0.1:2551 members"))
+        .containsPattern("d +(votes|leads) ");
+    Tool other =
+        manual.begin(asking, "bin/raft --member 10.0.0.1:2551 --group coordination members");
+    assertThat(other.awaitEnd()).isEqualTo(WRONG_USE);
+    assertThat(other.said()).contains("there is no group coordination, but ");
+    assertThat(
+            manual.type(asking, "bin/raft --member 10.0.0.1:2551 --config application.conf add d"))
+        .endsWith("d votes");
+  }
+
+  private static int read(Manual manual, String key) {
+    return manual.first().get(key).join().statusCode();
+  }
+
+  private static int backups(Tool node) {
+    return node.said().split("\\.backup has all up to entry", -1).length - 1;
+  }
+
+  private static String refused(Manual manual, int exitCode, String command) throws Exception {
+    Tool tool = manual.begin(command);
+    assertThat(tool.awaitEnd()).as(tool.said()).isEqualTo(exitCode);
+    return tool.said();
+  }
+
+  private static void end(Tool tool) throws InterruptedException {
+    tool.stop();
+    tool.awaitEnd();
+  }
+
+  @Test
+  void a_group_begins_anew_with_a_backup_by_the_commands_of_the_manual() throws Exception {
+    try (Manual manual = new Manual(BACKUP, directory.resolve("backup"))) {
+      Tool cluster = manual.begin("bin/run-cluster");
+      cluster.awaitSaid("==> leader: ");
+      manual.write("before");
+      assertThat(manual.type("Cut the log", "bin/raft snapshot"))
+          .containsPattern("a  has a snapshot up to entry \\d+")
+          .containsPattern("c  has a snapshot up to entry \\d+");
+      assertThat(manual.type("Back up", "bin/raft backup kv.backup"))
+          .containsPattern("^kv.backup has all up to entry \\d+, \\d+ bytes$");
+      assertThat(refused(manual, WRONG_USE, "bin/raft backup none/kv.backup"))
+          .contains("there is no directory");
+      manual.write("after");
+      end(cluster);
+
+      manual.type("mkdir backups");
+      String schedule = Page.of(BACKUP).blocks("hocon").get(0);
+      Files.writeString(
+          manual.directory().resolve("data/cluster.conf"),
+          schedule.replace("1 hour", "2 s").replace("/mnt/backups", "backups"),
+          StandardOpenOption.APPEND);
+
+      String restore = "Restore";
+      assertThat(manual.type(restore, "bin/raft restore kv.backup --into data/a --id a --replace"))
+          .contains("done: start 'a'");
+      Tool a = manual.begin(restore, "bin/run-node a");
+      manual.write("anew");
+      assertThat(read(manual, "before")).isEqualTo(200);
+      assertThat(read(manual, "after")).isEqualTo(404);
+      assertThat(manual.type("bin/raft status")).contains("b  does not answer, and is no member");
+      assertThat(manual.type("bin/raft snapshot")).contains("a  has a snapshot");
+      int backups = backups(a); // one may be under way
+      Await.until("a backup has that write", () -> backups(a) > backups + 1, a::said);
+      manual.type(restore, "mv data/b data/b.kept");
+      Tool b = manual.begin(restore, "bin/run-node b --join");
+      assertThat(manual.type(restore, "bin/raft add b")).endsWith("b votes");
+      end(b);
+      assertThat(refused(manual, RaftTool.REFUSED, "bin/raft snapshot"))
+          .contains("a  has a snapshot", "b  does not answer\n");
+      assertThat(refused(manual, RaftTool.REFUSED, "bin/raft backup stale.backup"))
+          .contains("--stale");
+      assertThat(manual.type("Back up without a majority", "bin/raft backup stale.backup --stale"))
+          .contains("possibly stale");
+      end(a);
+
+      String standby = "A standby elsewhere";
+      manual.type(standby, "mkdir standby");
+      manual.type(standby, "cp data/cluster.conf standby");
+      Tool there = manual.begin(standby, "bin/run-node a --restore backups standby");
+      manual.write("there");
+      assertThat(read(manual, "before")).isEqualTo(200);
+      assertThat(read(manual, "anew")).isEqualTo(200);
+      Await.until("the standby makes backups too", () -> backups(there) > 0, there::said);
+      assertThat(refused(manual, RaftTool.REFUSED, "bin/run-node a --restore backups standby"))
+          .contains("omit --restore");
+      assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
+    }
+  }
+}

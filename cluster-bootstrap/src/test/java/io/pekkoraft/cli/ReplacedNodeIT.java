@@ -1,0 +1,59 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code bin/run-cluster} runs those that are members now, not those that it began with. */
+@Tag("extended")
+class ReplacedNodeIT {
+  @TempDir Path data;
+
+  @Test
+  void a_new_start_runs_the_node_that_joined_instead_of_the_one_that_was_removed()
+      throws Exception {
+    int port = FreePorts.takeInARow(2); // a node that joins takes the next
+    int httpPort = FreePorts.takeInARow(2);
+    try (Tool cluster = runCluster(port, httpPort)) {
+      cluster.awaitSaid("==> leader: a (pid ");
+      Map<String, String> environment =
+          Map.of(
+              "PEKKO_RAFT_NODE_ID", "e",
+              "PEKKO_RAFT_DATA_DIR", data.resolve("e").toString(),
+              "PEKKO_RAFT_JOIN", "true");
+      Path file = data.resolve(ClusterFile.NAME);
+      try (Tool joining = Tool.start(JoiningNode.class, environment, file, "e");
+          Tool replace = Tool.start(RaftTool.class, "replace", "a", "e", "--data", data)) {
+        assertThat(replace.awaitEnd()).as(replace.said() + joining.said()).isZero();
+        cluster.awaitSaid("  a no member  e leader");
+        ProcessHandle.of(new NodeClient("127.0.0.1:" + httpPort).status().orElseThrow().pid())
+            .orElseThrow()
+            .destroy();
+        cluster.awaitSaid("It is no member of the group");
+        joining.stop();
+        assertThat(joining.awaitEnd()).as(joining.said()).isZero();
+      }
+      cluster.stop();
+      assertThat(cluster.awaitEnd()).as(cluster.said()).isZero();
+    }
+    try (Tool again = runCluster(port, httpPort)) {
+      again.awaitSaid("a is stopped: it was removed from the group before");
+      assertThat(again.said())
+          .contains("==> leader: e (pid ")
+          .contains("hello http://127.0.0.1:" + (httpPort + 1) + "/kv/greeting");
+      again.stop();
+      assertThat(again.awaitEnd()).as(again.said()).isZero();
+    }
+  }
+
+  private Tool runCluster(int port, int httpPort) throws IOException {
+    return Tool.start(
+        LocalCluster.class, "--nodes", 1, "--data", data, "--port", port, "--http-port", httpPort);
+  }
+}
