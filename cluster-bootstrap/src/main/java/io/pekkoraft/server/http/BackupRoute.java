@@ -73,7 +73,7 @@ final class BackupRoute {
   }
 
   private static HttpResponse snapshot(@Nullable Long index, @Nullable Throwable failure) {
-    return index == null ? refused(failure) : HttpApi.json(Json.render(Map.of("index", index)));
+    return index == null ? refused(failure) : Answers.json(Json.render(Map.of("index", index)));
   }
 
   private static HttpResponse backup(@Nullable InputStream bytes, @Nullable Throwable failure) {

@@ -48,7 +48,7 @@ final class LockRoute {
           asked,
           new Query(Query.Kind.LOCK, name, "", 0),
           ReadConsistency.linearizable(),
-          (answer, index) -> HttpApi.json(Json.render(owners(answer))));
+          (answer, index) -> Answers.json(Json.render(owners(answer))));
     }
     if (asked.is("DELETE")) {
       asked.allow(List.of("owner", "token"));

@@ -108,12 +108,12 @@ final class ManyWrites {
   private HttpResponse answer() {
     HttpResponse answer;
     if (firstFailure == null) {
-      answer = HttpApi.json(Json.render(Map.of("written", written)));
+      answer = Answers.json(Json.render(Map.of("written", written)));
     } else if (written == 0 && unknown.isEmpty()) {
       return Problem.of(firstFailure);
     } else {
       answer = Problem.ofMany(firstFailure, written, notWritten, unknown);
     }
-    return answer.addHeader(HttpApi.index(HttpApi.RAFT_INDEX, lastIndex));
+    return answer.addHeader(Answers.index(Answers.RAFT_INDEX, lastIndex));
   }
 }

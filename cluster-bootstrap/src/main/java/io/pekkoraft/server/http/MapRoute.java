@@ -41,7 +41,7 @@ final class MapRoute {
             byte[] value = item.value();
             return value == null
                 ? Problem.notFound("no such key")
-                : HttpApi.bytes(value).addHeader(HttpApi.index("Raft-Revision", item.revision()));
+                : Answers.bytes(value).addHeader(Answers.index("Raft-Revision", item.revision()));
           });
     }
     if (!asked.is("PUT") && !asked.is("DELETE")) {
@@ -60,7 +60,7 @@ final class MapRoute {
         (answer, index) ->
             HttpResponse.create()
                 .withStatus(StatusCodes.NO_CONTENT)
-                .addHeader(HttpApi.index(HttpApi.RAFT_INDEX, index)));
+                .addHeader(Answers.index(Answers.RAFT_INDEX, index)));
   }
 
   static Condition revision(String key, long revision) {
@@ -99,7 +99,7 @@ final class MapRoute {
             0),
         ReadConsistency.linearizable(),
         (answer, index) ->
-            HttpApi.json(
+            Answers.json(
                 Json.render(
                     Map.of(
                         "entries",

@@ -123,9 +123,9 @@ final class MembersRoute {
     if (!reply.isDone()) {
       return Problem.of(reply);
     }
-    HttpResponse answer = HttpApi.json(Json.render(reply.body()));
+    HttpResponse answer = Answers.json(Json.render(reply.body()));
     Long index = reply.index();
-    return index == null ? answer : answer.addHeader(HttpApi.index(HttpApi.RAFT_INDEX, index));
+    return index == null ? answer : answer.addHeader(Answers.index(Answers.RAFT_INDEX, index));
   }
 
   private static CompletionStage<HttpResponse> now(HttpResponse response) {

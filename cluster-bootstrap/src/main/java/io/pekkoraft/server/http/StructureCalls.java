@@ -99,7 +99,7 @@ final class StructureCalls {
   }
 
   static HttpResponse json(String name, long value) {
-    return HttpApi.json(Json.render(Map.of(name, value)));
+    return Answers.json(Json.render(Map.of(name, value)));
   }
 
   static CompletionStage<HttpResponse> now(HttpResponse response) {

@@ -1,0 +1,138 @@
+package io.pekkoraft.server.http;
+
+import static io.pekkoraft.server.http.Answers.index;
+import static io.pekkoraft.server.http.Answers.notStarted;
+import static io.pekkoraft.server.http.Answers.now;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.server.kv.KeyValueCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.stream.Materializer;
+
+/**
+ * {@code PUT} and {@code DELETE /kv/KEY}, and {@code POST /kv} with one write per line (see {@link
+ * WriteLines}). {@code Raft-Index} tells where in the log the write is.
+ */
+final class KeyWrites {
+  private final ServedNode node;
+  private final Materializer materializer;
+  private final int maxValueBytes;
+  private final Duration timeout;
+  private final Bodies bodies;
+  private final WaitingRequests waiting;
+
+  KeyWrites(
+      ServedNode node,
+      Materializer materializer,
+      int maxValueBytes,
+      Duration timeout,
+      Bodies bodies,
+      WaitingRequests waiting) {
+    this.node = node;
+    this.materializer = materializer;
+    this.maxValueBytes = maxValueBytes;
+    this.timeout = timeout;
+    this.bodies = bodies;
+    this.waiting = waiting;
+  }
+
+  CompletionStage<HttpResponse> delete(String key, IdempotencyKey once) {
+    return propose(new KeyValueCommand.Delete(key), once, timeout, KeyWrites::done);
+  }
+
+  /** The time that the body takes to arrive is part of the request's. */
+  CompletionStage<HttpResponse> put(String key, HttpRequest request, IdempotencyKey once) {
+    long startNanos = System.nanoTime();
+    return bodies.read(
+        request,
+        maxValueBytes,
+        valueLimit(),
+        value ->
+            propose(
+                new KeyValueCommand.Put(key, value),
+                once,
+                timeout.minusNanos(System.nanoTime() - startNanos),
+                KeyWrites::done));
+  }
+
+  /** Either all lines are understood, or nothing is written. */
+  CompletionStage<HttpResponse> putMany(HttpRequest request, IdempotencyKey once) {
+    long startNanos = System.nanoTime();
+    return bodies.read(
+        request,
+        HttpApi.MAX_BODY_BYTES,
+        "a body has at most " + HttpApi.MAX_BODY_BYTES + " bytes: send it in parts",
+        body -> {
+          RaftGroup group = node.group();
+          if (group == null) {
+            return now(notStarted(node));
+          }
+          List<KeyValueCommand.Put> puts;
+          try {
+            puts = WriteLines.parse(body);
+          } catch (IllegalArgumentException malformed) {
+            return now(Problem.malformed(String.valueOf(malformed.getMessage())));
+          }
+          for (KeyValueCommand.Put put : puts) {
+            if (put.value().length > maxValueBytes) {
+              return now(Problem.tooLarge(valueLimit() + "; that of " + put.key() + " has more"));
+            }
+          }
+          return waiting.await(
+              () ->
+                  ManyWrites.propose(
+                      group, once, puts, maxValueBytes, timeout, startNanos, materializer));
+        });
+  }
+
+  String valueLimit() {
+    String limit = "a value has at most " + maxValueBytes + " bytes";
+    return maxValueBytes == KeyValueCommand.MAX_VALUE_BYTES
+        ? limit
+        : limit
+            + " here; pekko-raft.node.max-value-bytes and pekko-raft.max-command-bytes, on all"
+            + " members, allow up to "
+            + KeyValueCommand.MAX_VALUE_BYTES;
+  }
+
+  private CompletionStage<HttpResponse> propose(
+      KeyValueCommand command,
+      IdempotencyKey once,
+      Duration remaining,
+      Function<Outcome.Committed, HttpResponse> answer) {
+    if (remaining.isNegative() || remaining.isZero()) {
+      return now(Problem.bodyTimedOut());
+    }
+    RaftGroup group = node.group();
+    if (group == null) {
+      return now(notStarted(node));
+    }
+    byte[] bytes;
+    try {
+      bytes = command.toBytes();
+    } catch (IllegalArgumentException malformed) {
+      return now(Problem.malformed(String.valueOf(malformed.getMessage())));
+    }
+    return waiting.await(
+        () ->
+            once.propose(group, 0, bytes, remaining)
+                .thenApply(
+                    outcome ->
+                        outcome instanceof Outcome.Committed committed
+                            ? answer.apply(committed)
+                            : Problem.of(outcome)));
+  }
+
+  private static HttpResponse done(Outcome.Committed committed) {
+    return HttpResponse.create()
+        .withStatus(StatusCodes.NO_CONTENT)
+        .addHeader(index(Answers.RAFT_INDEX, committed.index()));
+  }
+}
