@@ -104,7 +104,7 @@ final class LocalMember extends MemberRequests {
 
   private final AtomicInteger returns = new AtomicInteger();
 
-  /** From when the old member has ended until the new one begins. */
+  /** From when the old member has to end until the new one begins. */
   private final AtomicBoolean beginsAnew = new AtomicBoolean();
 
   /** Why this member does not vote yet; empty if it does, or never did. */
@@ -373,8 +373,11 @@ final class LocalMember extends MemberRequests {
     }
 
     @Override
-    public void lost(String reason) {
-      end(reason, Runnable::run, () -> comeBack(reason, REMOVE_AND_JOIN));
+    public void lost(Identity member, String reason) {
+      // The member's log may report the same damage, before or after this.
+      if (!takesNoPart && member.equals(identity()) && beginsAnew.compareAndSet(false, true)) {
+        end(reason, Runnable::run, () -> comeBackOrGiveUp(reason, REMOVE_AND_JOIN));
+      }
     }
 
     @Override
@@ -460,9 +463,12 @@ final class LocalMember extends MemberRequests {
    * @param whatHelps if it does not come back by itself
    */
   private void comeBack(String reason, String whatHelps) {
-    if (!beginsAnew.compareAndSet(false, true)) {
-      return;
+    if (beginsAnew.compareAndSet(false, true)) {
+      comeBackOrGiveUp(reason, whatHelps);
     }
+  }
+
+  private void comeBackOrGiveUp(String reason, String whatHelps) {
     if (!here.configuration().readmitsItself()
         || isAlone
         || returns.incrementAndGet() > MOST_RETURNS) {

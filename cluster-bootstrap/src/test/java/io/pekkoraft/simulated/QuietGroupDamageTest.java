@@ -74,13 +74,11 @@ class QuietGroupDamageTest {
   void its_member_returns_without_a_write_and_counts_afterwards() {
     start("automatic");
     long old = incarnation("quiet");
-    long intact = incarnation("busy");
 
     damageAndWriteUntil(() -> incarnation("quiet") != old);
     cluster.elapse(Duration.ofSeconds(5));
 
     assertThat(incarnation("quiet")).isNotEqualTo(old);
-    assertThat(incarnation("busy")).as("its damaged events were deleted before").isEqualTo(intact);
     Configuration members = ask("a", "quiet", RaftMember::status).configuration();
     assertThat(members.has(B, incarnation("quiet"))).isTrue();
     assertThat(members.isVoter(B)).isTrue();
@@ -88,6 +86,43 @@ class QuietGroupDamageTest {
     cluster.elapse(Duration.ofSeconds(5));
     Outcome write = ask("a", "quiet", quiet -> quiet.propose(new byte[1], PATIENCE));
     assertThat(write).isInstanceOf(Outcome.Committed.class);
+  }
+
+  /** The busy group has deleted the damaged events of its log before the damage is found. */
+  @Test
+  void a_member_that_lost_only_the_events_of_its_formation_counts_after_its_next_restart() {
+    start("automatic");
+    long old = incarnation("quiet");
+    damageAndWriteUntil(() -> incarnation("quiet") != old);
+    cluster.elapse(Duration.ofSeconds(5));
+
+    cluster.crash("c");
+    cluster.crash("b");
+    cluster.start("b");
+    cluster.elapse(Duration.ofSeconds(5));
+
+    Outcome write = ask("a", "busy", busy -> busy.propose(new byte[1], PATIENCE));
+    assertThat(write).isInstanceOf(Outcome.Committed.class);
+  }
+
+  @Test
+  void a_member_that_lost_nothing_continues() {
+    start("automatic");
+    for (int i = 0; i < 4; i++) { // fills the oldest segment
+      ask("a", "busy", busy -> busy.propose(new byte[4 << 10], PATIENCE));
+    }
+    for (String name : List.of("a", "b", "c")) {
+      cluster.on(name, system -> PekkoRaft.get(system).start("late", new Structures()));
+    }
+    cluster.elapse(Duration.ofSeconds(5));
+    long old = incarnation("quiet");
+    long intact = incarnation("late");
+
+    damageAndWriteUntil(() -> incarnation("quiet") != old);
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertThat(incarnation("quiet")).isNotEqualTo(old);
+    assertThat(incarnation("late")).isEqualTo(intact);
   }
 
   @Test

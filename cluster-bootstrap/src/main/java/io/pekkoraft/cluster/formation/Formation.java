@@ -30,6 +30,7 @@ public final class Formation {
           Hears,
           Answer,
           HeardOther,
+          EventsLost,
           BeginAnew {}
 
   enum Internal implements Command {
@@ -66,6 +67,9 @@ public final class Formation {
 
   /** To be told to a newcomer. */
   record Answer(Member newcomer, String text, boolean isFinal) implements Command {}
+
+  /** The shared log was damaged, and events of the formation may be lost. */
+  record EventsLost(RuntimeException cause) implements Command {}
 
   /** The node is another member from now on; for {@link FormationKeeper}. */
   record BeginAnew(Settings settings) implements Command {}

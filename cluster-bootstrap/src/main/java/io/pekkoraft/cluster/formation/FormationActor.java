@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.formation;
 
+import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.cluster.formation.Decision.AskMembers;
 import io.pekkoraft.cluster.formation.Decision.Form;
 import io.pekkoraft.cluster.formation.Decision.Join;
@@ -10,6 +11,7 @@ import io.pekkoraft.cluster.formation.Decision.Start;
 import io.pekkoraft.cluster.formation.Formation.Answer;
 import io.pekkoraft.cluster.formation.Formation.Command;
 import io.pekkoraft.cluster.formation.Formation.Committed;
+import io.pekkoraft.cluster.formation.Formation.EventsLost;
 import io.pekkoraft.cluster.formation.Formation.HeardOther;
 import io.pekkoraft.cluster.formation.Formation.Hears;
 import io.pekkoraft.cluster.formation.Formation.Internal;
@@ -27,16 +29,20 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.Readmission;
+import io.pekkoraft.persistence.wal.WalStores;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.RecoveryFailed;
@@ -80,6 +86,7 @@ public final class FormationActor
   private boolean done;
   private boolean isRefusedForGood;
   private boolean formedByThisProcess;
+  private Runnable endWatch = () -> {};
 
   /** Its group is no more: nobody hears of that from this node, and looks for it. */
   private boolean isLeftBehind;
@@ -179,6 +186,7 @@ public final class FormationActor
         .onCommand(JoinAnswer.class, this::onJoinAnswer)
         .onCommand(Answer.class, this::onAnswer)
         .onCommand(HeardOther.class, this::onHeardOther)
+        .onCommand(EventsLost.class, this::onEventsLost)
         .build();
   }
 
@@ -187,15 +195,45 @@ public final class FormationActor
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.class, (state, signal) -> begin())
         .onSignal(RecoveryFailed.class, (state, failed) -> onRecoveryFailed(failed.getFailure()))
-        .onSignal(PostStop.class, (state, signal) -> fail("stopped accepting writes"))
+        .onSignal(PostStop.class, (state, signal) -> onStop())
         .build();
   }
 
   private void begin() {
+    watchJournal();
     if (settings.list().entries().size() > 1 || settings.joins() || settings.returns()) {
       startAsking();
     }
     context.getSelf().tell(Internal.DECIDE);
+  }
+
+  /**
+   * A formed group writes no more events here. Without a watch their loss would show only at the
+   * next start, and that restart would take a voter away when nobody expects it.
+   */
+  private void watchJournal() {
+    ActorRef<Command> self = context.getSelf();
+    endWatch =
+        WalStores.watch(
+            Adapter.toClassic(context.getSystem()),
+            Persistence.get(context.getSystem())
+                .journalConfigFor(journalPluginId(), ConfigFactory.empty()),
+            persistenceId().id(),
+            cause -> self.tell(new EventsLost(cause)));
+  }
+
+  private Effect<FormationEvent, FormationState> onEventsLost(EventsLost lost) {
+    if (!isRefusedForGood && Readmission.isNeededAfter(lost.cause())) {
+      isRefusedForGood = true;
+      end();
+      listener.lost(settings.identity(), "NEEDS_READMISSION: " + lost.cause().getMessage());
+    }
+    return Effect().none();
+  }
+
+  private void onStop() {
+    endWatch.run();
+    fail("stopped accepting writes");
   }
 
   private void startAsking() {
@@ -211,7 +249,7 @@ public final class FormationActor
       for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
         first = cause;
       }
-      listener.lost("NEEDS_READMISSION: " + first.getMessage());
+      listener.lost(settings.identity(), "NEEDS_READMISSION: " + first.getMessage());
     } else {
       fail("cannot be read: " + failure);
     }
@@ -335,7 +373,7 @@ public final class FormationActor
   private void refuse(Refuse refuse) {
     end();
     if (refuse.hasLost()) {
-      listener.lost(refuse.reason());
+      listener.lost(settings.identity(), refuse.reason());
     } else {
       listener.refused(refuse.reason());
     }
@@ -560,6 +598,7 @@ public final class FormationActor
     if (own != null && wasAdmitted && laterDirectory.isProvenBy(reply, own)) {
       isRefusedForGood = true;
       listener.lost(
+          settings.identity(),
           "NEEDS_READMISSION: the group has readmitted '%s' with another data directory since this"
                   .formatted(settings.identity().node())
               + " one was last used, as happens when a volume is not mounted for one start.");

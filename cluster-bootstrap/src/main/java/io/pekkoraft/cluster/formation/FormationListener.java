@@ -41,10 +41,11 @@ public interface FormationListener {
   void refused(String reason);
 
   /**
-   * This node was a member, and lost what it had stored; called at most once, and nothing comes
-   * after it until the node begins anew.
+   * This node was a member, and lost what it had stored.
+   *
+   * @param member the identity that it had; the node may have come back as a new member already
    */
-  void lost(String reason);
+  void lost(Identity member, String reason);
 
   /**
    * The group was started anew without this node, which must stop for good; called at most once.
