@@ -3,14 +3,11 @@ package io.pekkoraft.transport;
 import io.netty.resolver.HostsFileEntriesProvider;
 import io.netty.util.NetUtil;
 import java.io.File;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Locale;
@@ -91,7 +88,7 @@ final class Names {
     try {
       DirContext dns = new InitialDirContext(environment);
       try {
-        for (String candidate : candidates(name)) {
+        for (String candidate : SearchDomains.read(resolution, System.getenv()).candidates(name)) {
           byte[] found = byDns(dns, candidate);
           if (found != null) {
             return found;
@@ -119,22 +116,5 @@ final class Names {
       }
     }
     return null;
-  }
-
-  /** The name itself, then below the domains in which this machine looks for short names. */
-  private List<String> candidates(String name) {
-    List<String> candidates = new ArrayList<>(List.of(name));
-    if (!name.endsWith(".")) {
-      try {
-        Files.readAllLines(resolution).stream()
-            .map(line -> line.strip().split("\\s+"))
-            .filter(words -> words[0].equals("search") || words[0].equals("domain"))
-            .flatMap(words -> Arrays.stream(words).skip(1))
-            .forEach(domain -> candidates.add(name + "." + domain));
-      } catch (IOException unreadable) {
-        // Then there are no short names.
-      }
-    }
-    return candidates;
   }
 }

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NamesTest {
   private static final Connection.Listener NOBODY =
@@ -131,6 +133,48 @@ class NamesTest {
       Files.writeString(hosts, "127.0.0.8 listed\n");
       assertThat(names.lookUp("listed").getHostAddress()).isEqualTo("127.0.0.8");
     }
+  }
+
+  @Test
+  void a_name_with_fewer_dots_than_ndots_is_tried_below_the_search_domains_first()
+      throws IOException {
+    try (NameServer server = new NameServer()) {
+      server.addresses.put("shop-0.shop", "127.0.0.2");
+      server.addresses.put("shop-0.shop.pods.example", "127.0.0.3");
+      assertThat(names(server).lookUp("shop-0.shop").getHostAddress()).isEqualTo("127.0.0.2");
+
+      Files.writeString(temp.resolve("resolv.conf"), "search pods.example\noptions ndots:5\n");
+      assertThat(names(server).lookUp("shop-0.shop").getHostAddress()).isEqualTo("127.0.0.3");
+      assertThat(names(server).lookUp("shop-0.shop.").getHostAddress()).isEqualTo("127.0.0.2");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          search x y                                 | a   | a.x a.y a
+          search x y                                 | a.b | a.b a.b.x a.b.y
+          search x,options timeout:1 ndots:2 rotate  | a.b | a.b.x a.b
+          search x,options ndots:0                   | a   | a a.x
+          search x,options ndots:many                | a.b | a.b a.b.x
+          search x,domain y                          | a   | a.y a
+          search . x ;y,# options ndots:5            | a   | a a.x
+          nameserver 127.0.0.1                       | a   | a
+          """)
+  void names_are_tried_in_the_order_of_the_system(String lines, String name, String order)
+      throws IOException {
+    Path file = Files.writeString(temp.resolve("resolv.conf"), lines.replace(',', '\n'));
+    assertThat(SearchDomains.read(file, Map.of()).candidates(name))
+        .containsExactly(order.split(" "));
+  }
+
+  @Test
+  void the_variables_of_the_resolver_override_its_file() {
+    Map<String, String> environment = Map.of("LOCALDOMAIN", "x y", "RES_OPTIONS", "ndots:99");
+    assertThat(SearchDomains.read(temp.resolve("resolv.conf"), environment))
+        .isEqualTo(new SearchDomains(List.of("x", "y"), 15));
   }
 
   static boolean hasManyLoopbackAddresses() {
