@@ -1,6 +1,7 @@
 package io.pekkoraft.server;
 
 import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.ProductVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs one node as a process, until it is told to stop (SIGTERM, Ctrl-C): exit code 0. Otherwise it
@@ -25,6 +27,7 @@ public final class Server {
       Runs one node of a Raft group, with keys and values over HTTP.
 
         --config FILE   configuration, in HOCON; see pekko-raft.node in reference.conf
+        --version       the version of pekko-raft
         --help          this text
 
       Variables, each over its key of the file: PEKKO_RAFT_CONFIG (the file), PEKKO_RAFT_NODE_ID,
@@ -55,13 +58,18 @@ public final class Server {
       print(System.out, USAGE);
       return;
     }
+    if (arguments.length == 1 && arguments[0].equals("--version")) {
+      print(System.out, "pekko-raft " + ProductVersion.get() + "\n");
+      return;
+    }
     System.exit(new Server().run(arguments));
   }
 
   /** Returns the exit code, once the node has stopped by itself. */
   private int run(String[] arguments) {
     try {
-      requireHttp();
+      RequiredLibraries.check();
+      logVersion();
       ServerConfiguration configuration =
           ConfigurationLoader.load(file(arguments, System.getenv()), System.getenv());
       RunningNode node = RunningNode.start(configuration, this::complain);
@@ -80,15 +88,14 @@ public final class Server {
     }
   }
 
-  /** Applications that embed groups do without this library. */
-  private static void requireHttp() {
-    try {
-      Class.forName("org.apache.pekko.http.javadsl.Http", false, Server.class.getClassLoader());
-    } catch (ClassNotFoundException missing) {
-      throw OperatorException.configuration(
-          "the runnable node serves HTTP, and the library pekko-http is not on the class path: add"
-              + " org.apache.pekko:pekko-http_2.13 to the dependencies.");
-    }
+  /** The logger is created here, after {@link #main} has chosen its configuration. */
+  private static void logVersion() {
+    LoggerFactory.getLogger(Server.class)
+        .info(
+            "pekko-raft {} starts on Java {} with a heap of at most {} MiB",
+            ProductVersion.get(),
+            Runtime.version(),
+            Runtime.getRuntime().maxMemory() >> 20);
   }
 
   private static @Nullable Path file(String[] arguments, Map<String, String> environment) {
@@ -102,7 +109,7 @@ public final class Server {
     throw OperatorException.configuration(
         "unknown arguments: "
             + String.join(" ", arguments)
-            + ". There is --config FILE and --help.");
+            + ". There is --config FILE, --version and --help.");
   }
 
   private static Path path(String file) {

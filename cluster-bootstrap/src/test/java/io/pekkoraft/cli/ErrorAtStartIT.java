@@ -61,10 +61,10 @@ class ErrorAtStartIT {
   }
 
   @Test
-  void without_the_library_for_http_the_node_says_which_one_it_needs() throws Exception {
+  void without_its_optional_libraries_the_node_names_all_of_them_in_one_message() throws Exception {
     String libraries =
         Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> !entry.contains("pekko-http"))
+            .filter(entry -> !entry.matches(".*(pekko-http|micrometer|prometheus|logback).*"))
             .collect(Collectors.joining(File.pathSeparator));
     Process node =
         new ProcessBuilder(
@@ -77,6 +77,13 @@ class ErrorAtStartIT {
             .start();
     String output = new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(node.waitFor()).as(output).isEqualTo(OperatorException.CONFIGURATION);
-    assertThat(output).startsWith("pekko-raft: ").contains("org.apache.pekko:pekko-http_2.13");
+    assertThat(output)
+        .startsWith("pekko-raft: ")
+        .hasLineCount(1)
+        .contains(
+            "org.apache.pekko:pekko-http_2.13",
+            "io.micrometer:micrometer-registry-prometheus",
+            "io.pekkoraft:pekko-raft-server")
+        .doesNotContain("jackson");
   }
 }
