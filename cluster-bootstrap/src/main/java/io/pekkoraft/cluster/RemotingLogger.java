@@ -100,7 +100,7 @@ public final class RemotingLogger extends Slf4jLogger {
     if (noTrust.matches() && told.size() < MAX_TOLD && told.add(noTrust.group("to"))) {
       LOG.warn(
           "no TLS connection to {}: {}. Each process has to trust the authority that has signed the"
-              + " other's certificate (docs/operations/secure.md).",
+              + " other's certificate, which must not have expired (docs/operations/secure.md).",
           noTrust.group("to"),
           noTrust.group("why"));
     }

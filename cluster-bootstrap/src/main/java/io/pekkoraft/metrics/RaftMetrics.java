@@ -52,6 +52,7 @@ public final class RaftMetrics {
     NodeObservers.add(system, metrics::observe);
     metrics.countFlushes();
     metrics.countDrops();
+    ProcessMeters.bind(system, registry);
     var unused =
         system
             .scheduler()

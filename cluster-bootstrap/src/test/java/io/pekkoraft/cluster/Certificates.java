@@ -31,6 +31,10 @@ public final class Certificates {
    * @param hosts as keytool's extension {@code SAN} has them
    */
   public void create(String name, String hosts) throws IOException, InterruptedException {
+    create(name, hosts, 90);
+  }
+
+  void create(String name, String hosts, int days) throws IOException, InterruptedException {
     Process keytool =
         new ProcessBuilder(
                 List.of(
@@ -45,6 +49,8 @@ public final class Certificates {
                     name,
                     "-dname",
                     "CN=" + name,
+                    "-validity",
+                    Integer.toString(days),
                     "-ext",
                     "SAN=" + hosts,
                     "-keystore",
@@ -97,7 +103,7 @@ public final class Certificates {
     return keys;
   }
 
-  private Path store(String name) {
+  Path store(String name) {
     return directory.resolve(name + ".p12");
   }
 }

@@ -3,15 +3,25 @@ package io.pekkoraft.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.transport.Transport;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class TlsTest {
   private static final String[] TRUSTED = {"a", "b", "c", "shop", "elsewhere"};
+
+  private static final double DAY = 86_400;
 
   /** So that a busy machine changes no term. */
   private static final String PATIENT = "pekko-raft.election-timeout = 2 s";
@@ -87,6 +99,51 @@ class TlsTest {
 
       systems.kill("c");
       Systems.count(start(systems, "c", "c"), "with c again");
+    }
+  }
+
+  @Test
+  void a_renewed_certificate_is_used_by_artery_and_by_the_members_connections() throws Exception {
+    Certificates made = new Certificates(keys);
+    made.create("old", "ip:127.0.0.1", 2);
+    made.create("renewed", "ip:127.0.0.1", 90);
+    try (Systems systems = new Systems(temp, "a", "b")) {
+      ActorSystem<Void> system = systems.start("a", made.configuration("old", "b") + PATIENT);
+      PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+      RaftMetrics.bind(system, registry);
+      RaftMember a = PekkoRaft.get(system).start("counter", new Counter());
+      PekkoRaft.get(systems.start("b", made.configuration("b", "old") + PATIENT))
+          .start("counter", new Counter());
+      Systems.count(a, "first");
+      Gauge expiry = registry.get("pekko.raft.certificate.expiry").gauge();
+      assertThat(expiry.value()).isBetween(DAY, 2 * DAY);
+      assertThat(registry.scrape()).contains("pekko_raft_certificate_expiry_seconds{");
+
+      Files.copy(made.store("renewed"), made.store("old"), StandardCopyOption.REPLACE_EXISTING);
+      Systems.await("the metric shows the renewal", () -> expiry.value() > 80 * DAY);
+      shakeHands(systems.port("a"), made.keys("renewed"));
+
+      // As after the expiry: b no longer accepts the old certificate.
+      systems.kill("b");
+      RaftMember b =
+          PekkoRaft.get(systems.start("b", made.configuration("b", "renewed") + PATIENT))
+              .start("counter", new Counter());
+      Systems.count(b, "second");
+      Systems.await("they are connected", () -> areConnected(systems, "b", "a"));
+    }
+  }
+
+  /** Fails unless the port shows a trusted certificate. */
+  private static void shakeHands(int port, KeyStore trusted) throws Exception {
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(trusted);
+    SSLContext context = SSLContext.getInstance("TLSv1.3");
+    context.init(null, trust.getTrustManagers(), null);
+    try (SSLSocket socket =
+        (SSLSocket)
+            context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(60_000);
+      socket.startHandshake();
     }
   }
 

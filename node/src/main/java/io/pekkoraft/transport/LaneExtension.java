@@ -60,6 +60,7 @@ final class LaneExtension implements Transport, Extension {
   private final AtomicLong numbers;
 
   private volatile @Nullable Opened opened;
+  private volatile @Nullable CertificateExpiry expiry;
 
   private record Watcher(
       Supplier<? extends Collection<String>> processes, Consumer<String> closed) {}
@@ -92,8 +93,11 @@ final class LaneExtension implements Transport, Extension {
     if (present == null) {
       Config config = system.settings().config().getConfig("pekko-raft");
       boolean isWanted = own.host().isDefined() && config.getBoolean("lane.enabled");
-      SSLEngineProvider engines =
-          isWanted ? Tls.provider((ExtendedActorSystem) Adapter.toClassic(system)) : null;
+      ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
+      SSLEngineProvider engines = own.host().isDefined() ? Tls.provider(classic) : null;
+      if (engines != null && expiry == null) {
+        expiry = Tls.watchExpiry(classic, engines);
+      }
       if (own.host().isDefined()) {
         ActorRef<Object> unused =
             start(
@@ -317,6 +321,12 @@ final class LaneExtension implements Transport, Extension {
   @Override
   public long dropped(Drop why) {
     return drops.count(why);
+  }
+
+  @Override
+  public double certificateSecondsLeft() {
+    CertificateExpiry watched = expiry;
+    return watched == null ? Double.NaN : watched.secondsLeft();
   }
 
   @Override

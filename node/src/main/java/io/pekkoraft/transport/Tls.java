@@ -18,6 +18,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.remote.artery.tcp.ConfigSSLEngineProvider;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.jspecify.annotations.Nullable;
@@ -70,13 +72,29 @@ final class Tls {
       SSLEngine unused = provider.createServerSSLEngine("localhost", 0);
       return provider;
     } catch (RuntimeException unfit) {
-      Throwable cause = unfit;
-      while (cause.getCause() != null) {
-        cause = cause.getCause();
-      }
       throw new IllegalStateException(
-          "the stores of pekko.remote.artery.ssl cannot be used: " + cause.getMessage(), unfit);
+          "the stores of pekko.remote.artery.ssl cannot be used: " + rootMessage(unfit), unfit);
     }
+  }
+
+  static String rootMessage(Throwable failure) {
+    Throwable cause = failure;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+  }
+
+  /** Begins to watch the certificate that the provider shows. Blocks. */
+  static CertificateExpiry watchExpiry(ExtendedActorSystem system, SSLEngineProvider provider) {
+    return CertificateExpiry.watch(
+        Adapter.toTyped(system),
+        "connections between members",
+        provider instanceof ConfigSSLEngineProvider
+            ? "Renew it and restart this process: its ssl-engine-provider does not reload the key"
+                + " store (docs/operations/secure.md)."
+            : "Renew it (docs/operations/secure.md).",
+        () -> ShownCertificates.of(provider));
   }
 
   private static SSLEngineProvider configured(ExtendedActorSystem system) {
@@ -136,7 +154,7 @@ final class Tls {
       if (isForCertificate(refusal) && told.size() < MOST_TOLD && told.add(cause)) {
         LOG.warn(
             "a process is not let in, or does not let this one in, for its certificate: {}. All"
-                + " need certificates of an authority that the others trust:"
+                + " need certificates that have not expired, of an authority that the others trust:"
                 + " pekko.remote.artery.ssl.",
             cause);
       }

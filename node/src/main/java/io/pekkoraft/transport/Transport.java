@@ -95,6 +95,12 @@ public interface Transport {
   /** How many messages were dropped for this reason since the start. */
   long dropped(Drop why);
 
+  /**
+   * Seconds until the certificate that this process shows to others expires. NaN without TLS, and
+   * before the transport is open.
+   */
+  double certificateSecondsLeft();
+
   /** What carries messages to the process at this Artery address, and why, for people. */
   String describe(String process);
 
