@@ -2,6 +2,7 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
@@ -17,17 +18,23 @@ final class EpochNaming {
 
   private final NodeContext node;
   private final Replication replication;
+  private final Attendance attendance;
   private final long electedNanos;
 
   /** Effects before this entry may have been carried out, so they keep the ids that they have. */
   private long fromIndex;
 
   private boolean isNeeded;
+
+  /** The log has named an epoch before, so no member can go back to an earlier version anyway. */
+  private boolean hasEpoch;
+
   private @Nullable OwnRequest asked;
 
-  EpochNaming(NodeContext node, Replication replication) {
+  EpochNaming(NodeContext node, Replication replication, Attendance attendance) {
     this.node = node;
     this.replication = replication;
+    this.attendance = attendance;
     this.electedNanos = node.monotonicNanos();
     this.fromIndex = node.state().log().lastIndex() + 1;
   }
@@ -35,6 +42,7 @@ final class EpochNaming {
   /** Called only when all that earlier leaders have left is applied. */
   void applied(NodeCommand.Applied applied) {
     isNeeded = applied.needsEpoch() && applied.epoch() != epoch();
+    hasEpoch = applied.epoch() != 0;
   }
 
   /**
@@ -75,7 +83,12 @@ final class EpochNaming {
   private boolean understands(Member member) {
     return member.id().equals(node.self())
         ? node.understands(Feature.EPOCHS)
-        : node.isUnderstoodBy(member.id(), Feature.EPOCHS);
+        : node.isUnderstoodBy(member.id(), Feature.EPOCHS) && (hasEpoch || runs(member.id()));
+  }
+
+  /** A member that is silent now may come back with an earlier version. */
+  private boolean runs(NodeId member) {
+    return attendance.answers(member) && replication.version(member) != 0;
   }
 
   /** A member that has not answered this leader yet is given an election timeout to do so. */

@@ -72,9 +72,10 @@ public final class Leader extends Role {
     this.transfer = new LeadershipTransfer(node, clock, replication, leadership, this::goOn);
     this.attendance = new Attendance(node, replication, quorum);
     this.version = new NextVersion(node, replication, attendance);
-    this.epoch = new EpochNaming(node, replication);
+    this.epoch = new EpochNaming(node, replication, attendance);
+    TrialWrite trial = new TrialWrite(node, replication, this::appendEmpty);
     this.membership =
-        new MembershipChange(node, replication, attendance, transfer, version, this::append);
+        new MembershipChange(node, replication, attendance, transfer, version, trial, this::append);
     this.admission = new Admission(node, replication);
     this.reads = new LeaderReads(node, replication, leadership);
     this.fromLearners = new StateFromLearners(node, replication, leadership);
@@ -100,16 +101,7 @@ public final class Leader extends Role {
     node.namesakes().leads(true);
     node.applying().readUnder(leadership);
     node.observer().leaderKnown(node.self(), state().term());
-    node.record(
-        new RaftEvent.EntriesAppended(
-            List.of(
-                LogEntry.following(
-                    log.lastHash(),
-                    log.lastIndex() + 1,
-                    state().term(),
-                    LogEntry.Kind.NO_OP,
-                    NOTHING))));
-    replication.sendEntries();
+    appendEmpty();
     node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
     transfer.elected();
     return this;
@@ -335,19 +327,22 @@ public final class Leader extends Role {
   /** In force at once (Raft 6). */
   private void append(Configuration members) {
     byte[] payload = ConfigurationEntry.toPayload(members);
-    RaftLog log = state().log();
     uncommittedBytes += payload.length;
-    node.record(
-        new RaftEvent.EntriesAppended(
-            List.of(
-                LogEntry.following(
-                    log.lastHash(),
-                    log.lastIndex() + 1,
-                    state().term(),
-                    LogEntry.Kind.CONFIGURATION,
-                    payload))));
+    recordEntry(LogEntry.Kind.CONFIGURATION, payload);
     replication.membersChanged();
     replication.sendEntries();
+  }
+
+  private void appendEmpty() {
+    recordEntry(LogEntry.Kind.NO_OP, NOTHING);
+    replication.sendEntries();
+  }
+
+  private void recordEntry(LogEntry.Kind kind, byte[] payload) {
+    RaftLog log = state().log();
+    LogEntry entry =
+        LogEntry.following(log.lastHash(), log.lastIndex() + 1, state().term(), kind, payload);
+    node.record(new RaftEvent.EntriesAppended(List.of(entry)));
   }
 
   // --- clients

@@ -73,6 +73,7 @@ final class MembershipChange {
   private final Attendance attendance;
   private final LeadershipTransfer transfer;
   private final NextVersion version;
+  private final TrialWrite trial;
   private final Consumer<Configuration> append;
   private final List<NodeId> leaving = new ArrayList<>();
   private final List<Asked> asked = new ArrayList<>();
@@ -92,12 +93,14 @@ final class MembershipChange {
       Attendance attendance,
       LeadershipTransfer transfer,
       NextVersion version,
+      TrialWrite trial,
       Consumer<Configuration> append) {
     this.node = node;
     this.attendance = attendance;
     this.replication = replication;
     this.transfer = transfer;
     this.version = version;
+    this.trial = trial;
     this.append = append;
     beginRound();
   }
@@ -181,7 +184,7 @@ final class MembershipChange {
             this::isCaughtUp,
             this::stores,
             member -> Namesake.RUNS);
-    if (verdict instanceof MembershipRule.Append step) {
+    if (verdict instanceof MembershipRule.Append step && trial.permits(step.next())) {
       put(step.next());
       return true;
     }
@@ -208,6 +211,11 @@ final class MembershipChange {
             member -> namesake(present, member));
     if (!(verdict instanceof MembershipRule.Wait wait && wait.why() == Refusal.NO_LIVE_MAJORITY)) {
       present.majorityNanos = node.monotonicNanos();
+    }
+    if (verdict instanceof MembershipRule.Append step && !trial.permits(step.next())) {
+      verdict =
+          new MembershipRule.Wait(
+              Refusal.NO_LIVE_MAJORITY, "too few members have stored the newest entry in time");
     }
     if (verdict instanceof MembershipRule.Append step) {
       boolean givesAway = givesAway(present);
@@ -259,6 +267,7 @@ final class MembershipChange {
       }
     }
     append.accept(next);
+    trial.forget();
     noteBegun();
     beginRound();
   }

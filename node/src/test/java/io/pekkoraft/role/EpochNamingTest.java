@@ -80,4 +80,35 @@ class EpochNamingTest {
 
     assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(2, GROUP.incarnation()));
   }
+
+  /** It may have been stopped in order to be started with the earlier version. */
+  @Test
+  void a_silent_member_holds_up_the_first_naming_but_not_the_effects() {
+    silenceC();
+    applied(0, true);
+    assertThat(appended()).isEmpty();
+    assertThat(leader.ports.carried).isPositive();
+
+    answers(C, Feature.ALL);
+    leader.beat(1);
+
+    assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(2, GROUP.incarnation()));
+  }
+
+  @Test
+  void a_silent_member_does_not_hold_up_a_log_that_has_named_an_earlier_epoch() {
+    silenceC();
+
+    applied(GROUP.incarnation() + 1, true);
+
+    assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(1, GROUP.incarnation()));
+  }
+
+  private void silenceC() {
+    answers(C, Feature.ALL);
+    for (int i = 0; i < 100; i++) {
+      answers(B, Feature.ALL);
+      leader.beat(1);
+    }
+  }
 }

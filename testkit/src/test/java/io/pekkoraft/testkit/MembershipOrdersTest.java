@@ -60,7 +60,7 @@ class MembershipOrdersTest {
       NEW.forEach(name -> assertThat(cluster.join()).isEqualTo(name));
       cluster.awaitChanged(cluster.changeMembers(LEADER, OLD, NEW));
       cluster.awaitConverged();
-      index = cluster.appliedIndex(LEADER) + (step == Step.JOINT ? 1 : 2);
+      index = cluster.appliedIndex(LEADER) + (step == Step.JOINT ? 2 : 3); // after the trial write
       cluster.simulation().network().hold(this::holdsTheEntry);
       cluster.changeMembers(LEADER, NEW, List.of());
       cluster.await("the entry is on its way", Duration.ofSeconds(3), () -> isOnItsWay(step));

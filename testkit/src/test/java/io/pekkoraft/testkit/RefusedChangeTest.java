@@ -89,6 +89,42 @@ class RefusedChangeTest {
   }
 
   @Test
+  void a_disk_that_hung_while_the_group_was_idle_is_noticed_before_a_removal_needs_it() {
+    cluster.commit(leader);
+    cluster.elapse(5_000);
+    cluster.holdWrites(other);
+
+    requireRemovalRefused();
+  }
+
+  @Test
+  void a_removal_is_refused_if_the_idle_disk_of_the_leader_hangs_and_is_needed() {
+    cluster.commit(leader);
+    cluster.elapse(5_000);
+    cluster.holdWrites(leader);
+
+    requireRemovalRefused();
+  }
+
+  @Test
+  void a_removal_is_refused_if_it_needs_a_member_whose_next_write_fails() {
+    cluster.commit(leader);
+    cluster.elapse(5_000);
+    cluster.failNextWrite(other);
+
+    requireRemovalRefused();
+  }
+
+  private void requireRemovalRefused() {
+    Configuration all = cluster.configuration();
+    assertThat(outcome(ask(all, all.without(NodeId.of(one)), 10_000)))
+        .isInstanceOfSatisfying(
+            Refused.class,
+            refused -> assertThat(refused.why()).isEqualTo(Refusal.NO_LIVE_MAJORITY));
+    cluster.commit(leader);
+  }
+
+  @Test
   void members_with_slow_disks_under_load_do_not_cause_a_refusal() {
     cluster.commit(leader);
     cluster
