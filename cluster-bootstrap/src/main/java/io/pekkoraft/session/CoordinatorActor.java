@@ -140,7 +140,7 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
       grants.following();
     } else {
       LOG.info("coordinating in term {} of the group {}", present.term(), settings.group());
-      grants.leading(present, clock.monotonicNanos());
+      grants.leading(present, group.epoch(), clock.monotonicNanos());
     }
   }
 

@@ -55,6 +55,7 @@ public final class Grants {
   private long earlierLeasesNanos;
   private long attachUntilNanos;
   private long tickedNanos;
+  private long firstCounter;
   private long counter;
   private final NavigableMap<SessionId, KnownSession> sessions = new TreeMap<>();
   private final Decisions decisions = new Decisions();
@@ -78,9 +79,14 @@ public final class Grants {
 
   // --- the term
 
-  /** This member leads from now on: an entry of its own term is applied here. */
-  public void leading(Leadership fresh, long nowNanos) {
+  /**
+   * This member leads from now on: an entry of its own term is applied here.
+   *
+   * @param epoch of the group
+   */
+  public void leading(Leadership fresh, long epoch, long nowNanos) {
     leadership = fresh;
+    firstCounter = Pong.firstCounter(epoch);
     attachUntilNanos = nowNanos + settings.attachNanos();
     tickedNanos = nowNanos;
     planned = false;
@@ -150,7 +156,7 @@ public final class Grants {
       Leadership present, KnownSession session, Ping ping, long ageNanos, long nowNanos) {
     TableView view = table.get();
     // Above all that a predecessor of this object can have used in this term.
-    counter = Math.max(counter + 1, nowNanos - present.electedNanos());
+    counter = Math.max(counter + 1, firstCounter + (nowNanos - present.electedNanos()) / 1000);
     answeredNanos = nowNanos;
     List<Held> held = new ArrayList<>();
     for (TableEntry entry : view.heldBy(session.id)) {

@@ -248,7 +248,10 @@ public final class Holding {
    * valid here is given back, and the name is granted again with a new token.
    */
   private boolean isFirstOfRecoveredGroup(Pong pong) {
-    return newest != null && pong.term() / GroupIdentity.TERMS > term() / GroupIdentity.TERMS;
+    Pong before = newest;
+    return before != null
+        && (pong.term() / GroupIdentity.TERMS > before.term() / GroupIdentity.TERMS
+            || !pong.mayShareEpochWith(before));
   }
 
   /**

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param session whom it is for: another life at the same address must not take it
  * @param term in which the sender leads
- * @param counter grows from pong to pong of a term
+ * @param counter grows from pong to pong of a term, from the {@link #firstCounter} of the epoch
  * @param echoNanos {@link Ping#sentNanos} of what is answered
  * @param provenAgeNanos how long ago, when this was said, that was sent which a majority
  *     acknowledged last
@@ -33,6 +33,9 @@ public record Pong(
     List<String> undecided,
     List<Instance> instances)
     implements CoordinationMessage {
+
+  /** Enough for the microseconds of a term of eight years. */
+  private static final int COUNTER_BITS = 48;
 
   /**
    * Keeps copies.
@@ -70,6 +73,20 @@ public record Pong(
 
   /** A lease that somebody else has. */
   public record Refusal(String name, String heldBy) {}
+
+  /**
+   * Where the counters of an epoch begin. Two restores of one backup use the same terms, so the
+   * upper bits of the counter hold a hash of the epoch. Sessions of earlier versions accept that,
+   * whereas they could not read another field.
+   */
+  static long firstCounter(long epoch) {
+    return ((long) Long.hashCode(epoch) << COUNTER_BITS) & Long.MAX_VALUE;
+  }
+
+  /** False if the counters show different epochs. */
+  boolean mayShareEpochWith(Pong other) {
+    return counter >>> COUNTER_BITS == other.counter >>> COUNTER_BITS;
+  }
 
   /** True if this was said after {@code other}: later terms first, then the leader's counter. */
   boolean isNewerThan(long otherTerm, long otherCounter) {

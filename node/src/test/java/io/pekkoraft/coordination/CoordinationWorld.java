@@ -31,6 +31,7 @@ final class CoordinationWorld {
   final List<Proposal> proposed = new ArrayList<>();
   Grants grants = new Grants(SETTINGS, table::view, 0);
   long now = 1_000;
+  long epoch;
   private long index = 100;
   private @Nullable Leadership leadership;
 
@@ -52,7 +53,7 @@ final class CoordinationWorld {
 
   Leadership lead(Leadership fresh) {
     leadership = fresh;
-    grants.leading(fresh, nanos(now));
+    grants.leading(fresh, epoch, nanos(now));
     return fresh;
   }
 

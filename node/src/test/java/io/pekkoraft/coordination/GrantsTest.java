@@ -207,7 +207,7 @@ class GrantsTest {
     world.elapse(10);
     long started = world.now;
     world.grants = new Grants(SETTINGS, world.table::view, nanos(started));
-    world.grants.leading(present, nanos(world.now));
+    world.grants.leading(present, world.epoch, nanos(world.now));
     assertThat(world.ask(b)).isNull();
     world.tick();
     assertThat(world.proposed).hasSize(1); // changes nothing, but is applied after all before it

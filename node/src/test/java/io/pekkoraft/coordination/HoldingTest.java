@@ -20,7 +20,9 @@ import io.pekkoraft.coordination.Pong.Refusal;
 import io.pekkoraft.coordination.Wishes.Grant;
 import io.pekkoraft.coordination.Wishes.Instance;
 import io.pekkoraft.log.GroupIdentity;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** What a session makes of pongs, pong by pong. */
@@ -99,6 +101,28 @@ class HoldingTest {
     assertThat(holding.holds("x", 5, nanos(60_051))).isFalse();
     assertThat(hear(60_052, RECOVERED, 3, 60_050, new Held("x", 8, "", 0, false)))
         .containsExactly(new Assigned("x", 8));
+  }
+
+  @Test
+  void a_second_restore_of_one_backup_is_noticed_though_its_terms_are_the_same() {
+    holding.offer("x");
+    ping(1_000);
+    hear(1_001, RECOVERED, firstCounterOfRestoreAt(100), 1_000, X);
+    assertThat(holding.tick(nanos(5_000))).containsExactly(new Lapsed("x", 5));
+
+    ping(60_000);
+    assertThat(hear(60_001, RECOVERED, firstCounterOfRestoreAt(160), 60_000, X))
+        .containsExactly(new Lost("x", 5));
+  }
+
+  private static long firstCounterOfRestoreAt(long second) {
+    CoordinationWorld world = new CoordinationWorld();
+    world.epoch =
+        new GroupIdentity("c", "g", 7)
+            .startedAnew(Instant.ofEpochSecond(second), true)
+            .incarnation();
+    world.lead(RECOVERED);
+    return Objects.requireNonNull(world.ask(session("b"))).counter();
   }
 
   @Test

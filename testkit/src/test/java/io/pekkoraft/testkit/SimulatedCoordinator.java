@@ -58,7 +58,7 @@ final class SimulatedCoordinator {
       if (told == null) {
         grants.following();
       } else {
-        grants.leading(told, node.localNanos());
+        grants.leading(told, 0, node.localNanos());
       }
     }
     if (now != null && told != null) {
