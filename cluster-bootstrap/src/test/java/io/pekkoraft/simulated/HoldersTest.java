@@ -327,6 +327,34 @@ class HoldersTest {
   }
 
   @Test
+  void a_latch_whose_listener_releases_the_leadership_stands_again_behind_the_others() {
+    List<RaftHolding> terms = new ArrayList<>();
+    LeaderLatch.Listener releasing =
+        new LeaderLatch.Listener() {
+          @Override
+          public void elected(RaftHolding leadership) {
+            terms.add(leadership);
+          }
+
+          @Override
+          public void lost() {}
+        };
+    LeaderLatch first = on(a, one -> one.latch("released", releasing));
+    cluster.await("a leads", LIMIT, () -> !terms.isEmpty());
+    LeaderLatch second = on(b, one -> one.latch("released", new Listener("never")));
+    cluster.elapse(SECOND);
+    done(a, any -> terms.get(0).release(LIMIT));
+    cluster.await("b leads", LIMIT, second::isLeader);
+    on(
+        b,
+        any -> {
+          second.close();
+          return Done.done();
+        });
+    cluster.await("a leads again", LIMIT, first::isLeader);
+  }
+
+  @Test
   void a_latch_that_is_closed_while_it_waits_leaves_the_queue() {
     RaftHolding leader = done(a, one -> one.lock("closed").acquire(LIMIT));
     LeaderLatch latch = on(b, one -> one.latch("closed", new Listener("never")));

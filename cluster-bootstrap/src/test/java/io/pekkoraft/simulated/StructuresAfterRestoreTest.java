@@ -3,6 +3,7 @@ package io.pekkoraft.simulated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Codec;
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.cluster.DistantGroup;
@@ -36,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,6 +181,45 @@ class StructuresAfterRestoreTest {
       assertThat(owners).hasSize(1);
     }
     assertThat(done(REMOTE, one -> one.lock("another").acquire(LIMIT)).isHeld()).isTrue();
+  }
+
+  /** The id of a session is a log index, so the restored group gives it to another one. */
+  @Test
+  void a_waiting_registration_does_not_take_the_key_of_a_new_session_with_its_old_id()
+      throws IOException {
+    put("a", "kept");
+    keepThisState(Tool.RESTORE);
+    done("b", one -> config(one).register("key", "b", LIMIT));
+    writeUpTo(50);
+    long firstCommand = done(REMOTE, one -> config(one).register("other", "d", LIMIT)).token();
+    CompletableFuture<TypedOutcome<RaftHolding>> waiter =
+        on(REMOTE, one -> config(one).register("key", "d", LIMIT.multipliedBy(10)))
+            .toCompletableFuture();
+    cluster.elapse(Duration.ofSeconds(1));
+    cluster.isolate(REMOTE);
+
+    goBack(Tool.RESTORE);
+    done("a", one -> config(one).get("k", LIMIT));
+    writeUpTo(50);
+    RaftHolding holder = done("a", one -> config(one).register("key", "a", LIMIT));
+    assertThat(holder.token()).as("both sessions have one id").isEqualTo(firstCommand);
+    cluster.heal();
+    cluster.elapse(Duration.ofSeconds(15));
+
+    assertThat(holder.isHeld()).isTrue();
+    assertThat(waiter).isNotDone();
+    done("a", any -> holder.release(LIMIT));
+    assertThat(cluster.await("the key", LIMIT, waiter).answer().isHeld()).isTrue();
+  }
+
+  /** Fills the log with commands that open no session and change nothing. */
+  private void writeUpTo(long index) {
+    RaftMember member = PekkoRaft.get(cluster.system("a")).group("shared").orElseThrow();
+    Outcome last;
+    do {
+      CompletionStage<Outcome> write = on("a", any -> member.propose(new byte[1], LIMIT));
+      last = cluster.await("a write", LIMIT, write);
+    } while (((Outcome.Committed) last).index() < index);
   }
 
   /** The new group will have what was done up to now, and nothing later. */

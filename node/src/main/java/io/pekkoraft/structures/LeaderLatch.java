@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands for election until it is closed, and again after a leadership that was lost. Made by
- * {@link RaftStructures#latch}. Whoever came first leads next.
+ * Stands for election until it is closed, and again after a leadership that was lost or released.
+ * Made by {@link RaftStructures#latch}. Whoever came first leads next.
  */
 @DoNotInherit
 public final class LeaderLatch implements AutoCloseable {
@@ -34,6 +34,7 @@ public final class LeaderLatch implements AutoCloseable {
     /**
      * This process leads, as long as {@code leadership} is held. {@link #lost} is not called before
      * this method has returned, so work that is done in it has to stop at {@link RaftHolding#lost}.
+     * Releasing {@code leadership} lets the next candidate lead, without a call of {@link #lost}.
      */
     void elected(RaftHolding leadership);
 
@@ -81,6 +82,7 @@ public final class LeaderLatch implements AutoCloseable {
       leadership = won;
     }
     if (tell("elected", () -> listener.elected(won))) {
+      won.whenReleased(() -> structures.schedule(PAUSE, this::stand));
       var unused =
           won.lost()
               .thenRun(

@@ -74,6 +74,11 @@ final class Life {
     return session.id();
   }
 
+  /** The epoch of {@link #sessionId}. */
+  long epoch() {
+    return session.epoch();
+  }
+
   /** As {@link RaftSession#propose}; what is {@code Rejected} ends it. */
   CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
     long sentNanos = time.monotonicNanos();

@@ -24,6 +24,7 @@ public final class RaftHolding {
   private final CompletableFuture<Done> over = new CompletableFuture<>();
 
   private final CompletableFuture<Done> lost = new CompletableFuture<>();
+  private final CompletableFuture<Done> givenBack = new CompletableFuture<>();
 
   RaftHolding(RaftStructures structures, Life life, Command release, long token) {
     this.structures = structures;
@@ -56,6 +57,11 @@ public final class RaftHolding {
   /** Runs a task of the library when it is released or lost. */
   void whenOver(Runnable task) {
     var unused = over.thenRun(task);
+  }
+
+  /** Runs a task of the library if it is released before it is lost. */
+  void whenReleased(Runnable task) {
+    var unused = givenBack.thenRun(task);
   }
 
   /**
@@ -93,7 +99,9 @@ public final class RaftHolding {
    * alone: a repeated or late release never frees a later one.
    */
   public CompletionStage<TypedOutcome<Done>> release(Duration timeout) {
-    over.complete(Done.done());
+    if (over.complete(Done.done())) {
+      givenBack.complete(Done.done());
+    }
     CompletionStage<TypedOutcome<Done>> released =
         life.propose(Layout.command(release), timeout)
             .thenApply(

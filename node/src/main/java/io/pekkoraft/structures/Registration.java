@@ -29,6 +29,7 @@ final class Registration {
   private volatile long takenIndex;
 
   private volatile long session;
+  private volatile long sessionEpoch;
   private volatile Outcome atDeadline;
 
   Registration(RaftStructures structures, String key, byte[] value, Duration timeout) {
@@ -85,6 +86,7 @@ final class Registration {
     if (done.answer().status() == Status.NOT_MET) {
       takenIndex = done.index();
       session = said.life().sessionId();
+      sessionEpoch = said.life().epoch();
       atDeadline = new Outcome.TimedOut(timeout);
       return true;
     }
@@ -102,7 +104,7 @@ final class Registration {
               }
               List<Long> numbers = done.answer().numbers(); // an older member names no session
               long holder = numbers.isEmpty() ? 0 : numbers.get(0);
-              if (holder == 0 || holder == session) {
+              if (holder == 0 || isOwnSession(holder)) {
                 return put(revision(done));
               }
               atDeadline =
@@ -110,6 +112,11 @@ final class Registration {
                       "another process has registered this key, and has not released it in time");
               return CompletableFuture.completedFuture(false);
             });
+  }
+
+  /** A later epoch may have given the id of this process's session to another one. */
+  private boolean isOwnSession(long holder) {
+    return holder == session && structures.epoch() == sessionEpoch;
   }
 
   private void hold(Life life, long revision) {
