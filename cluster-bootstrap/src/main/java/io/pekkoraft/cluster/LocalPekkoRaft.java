@@ -21,6 +21,7 @@ import io.pekkoraft.node.RemotingCheck;
 import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.persistence.wal.WalStores;
+import io.pekkoraft.session.ApplicationSession;
 import io.pekkoraft.session.Coordination;
 import io.pekkoraft.session.CoordinationSettings;
 import io.pekkoraft.session.Session;
@@ -439,7 +440,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     Session present = session;
     return present == null
         ? CompletableFuture.completedFuture(Done.done())
-        : present.leave(timeout).handle((done, failure) -> Done.done());
+        : ApplicationSession.direct(present).leave(timeout).handle((done, failure) -> Done.done());
   }
 
   @Override

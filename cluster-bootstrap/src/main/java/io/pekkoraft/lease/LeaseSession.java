@@ -2,6 +2,7 @@ package io.pekkoraft.lease;
 
 import io.pekkoraft.cluster.NodeConfiguration;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.session.ApplicationSession;
 import io.pekkoraft.session.Session;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +30,7 @@ final class LeaseSession {
   static CompletionStage<Session> of(ExtendedActorSystem system) {
     NodeConfiguration unused = NodeConfiguration.of(system.settings().config());
     return CompletableFuture.supplyAsync(
-            () -> PekkoRaft.get(Adapter.toTyped(system)).session(),
+            () -> ApplicationSession.direct(PekkoRaft.get(Adapter.toTyped(system)).session()),
             system.dispatchers().lookup(DISPATCHER))
         .whenComplete(
             (session, failure) -> {

@@ -5,6 +5,7 @@ import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.coordination.CoordinationLimits;
 import io.pekkoraft.node.Deadlines;
 import io.pekkoraft.node.TimeAndChance;
+import io.pekkoraft.session.GrantAnswer;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.session.Session.Acquired;
 import java.time.Duration;
@@ -126,7 +127,8 @@ public final class RaftLease extends Lease {
    *
    * @param leaseLost called at most once, with the cause, after the stage was completed with true,
    *     when the lease is over other than by {@link #release}. If the lease is held already, it
-   *     takes the place of the one given before
+   *     takes the place of the one given before. The call waits for the stage's callbacks, until a
+   *     tenth of the time to live has passed since the grant
    * @return true: held, also if it was before; false: certainly not; failed with a {@link
    *     LeaseTimeoutException}: nobody can say, and if it is granted later it is given back
    */
@@ -142,7 +144,7 @@ public final class RaftLease extends Lease {
       acquisition = new Acquisition(leaseLost, acquireCalls, clock.monotonicNanos() + timeoutNanos);
     }
     inOrder(acquisition.result, () -> start(acquisition));
-    return acquisition.answer;
+    return acquisition.answer.stage();
   }
 
   /**
@@ -314,8 +316,7 @@ public final class RaftLease extends Lease {
         lost.cause = cause;
       }
     }
-    // As soon as the caller's stage is complete: its callbacks may be at work under the lease.
-    var unused = lost.answer.thenAcceptAsync(lost::tell, callbacks);
+    lost.answer.afterwards(lost::tell);
   }
 
   /** What is held, or was asked for up to now, is not wanted any more, and so cannot be lost. */
@@ -402,7 +403,8 @@ public final class RaftLease extends Lease {
   /** One call of acquire, and the lease that it brought. */
   private final class Acquisition {
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
-    private final CompletionStage<Boolean> answer = forCaller(result);
+    private final GrantAnswer<Boolean> answer =
+        new GrantAnswer<>(Adapter.toTyped(system), result, timeToLive);
     private final long number;
     private final long deadline;
 

@@ -76,7 +76,7 @@ public final class Coordination {
                 Reply.class,
                 reply -> members.addresses().contains(reply.from()) ? reply.from() : null);
     actor.set(speaking);
-    return session;
+    return new ApplicationSession(system, session);
   }
 
   private static void nudge(@Nullable ActorRef<Object> actor) {

@@ -10,7 +10,8 @@ import org.apache.pekko.annotation.DoNotInherit;
 /**
  * This process's standing with the leader of the coordination group: what it holds, and whether it
  * may act on it now. One per actor system; lives as long. Safe to use from any thread; nothing
- * blocks. Callbacks are called by the session's actor, one at a time, and must not block either.
+ * blocks. Callbacks are called one at a time, in the order of the events, so one that blocks delays
+ * the later ones. It does not delay stages, singletons or the renewal of leases.
  */
 @DoNotInherit
 public interface Session {

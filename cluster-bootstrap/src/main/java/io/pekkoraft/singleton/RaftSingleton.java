@@ -3,6 +3,7 @@ package io.pekkoraft.singleton;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.node.TimeAndChance;
+import io.pekkoraft.session.ApplicationSession;
 import io.pekkoraft.session.Session;
 import java.util.HashMap;
 import java.util.Map;
@@ -128,7 +129,7 @@ public final class RaftSingleton implements Extension {
 
     @Override
     public RaftSingleton createExtension(ActorSystem<?> system) {
-      return new RaftSingleton(system, PekkoRaft.get(system).session());
+      return new RaftSingleton(system, ApplicationSession.direct(PekkoRaft.get(system).session()));
     }
   }
 }

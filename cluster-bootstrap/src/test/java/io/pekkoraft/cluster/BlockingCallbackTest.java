@@ -12,6 +12,7 @@ import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.node.RaftNode;
+import io.pekkoraft.session.Session;
 import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.Structures;
 import java.nio.file.Path;
@@ -97,6 +98,7 @@ final class BlockingCallbackTest {
     await(stopped.stop(TIMEOUT));
     RaftStructures leaderless = RaftStructures.of(system, stopped, TIMEOUT);
     Lease lease = LeaseProvider.get(system).getLease("lease", "pekko-raft.lease", "a");
+    Session session = raft.session();
     String address = system.address().toString();
     DistantGroup distant = DistantGroup.at(system, "counter", address);
     Configuration members = await(group.status()).configuration();
@@ -122,6 +124,8 @@ final class BlockingCallbackTest {
             stages.put("one of many, " + i, group.propose(COMMAND, TIMEOUT));
           }
           stages.put("lease", lease.acquire());
+          stages.put("acquire", session.acquire("one", "a", TIMEOUT, TIMEOUT, why -> {}));
+          stages.put("release", session.release("another", "a", TIMEOUT));
           stages.put("no leader", leaderless.counter("c").get(Duration.ofMillis(500)));
           stages.put("status", group.status());
           stages.put("why", group.why());
@@ -141,6 +145,25 @@ final class BlockingCallbackTest {
     }
     assertThat(await(shared.snapshot(TIMEOUT))).isPositive();
     assertDeadlineComes(system, group);
+  }
+
+  @Test
+  void a_callback_of_the_session_that_blocks_holds_up_no_lease() throws Exception {
+    ActorSystem<Void> system = start("");
+    CompletableFuture<Boolean> blocks = new CompletableFuture<>();
+    PekkoRaft.get(system)
+        .session()
+        .watch(
+            "name",
+            location -> {
+              blocks.complete(true);
+              over.join();
+            });
+    await(blocks);
+
+    Lease lease = LeaseProvider.get(system).getLease("lease", "pekko-raft.lease", "a");
+    Systems.await("the coordinator", () -> PekkoRaft.get(system).session().reason().isEmpty());
+    assertThat(await(lease.acquire())).isTrue();
   }
 
   private static void request(Map<String, CompletionStage<?>> to, String name, RaftClient client) {

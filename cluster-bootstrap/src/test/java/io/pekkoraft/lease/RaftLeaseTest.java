@@ -1,6 +1,7 @@
 package io.pekkoraft.lease;
 
 import static io.pekkoraft.lease.ScriptedSession.next;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -182,6 +183,23 @@ class RaftLeaseTest {
     assertThat(result(acquired)).isTrue();
     assertThat(told.poll(30, TimeUnit.SECONDS)).hasMessageContaining("at once");
     assertThat(lease.checkLease()).isFalse();
+  }
+
+  @Test
+  void an_early_loss_is_told_after_the_callbacks_of_the_grant_have_run() throws Exception {
+    RaftLease lasting =
+        lease("heartbeat-timeout = 10m, heartbeat-interval = 1s, lease-operation-timeout = 60s");
+    CompletableFuture<Boolean> lost = new CompletableFuture<>();
+    CompletableFuture<Boolean> lostInCallback =
+        lasting
+            .acquire(cause -> lost.complete(true))
+            .thenApply(held -> lost.copy().completeOnTimeout(false, 200, MILLISECONDS).join())
+            .toCompletableFuture();
+    Acquiring asked = next(session.acquiring);
+    asked.lost().accept("at once");
+    asked.answer().complete(new Acquired.Granted(7));
+    assertThat(result(lostInCallback)).isFalse();
+    assertThat(result(lost)).isTrue();
   }
 
   @Test
