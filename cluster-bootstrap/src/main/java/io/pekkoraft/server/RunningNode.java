@@ -17,9 +17,11 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.server.http.HeapShares;
 import io.pekkoraft.server.http.HttpApi;
 import io.pekkoraft.server.http.HttpProtection;
 import io.pekkoraft.server.http.HttpServer;
+import io.pekkoraft.server.http.NodeLimits;
 import io.pekkoraft.server.http.ServedNode;
 import io.pekkoraft.server.kv.KeyValueStore;
 import io.pekkoraft.server.kv.NodeState;
@@ -58,6 +60,7 @@ final class RunningNode implements ServedNode {
   private final RaftMember member;
   private final PrometheusMeterRegistry metrics;
   private final StatusPage page;
+  private final NodeLimits limits;
   private volatile int httpPort;
 
   private RunningNode(
@@ -69,6 +72,7 @@ final class RunningNode implements ServedNode {
     this.configuration = configuration;
     this.system = system;
     this.state = state;
+    this.limits = new NodeLimits(state, HeapShares.ofThisProcess());
     this.member = member;
     this.metrics = metrics;
     this.page = new StatusPage(system, List.of(configuration.group()));
@@ -237,6 +241,11 @@ final class RunningNode implements ServedNode {
   @Override
   public Structures structures() {
     return state.structures();
+  }
+
+  @Override
+  public NodeLimits limits() {
+    return limits;
   }
 
   @Override

@@ -10,7 +10,10 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongBiFunction;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,18 @@ public final class CapturableMap<K extends Comparable<K>, V> {
   private final ConcurrentNavigableMap<K, V> present = new ConcurrentSkipListMap<>();
   private volatile View<K, V>[] open = none();
   private volatile int size;
+  private final ToLongBiFunction<K, V> weigher;
+  private final AtomicLong weight = new AtomicLong();
+
+  public CapturableMap() {
+    this((key, value) -> 0);
+  }
+
+  /** A map that adds up the weights of its entries. */
+  @InternalApi
+  public CapturableMap(ToLongBiFunction<K, V> weigher) {
+    this.weigher = weigher;
+  }
 
   @SuppressWarnings({"unchecked", "rawtypes"}) // an empty array holds nothing of another type
   private static <K extends Comparable<K>, V> View<K, V>[] none() {
@@ -41,6 +56,7 @@ public final class CapturableMap<K extends Comparable<K>, V> {
   public @Nullable V put(K key, V value) {
     keepFor(open, key);
     V before = present.put(key, value);
+    weight.addAndGet(weigh(key, value) - weigh(key, before));
     if (before == null) {
       setSize(size + 1);
     }
@@ -55,6 +71,7 @@ public final class CapturableMap<K extends Comparable<K>, V> {
     V before = present.remove(key);
     if (before != null) {
       setSize(size - 1);
+      weight.addAndGet(-weigh(key, before));
     }
     return before;
   }
@@ -66,8 +83,31 @@ public final class CapturableMap<K extends Comparable<K>, V> {
   /** Open views know the value before anybody can see that it changes. */
   private void keepFor(View<K, V>[] views, K key) {
     for (View<K, V> view : views) {
-      view.before.putIfAbsent(key, Optional.ofNullable(present.get(key)));
+      V value = present.get(key);
+      if (view.before.putIfAbsent(key, Optional.ofNullable(value)) == null) {
+        view.keptWeight.addAndGet(weigh(key, value));
+      }
     }
+  }
+
+  private long weigh(K key, @Nullable V value) {
+    return value == null ? 0 : weigher.applyAsLong(key, value);
+  }
+
+  /** The weight of the present entries. */
+  @InternalApi
+  public long weight() {
+    return weight.get();
+  }
+
+  /** The weight of the replaced and removed entries that open views still hold. */
+  @InternalApi
+  public long keptWeight() {
+    long kept = 0;
+    for (View<K, V> view : open) {
+      kept += view.keptWeight.get();
+    }
+    return kept;
   }
 
   public int size() {
@@ -101,6 +141,7 @@ public final class CapturableMap<K extends Comparable<K>, V> {
       implements Iterable<Map.Entry<K, V>>, AutoCloseable {
     private final CapturableMap<K, V> map;
     private final int size;
+    private final AtomicLong keptWeight = new AtomicLong();
 
     /** Of the keys that were changed since: the value then, or that there was none. */
     private final ConcurrentNavigableMap<K, Optional<V>> before = new ConcurrentSkipListMap<>();

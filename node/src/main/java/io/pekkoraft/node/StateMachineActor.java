@@ -15,6 +15,7 @@ import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.persistence.snapshot.SnapshotWriter;
 import io.pekkoraft.role.Applier;
+import io.pekkoraft.role.SessionUsage;
 import io.pekkoraft.role.Witness;
 import java.io.IOException;
 import java.io.InputStream;
@@ -322,6 +323,13 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     @Override
     public void useVersion(int inForce) {
       stateMachine.useVersion(inForce);
+    }
+
+    @Override
+    public void sessionsUse(long bytes) {
+      if (stateMachine instanceof SessionUsage interested) {
+        interested.sessionsUse(bytes);
+      }
     }
 
     @Override

@@ -93,6 +93,9 @@ public final class Applier {
      */
     void restore(long index, InputStream in) throws IOException;
 
+    /** See {@link SessionUsage}. */
+    default void sessionsUse(long bytes) {}
+
     /** An entry has had its effect, if it has one; nobody was answered yet. */
     default void applied(LogEntry entry, byte[] result) {}
   }
@@ -427,6 +430,7 @@ public final class Applier {
   }
 
   private NodeCommand.Applied applied(int[] results) {
+    machine.sessionsUse(own.sessions().bytes());
     StatePlace ahead = stored != null && stored.index() > appliedIndex ? stored : null;
     return new NodeCommand.Applied(
         appliedIndex,

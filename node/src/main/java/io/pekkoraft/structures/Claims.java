@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * room.
  */
 final class Claims {
+  /** The objects of a claim in the heap, with those of a lock that has no other claim. */
+  private static final long OBJECT_BYTES = 550;
+
   private static final Comparator<Claimant> ORDER =
       Comparator.comparing(Claimant::name)
           .thenComparingLong(Claimant::session)
@@ -53,12 +56,25 @@ final class Claims {
   private final Ends<Claimant> ends = new Ends<>();
   private final Consumer<String> changed;
   private int count;
+  private long heapBytes;
 
   /**
    * @param changed told each name where a permit was given or taken
    */
   Claims(Consumer<String> changed) {
     this.changed = changed;
+  }
+
+  int count() {
+    return count;
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  private static long heapBytes(Claimant by) {
+    return OBJECT_BYTES + HeapSize.ofText(by.name) + HeapSize.ofText(by.owner);
   }
 
   long nextEnd() {
@@ -173,10 +189,12 @@ final class Claims {
     if (before != null) {
       ends.remove(by, by.session, before.endNanos);
       count--;
+      heapBytes -= heapBytes(by);
     }
     if (next != null) {
       ends.add(by, by.session, next.endNanos);
       count++;
+      heapBytes += heapBytes(by);
     }
     return before;
   }

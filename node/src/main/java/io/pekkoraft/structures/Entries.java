@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
 final class Entries {
   private static final long BYTES_BESIDE = 200;
 
+  /** The objects of an entry in the heap, and those that schedule its end. */
+  private static final long OBJECT_BYTES = 140;
+
+  private static final long END_OBJECT_BYTES = 100;
+
   /**
    * @param session with which it ends; 0 if with none
    * @param endNanos in log time
@@ -30,7 +35,7 @@ final class Entries {
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Entry(byte[] value, long revision, long session, long endNanos) {}
 
-  final CapturableMap<String, Entry> entries = new CapturableMap<>();
+  final CapturableMap<String, Entry> entries = new CapturableMap<>(Entries::heapBytes);
 
   /** By revision, those of one in the order in which they happened. */
   final NavigableMap<Long, List<Item>> events = new TreeMap<>();
@@ -193,6 +198,38 @@ final class Entries {
 
   private static long bytes(String key, @Nullable Entry entry) {
     return entry == null ? 0 : BYTES_BESIDE + key.length() + entry.value.length;
+  }
+
+  private static long heapBytes(String key, Entry entry) {
+    return heapBytes(key, entry.value, entry.session != 0 || entry.endNanos != Ends.NEVER);
+  }
+
+  private static long heapBytes(String key, byte[] value, boolean ends) {
+    return OBJECT_BYTES
+        + (ends ? END_OBJECT_BYTES : 0)
+        + HeapSize.ofText(key)
+        + HeapSize.ofBytes(value.length);
+  }
+
+  /** By how much the change would grow the heap now. May be called by any thread. */
+  long growth(Change change) {
+    Entry before = entries.get(change.key());
+    long beforeBytes = before == null ? 0 : heapBytes(change.key(), before);
+    return switch (change.kind()) {
+      case PUT ->
+          heapBytes(
+                  change.key(), change.value(), change.ofSession() || change.timeToLiveNanos() > 0)
+              - beforeBytes;
+      case REMOVE -> -beforeBytes;
+      case ADD -> before == null ? heapBytes(change.key(), change.value(), false) : 0;
+      case RENEW -> 0;
+    };
+  }
+
+  /** The stored array if it has the same content, so that a restored state does not double it. */
+  byte[] shared(String key, byte[] value) {
+    Entry present = entries.get(key);
+    return present != null && Arrays.equals(present.value, value) ? present.value : value;
   }
 
   // --- what has happened

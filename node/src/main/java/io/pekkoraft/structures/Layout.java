@@ -222,7 +222,7 @@ public final class Layout {
         });
   }
 
-  static byte[] answer(Answer answer) {
+  public static byte[] answer(Answer answer) {
     return frame(
         output -> {
           output.writeByte(ANSWER);

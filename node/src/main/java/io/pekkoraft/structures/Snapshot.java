@@ -17,6 +17,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -41,19 +42,26 @@ record Snapshot(Entries entries, Claims claims, long changed) {
     }
   }
 
-  /** Keys and values may be many, and stay where they are; all else is written at once. */
+  /** Copies no key or value: that could take more heap than is left. */
   CapturedState capture() throws IOException {
     ByteArrayOutputStream first = new ByteArrayOutputStream();
     writeBegin(new DataOutputStream(first));
-    ByteArrayOutputStream last = new ByteArrayOutputStream();
-    writeEventsAndClaims(new DataOutputStream(last));
-    return new Captured(first, entries.entries.capture(), last);
+    List<Item> events = entries.events.values().stream().flatMap(List::stream).toList();
+    List<CapturedClaim> all = new ArrayList<>();
+    for (Lock lock : claims.locks.values()) {
+      lock.held.forEach((by, claim) -> all.add(new CapturedClaim(by, lock.permits, claim)));
+      lock.queue.forEach((by, claim) -> all.add(new CapturedClaim(by, lock.permits, claim)));
+    }
+    return new Captured(first, entries.entries.capture(), events, all);
   }
+
+  private record CapturedClaim(Claimant by, int permits, Claim claim) {}
 
   private record Captured(
       ByteArrayOutputStream first,
       CapturableMap.View<String, Entry> entries,
-      ByteArrayOutputStream last)
+      List<Item> events,
+      List<CapturedClaim> claims)
       implements CapturedState {
 
     @Override
@@ -63,7 +71,13 @@ record Snapshot(Entries entries, Claims claims, long changed) {
       for (Map.Entry<String, Entry> one : entries) {
         writeEntry(out, one.getKey(), one.getValue());
       }
-      last.writeTo(stream);
+      for (Item event : events) {
+        write(out, EVENT, output -> Layout.write(output, event));
+      }
+      for (CapturedClaim one : claims) {
+        writeClaim(out, one.by(), one.permits(), one.claim());
+      }
+      write(out, END, output -> {});
       stream.flush();
     }
 
@@ -95,38 +109,21 @@ record Snapshot(Entries entries, Claims claims, long changed) {
         });
   }
 
-  private void writeEventsAndClaims(DataOutputStream out) throws IOException {
-    for (List<Item> step : entries.events.values()) {
-      for (Item event : step) {
-        write(out, EVENT, output -> Layout.write(output, event));
-      }
-    }
-    for (Lock lock : claims.locks.values()) {
-      write(out, lock.permits, lock.held);
-      write(out, lock.permits, lock.queue);
-    }
-    write(out, END, output -> {});
-  }
-
-  private static void write(DataOutputStream out, int permits, Map<Claimant, Claim> several)
+  private static void writeClaim(DataOutputStream out, Claimant by, int permits, Claim claim)
       throws IOException {
-    for (Map.Entry<Claimant, Claim> one : several.entrySet()) {
-      Claimant by = one.getKey();
-      Claim claim = one.getValue();
-      write(
-          out,
-          CLAIM,
-          output -> {
-            Layout.writeName(output, by.name());
-            Fields.writeCounter(output, "session", by.session());
-            Layout.writeName(output, by.owner());
-            output.writeVarInt(permits, true);
-            Fields.writeCounter(output, "token", claim.token());
-            Fields.writeCounter(output, "time to live", claim.timeToLiveNanos());
-            writeEnd(output, claim.endNanos());
-            Fields.writeCounter(output, "time of day", claim.proposedMicros());
-          });
-    }
+    write(
+        out,
+        CLAIM,
+        output -> {
+          Layout.writeName(output, by.name());
+          Fields.writeCounter(output, "session", by.session());
+          Layout.writeName(output, by.owner());
+          output.writeVarInt(permits, true);
+          Fields.writeCounter(output, "token", claim.token());
+          Fields.writeCounter(output, "time to live", claim.timeToLiveNanos());
+          writeEnd(output, claim.endNanos());
+          Fields.writeCounter(output, "time of day", claim.proposedMicros());
+        });
   }
 
   private static void write(DataOutputStream out, byte type, Consumer<Output> fields)
@@ -154,9 +151,11 @@ record Snapshot(Entries entries, Claims claims, long changed) {
    * Reads what {@link #write} wrote, and no byte more.
    *
    * @param entries empty, as {@code claims}
+   * @param replaced the entries that stay in the heap until this returns
    * @throws IOException if it is something else
    */
-  static Snapshot read(InputStream stream, Entries entries, Claims claims) throws IOException {
+  static Snapshot read(InputStream stream, Entries entries, Claims claims, Entries replaced)
+      throws IOException {
     DataInputStream in = new DataInputStream(stream);
     try {
       long[] changed = {0};
@@ -179,7 +178,7 @@ record Snapshot(Entries entries, Claims claims, long changed) {
                     entries.forgetUpTo(Fields.readCounter(input, "revision"));
                     claims.lastToken = Fields.readCounter(input, "token");
                   } else {
-                    read(found, input, entries, claims);
+                    read(found, input, entries, claims, replaced);
                   }
                   return found;
                 });
@@ -190,7 +189,8 @@ record Snapshot(Entries entries, Claims claims, long changed) {
     }
   }
 
-  private static void read(byte type, Input input, Entries entries, Claims claims) {
+  private static void read(
+      byte type, Input input, Entries entries, Claims claims, Entries replaced) {
     switch (type) {
       case ENTRY -> {
         Item item = Layout.readItem(input);
@@ -199,7 +199,10 @@ record Snapshot(Entries entries, Claims claims, long changed) {
         if (value == null) {
           throw new MalformedBytesException("an entry has no value");
         }
-        entries.set(item.key(), new Entry(value, item.revision(), session, readEnd(input)));
+        entries.set(
+            item.key(),
+            new Entry(
+                replaced.shared(item.key(), value), item.revision(), session, readEnd(input)));
       }
       case EVENT -> {
         Item event = Layout.readItem(input);

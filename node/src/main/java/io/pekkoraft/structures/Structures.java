@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.api.CapturableMap;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
@@ -16,6 +17,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -36,13 +38,15 @@ public final class Structures implements StateMachine {
 
   private final Set<String> touched = new HashSet<>();
   private final Changes changes = new Changes();
-  private Entries entries = new Entries(touched::add);
+  private volatile Entries entries = new Entries(touched::add);
   private Claims claims = new Claims(name -> touched.add(Changes.lock(name)));
 
   /** The last entry of the log that changed anything. */
   private long changed;
 
   private volatile long bytes;
+  private volatile int claimCount;
+  private volatile long claimBytes;
   private volatile Rules rules = new Rules(1);
 
   /** Whether a command or a query is for these structures. */
@@ -64,6 +68,28 @@ public final class Structures implements StateMachine {
   /** About how much memory keys and values take. May be asked by any thread. */
   public long bytes() {
     return bytes;
+  }
+
+  /** May be asked by any thread. */
+  @InternalApi
+  public StructuresUsage usage() {
+    CapturableMap<?, ?> map = entries.entries;
+    return new StructuresUsage(map.weight() + claimBytes, map.keptWeight(), bytes, claimCount);
+  }
+
+  /** By how many bytes the update would grow the heap now. May be asked by any thread. */
+  @InternalApi
+  public long growth(Update update) {
+    return update.changes().stream().mapToLong(entries::growth).sum();
+  }
+
+  /** The first keys with the prefix, at most as many as one {@link Update} can change. */
+  @InternalApi
+  public List<String> firstKeys(String prefix) {
+    return entries.entries.asMap().tailMap(prefix, true).keySet().stream()
+        .takeWhile(key -> key.startsWith(prefix))
+        .limit(StructuresLimits.MAX_PARTS)
+        .toList();
   }
 
   /** Whether a release that names its token is understood. May be asked by any thread. */
@@ -159,7 +185,7 @@ public final class Structures implements StateMachine {
     entries.expire(context.index(), context.time().toNanos());
     claims.expire(context.index(), context.time().toNanos());
     Answer answer = change.get();
-    bytes = entries.bytes();
+    publishUsage();
     if (nextEnd() != dueBefore) {
       startTimer(context);
     }
@@ -169,6 +195,12 @@ public final class Structures implements StateMachine {
       touched.clear();
     }
     return answer;
+  }
+
+  private void publishUsage() {
+    bytes = entries.bytes();
+    claimCount = claims.count();
+    claimBytes = claims.heapBytes();
   }
 
   private long nextEnd() {
@@ -186,7 +218,13 @@ public final class Structures implements StateMachine {
 
   @Override
   public byte[] query(byte[] query) {
-    return Layout.answer(answer(Layout.query(query)));
+    return Layout.answer(answer(query));
+  }
+
+  /** The answer to a query before it is encoded. It shares its values with the state. */
+  @InternalApi
+  public Answer answer(byte[] query) {
+    return answer(Layout.query(query));
   }
 
   private Answer answer(Query query) {
@@ -222,7 +260,7 @@ public final class Structures implements StateMachine {
   public void restore(InputStream in) throws IOException {
     Entries restoredEntries = new Entries(touched::add);
     Claims restoredClaims = new Claims(name -> touched.add(Changes.lock(name)));
-    replace(Snapshot.read(in, restoredEntries, restoredClaims));
+    replace(Snapshot.read(in, restoredEntries, restoredClaims, entries));
   }
 
   /** Makes them new, as an application does that restores a state of before it had them. */
@@ -236,7 +274,7 @@ public final class Structures implements StateMachine {
     entries = state.entries();
     claims = state.claims();
     changed = state.changed();
-    bytes = entries.bytes();
+    publishUsage();
     touched.clear();
     changes.tellAll(changed);
   }

@@ -70,7 +70,14 @@ public final class WatchReader {
       Function<String, CompletableFuture<Boolean>> changes,
       Executor executor) {}
 
+  /** Performs one read, for example within a limit on memory. */
+  public interface Reading {
+    CompletionStage<ReadOutcome> read(
+        RaftClient client, byte[] query, ReadConsistency consistency, Duration timeout);
+  }
+
   private final Origin origin;
+  private final Reading reading;
   private final RaftClient inEpoch;
   private final String watched;
   private final TimeAndChance time;
@@ -84,7 +91,12 @@ public final class WatchReader {
    * @param epoch of the revisions; 0: the one that answers first
    */
   public WatchReader(Origin origin, String watched, long epoch) {
+    this(origin, watched, epoch, RaftClient::read);
+  }
+
+  public WatchReader(Origin origin, String watched, long epoch, Reading reading) {
     this.origin = origin;
+    this.reading = reading;
     this.inEpoch = origin.client().inEpoch(epoch);
     this.watched = watched;
     this.time = TimeAndChance.of(origin.system());
@@ -128,7 +140,7 @@ public final class WatchReader {
 
   private CompletionStage<ReadOutcome> read(long after, ReadConsistency consistency) {
     byte[] query = Layout.query(new Query(Query.Kind.EVENTS, watched, "", after));
-    return inEpoch.read(query, consistency, READ_TIMEOUT);
+    return reading.read(inEpoch, query, consistency, READ_TIMEOUT);
   }
 
   private static boolean isBefore(ReadOutcome outcome, long revision) {

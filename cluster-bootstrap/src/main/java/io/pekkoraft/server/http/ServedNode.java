@@ -26,6 +26,9 @@ public interface ServedNode extends Whereabouts {
 
   Structures structures();
 
+  /** What is full, and how much room is left. */
+  NodeLimits limits();
+
   /** A page for people; without it there is none. */
   default @Nullable StatusPage page() {
     return null;

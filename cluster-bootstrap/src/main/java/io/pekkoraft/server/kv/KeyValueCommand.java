@@ -11,14 +11,14 @@ import java.util.List;
  *
  * <pre>
  * version      1 byte     1
- * operation    1 byte     1 put, 2 get, 3 delete, 4 several puts
+ * operation    1 byte     1 put, 2 get, 3 delete, 4 several puts, 5 several deletes
  * key length   2 bytes    1 to 512, big-endian
  * key          UTF-8
  * value        the rest   only of a put
  * </pre>
  *
  * <p>In several puts each value has its length before it, in 4 bytes; then the next key length
- * follows.
+ * follows. Several deletes are keys alone, each with its length.
  */
 public sealed interface KeyValueCommand {
 
@@ -31,18 +31,26 @@ public sealed interface KeyValueCommand {
   /** What a command with a single key has at most beside its value. */
   int MAX_BYTES_BESIDE_VALUE = Codec.HEADER_BYTES + MAX_KEY_BYTES;
 
+  /** A change of one key. */
+  sealed interface Write extends KeyValueCommand {
+    String key();
+  }
+
   /** Sets a key's value. */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
-  record Put(String key, byte[] value) implements KeyValueCommand {}
+  record Put(String key, byte[] value) implements Write {}
 
   /** Reads a key's value, in the order of the log: that is what makes the answer linearizable. */
   record Get(String key) implements KeyValueCommand {}
 
   /** Removes a key, if it is there. */
-  record Delete(String key) implements KeyValueCommand {}
+  record Delete(String key) implements Write {}
 
   /** Sets the values of several keys, one after the other; all of them or none. */
   record Puts(List<Put> puts) implements KeyValueCommand {}
+
+  /** Removes several keys. Needs version 3 of {@link NodeState}. */
+  record Deletes(List<String> keys) implements KeyValueCommand {}
 
   /**
    * @throws IllegalArgumentException if a key or a value is longer than allowed, or a key is empty
@@ -57,6 +65,9 @@ public sealed interface KeyValueCommand {
         bytes.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(put.value.length).array());
         bytes.writeBytes(Codec.checked(put.value));
       }
+    } else if (this instanceof Deletes several) {
+      bytes.write(Codec.DELETES);
+      several.keys.forEach(key -> Codec.writeKey(bytes, key));
     } else if (this instanceof Put put) {
       bytes.write(Codec.PUT);
       Codec.writeKey(bytes, put.key);
@@ -100,6 +111,13 @@ public sealed interface KeyValueCommand {
       }
       return new Puts(puts);
     }
+    if (operation == Codec.DELETES) {
+      List<String> keys = new ArrayList<>();
+      while (bytes.hasRemaining()) {
+        keys.add(Codec.readKey(bytes));
+      }
+      return new Deletes(keys);
+    }
     String key = Codec.readKey(bytes);
     return Codec.build(operation, key, Codec.read(bytes, bytes.remaining()));
   }
@@ -112,8 +130,13 @@ public sealed interface KeyValueCommand {
     private static final byte GET = 2;
     private static final byte DELETE = 3;
     private static final byte PUTS = 4;
+    private static final byte DELETES = 5;
 
     private Codec() {}
+
+    static boolean isDeletes(byte[] command) {
+      return command.length > 1 && command[0] == VERSION && command[1] == DELETES;
+    }
 
     private static void writeKey(ByteArrayOutputStream bytes, String key) {
       byte[] utf8 = key.getBytes(StandardCharsets.UTF_8);

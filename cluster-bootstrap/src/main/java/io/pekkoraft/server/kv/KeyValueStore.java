@@ -4,9 +4,12 @@ import io.pekkoraft.api.CapturableMap;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.server.kv.KeyValueCommand.Delete;
+import io.pekkoraft.server.kv.KeyValueCommand.Deletes;
 import io.pekkoraft.server.kv.KeyValueCommand.Get;
 import io.pekkoraft.server.kv.KeyValueCommand.Put;
 import io.pekkoraft.server.kv.KeyValueCommand.Puts;
+import io.pekkoraft.server.kv.KeyValueCommand.Write;
+import io.pekkoraft.structures.HeapSize;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -16,9 +19,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +36,7 @@ public final class KeyValueStore implements StateMachine {
   private static final byte SNAPSHOT_VERSION = 1;
 
   /** What an entry of the map takes beside the letters of its key and its value. */
-  private static final int BYTES_BESIDE = 120;
+  private static final int BYTES_BESIDE = 100;
 
   private volatile View view = new View();
 
@@ -43,9 +46,8 @@ public final class KeyValueStore implements StateMachine {
    * <p>Read {@link #appliedIndex} first: what is read afterwards is at least as new.
    */
   public static final class View {
-    private final CapturableMap<String, byte[]> map = new CapturableMap<>();
+    private final CapturableMap<String, byte[]> map = new CapturableMap<>(View::taken);
     private volatile long appliedIndex;
-    private final AtomicLong bytes = new AtomicLong();
 
     private View() {}
 
@@ -56,25 +58,32 @@ public final class KeyValueStore implements StateMachine {
 
     /** About how much memory keys and values take. */
     public long bytes() {
-      return bytes.get();
+      return map.weight();
+    }
+
+    /** The memory of old values that a snapshot in progress still needs. */
+    public long keptBytes() {
+      return map.keptWeight();
+    }
+
+    /** By how much the write would change {@link #bytes} now. */
+    public long growth(Write write) {
+      byte[] after = write instanceof Put put ? put.value() : null;
+      return taken(write.key(), after) - taken(write.key(), map.get(write.key()));
     }
 
     private byte @Nullable [] put(Put put) {
-      return changed(put.key(), put.value(), map.put(put.key(), put.value()));
+      return map.put(put.key(), put.value());
     }
 
     private byte @Nullable [] remove(String key) {
-      return changed(key, null, map.remove(key));
-    }
-
-    /** Returns the value before. */
-    private byte @Nullable [] changed(String key, byte @Nullable [] now, byte @Nullable [] before) {
-      bytes.addAndGet(taken(key, now) - taken(key, before));
-      return before;
+      return map.remove(key);
     }
 
     private static long taken(String key, byte @Nullable [] value) {
-      return value == null ? 0 : BYTES_BESIDE + key.length() + value.length;
+      return value == null
+          ? 0
+          : BYTES_BESIDE + HeapSize.ofText(key) + HeapSize.ofBytes(value.length);
     }
 
     /** Shows changes while they happen. */
@@ -99,11 +108,35 @@ public final class KeyValueStore implements StateMachine {
     } else if (command instanceof Puts several) {
       several.puts().forEach(now::put);
       result = new KeyValueResult(true, null);
+    } else if (command instanceof Deletes several) {
+      several.keys().forEach(now::remove);
+      result = new KeyValueResult(true, null);
     } else {
       result = get((Get) command);
     }
     now.appliedIndex = index;
     return result.toBytes();
+  }
+
+  /** Deletes the first keys that have the prefix. */
+  PrefixDeletion.Result deletePrefix(long index, String prefix, int most) {
+    View now = view;
+    Iterator<String> keys = now.entries().tailMap(prefix, true).keySet().iterator();
+    int deleted = 0;
+    boolean hasMore = false;
+    while (!hasMore && keys.hasNext()) {
+      String key = keys.next();
+      if (!key.startsWith(prefix)) {
+        break;
+      }
+      hasMore = deleted == most;
+      if (!hasMore) {
+        now.remove(key);
+        deleted++;
+      }
+    }
+    now.appliedIndex = index;
+    return new PrefixDeletion.Result(deleted, hasMore);
   }
 
   private KeyValueResult get(Get get) {
@@ -116,8 +149,12 @@ public final class KeyValueStore implements StateMachine {
    */
   @Override
   public byte[] query(byte[] query) {
+    return read(query).toBytes();
+  }
+
+  KeyValueResult read(byte[] query) {
     if (KeyValueCommand.fromBytes(query) instanceof Get get) {
-      return get(get).toBytes();
+      return get(get);
     }
     throw new IllegalArgumentException("a read that would write");
   }

@@ -3,23 +3,39 @@ package io.pekkoraft.server.kv;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.role.SessionUsage;
+import io.pekkoraft.structures.Answer;
+import io.pekkoraft.structures.Command;
+import io.pekkoraft.structures.Command.Change;
+import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.Structures;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All that the runnable node keeps: a key-value store, and structures. As long as there are no
  * structures a snapshot is that of the store alone; else a byte, 2, then theirs, then the store's.
  */
-public final class NodeState implements StateMachine {
+public final class NodeState implements StateMachine, SessionUsage {
   /** A snapshot of the store begins with 1. */
   private static final int WITH_STRUCTURES = 2;
 
+  private static final int STRUCTURES_VERSION = 2;
+  private static final int DELETES_MANY_VERSION = 3;
+
+  /** The objects of one item of a decoded answer. */
+  private static final int ITEM_BYTES = 100;
+
+  private static final byte[] NO_BYTES = {};
+
   private final KeyValueStore store = new KeyValueStore();
   private final Structures structures = new Structures();
+  private volatile int version = 1;
+  private volatile long sessionBytes;
 
   public KeyValueStore store() {
     return store;
@@ -29,15 +45,34 @@ public final class NodeState implements StateMachine {
     return structures;
   }
 
-  /** Version 2 is version 2 of the structures; the store has not changed. */
-  @Override
-  public int newestVersion() {
-    return 2;
+  /** The size of the remembered idempotency keys and their answers. For any thread. */
+  public long sessionBytes() {
+    return sessionBytes;
   }
 
   @Override
-  public void useVersion(int version) {
-    structures.useVersion(version);
+  public void sessionsUse(long bytes) {
+    sessionBytes = bytes;
+  }
+
+  /** Whether all members can delete keys in batches and by prefix. For any thread. */
+  public boolean deletesMany() {
+    return version >= DELETES_MANY_VERSION;
+  }
+
+  /**
+   * Version 2 is version 2 of the structures. Version 3 adds {@link KeyValueCommand.Deletes} and
+   * {@link PrefixDeletion}.
+   */
+  @Override
+  public int newestVersion() {
+    return DELETES_MANY_VERSION;
+  }
+
+  @Override
+  public void useVersion(int inForce) {
+    version = inForce;
+    structures.useVersion(Math.min(inForce, STRUCTURES_VERSION));
   }
 
   @Override
@@ -57,9 +92,30 @@ public final class NodeState implements StateMachine {
 
   @Override
   public byte[] apply(CommandContext context, byte[] command) {
-    return Structures.owns(command)
-        ? structures.apply(context, command)
+    if (Structures.owns(command)) {
+      return structures.apply(context, command);
+    }
+    boolean isOfPrefix = PrefixDeletion.owns(command);
+    if ((isOfPrefix || KeyValueCommand.Codec.isDeletes(command)) && !deletesMany()) {
+      // An older member throws too, so the states stay equal. No node proposes this.
+      throw new IllegalArgumentException("a key-value command with the operation " + command[1]);
+    }
+    return isOfPrefix
+        ? delete(context, PrefixDeletion.fromBytes(command)).toBytes()
         : store.apply(context, command);
+  }
+
+  private PrefixDeletion.Result delete(CommandContext context, PrefixDeletion deletion) {
+    if (!deletion.ofMaps()) {
+      return store.deletePrefix(context.index(), deletion.prefix(), PrefixDeletion.MAX_KEYS);
+    }
+    List<Change> removals =
+        structures.firstKeys(deletion.prefix()).stream()
+            .map(key -> new Change(Change.Kind.REMOVE, key, NO_BYTES, 0, 0, false))
+            .toList();
+    structures.apply(context, Layout.command(new Command.Update(List.of(), removals)));
+    return new PrefixDeletion.Result(
+        removals.size(), !structures.firstKeys(deletion.prefix()).isEmpty());
   }
 
   @Override
@@ -74,7 +130,25 @@ public final class NodeState implements StateMachine {
 
   @Override
   public byte[] query(byte[] query) {
+    if (BoundedQuery.owns(query)) {
+      return query(BoundedQuery.fromBytes(query));
+    }
     return Structures.owns(query) ? structures.query(query) : store.query(query);
+  }
+
+  private byte[] query(BoundedQuery bounded) {
+    if (Structures.owns(bounded.query())) {
+      Answer answer = structures.answer(bounded.query());
+      long bytes = 0;
+      for (Answer.Item item : answer.items()) {
+        byte[] value = item.value();
+        bytes += ITEM_BYTES + 2L * item.key().length() + (value == null ? 0 : value.length);
+      }
+      return bounded.answer(bytes, () -> Layout.answer(answer));
+    }
+    KeyValueResult result = store.read(bounded.query());
+    byte[] value = result.value();
+    return bounded.answer(value == null ? 0 : value.length, result::toBytes);
   }
 
   @Override

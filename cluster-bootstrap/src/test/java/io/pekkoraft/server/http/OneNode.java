@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class OneNode implements ServedNode, RaftGroup {
   final NodeState state = new NodeState();
   final KeyValueStore store = state.store();
+  volatile NodeLimits limits = new NodeLimits(state, new HeapShares(512 << 20));
   long index;
   boolean formed = true;
   volatile boolean silent;
@@ -262,6 +263,11 @@ final class OneNode implements ServedNode, RaftGroup {
   @Override
   public Structures structures() {
     return state.structures();
+  }
+
+  @Override
+  public NodeLimits limits() {
+    return limits;
   }
 
   @Override

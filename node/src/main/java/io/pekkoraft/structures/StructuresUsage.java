@@ -1,0 +1,17 @@
+package io.pekkoraft.structures;
+
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * How much room {@link Structures} use on this member.
+ *
+ * @param heapBytes the estimated heap of keys, values and locks
+ * @param keptBytes the heap of old values that a snapshot in progress still needs
+ * @param mapBytes the keys and values, as they count against {@link #MAX_MAP_BYTES}
+ * @param claims the owners that hold a lock or wait for one
+ */
+@InternalApi
+public record StructuresUsage(long heapBytes, long keptBytes, long mapBytes, int claims) {
+  public static final long MAX_MAP_BYTES = StructuresLimits.MAX_BYTES;
+  public static final int MAX_CLAIMS = StructuresLimits.MAX_CLAIMS;
+}
