@@ -450,6 +450,11 @@
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.1.0</version>
         </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.5.0</version>
+        </plugin>
       </plugins>
     </pluginManagement>
 
@@ -593,6 +598,18 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- pekko-raft-server has no code: it is a list of dependencies. Active in every checkout. -->
+      <id>server-pom</id>
+      <activation>
+        <file>
+          <exists>${basedir}/cluster-bootstrap/src/server/pom.xml</exists>
+        </file>
+      </activation>
+      <modules>
+        <module>cluster-bootstrap/src/server</module>
+      </modules>
+    </profile>
     <profile>
       <!-- What is published: mvn deploy -DaltDeploymentRepository=ID::URL. bin/release tries it. -->
       <id>release</id>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- An application that has nothing but what is published; bin/release builds and runs it. -->
+<!-- An application with one published dependency; bin/release builds and runs it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -37,7 +37,8 @@
   <dependencies>
     <dependency>
       <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-cluster-bootstrap</artifactId>
+      <artifactId>${release.artifact}</artifactId>
+      <type>${release.type}</type>
     </dependency>
   </dependencies>
 
