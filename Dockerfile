@@ -9,19 +9,16 @@ FROM ${BUILD} AS build
 WORKDIR /build
 COPY . .
 RUN mvn -B -ntp -Dmaven.test.skip=true -pl cluster-bootstrap -am package
-RUN mkdir -p /image/opt/pekko-raft/lib /image/opt/pekko-raft/bin \
- && mkdir -m 770 /image/data \
- && cp cluster-bootstrap/target/lib/*.jar cluster-bootstrap/target/pekko-raft-cluster-bootstrap-*.jar /image/opt/pekko-raft/lib \
- && cp bin/raft bin/log-tool /image/opt/pekko-raft/bin \
- && printf '%s\n' '#!/bin/sh' 'exec java -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow -cp "/opt/pekko-raft/lib/*" "$@"' \
-    > /image/opt/pekko-raft/bin/java-node \
- && chmod 755 /image/opt/pekko-raft/bin/*
+RUN mkdir /opt/pekko-raft \
+ && tar -xzf cluster-bootstrap/target/pekko-raft-*.tar.gz -C /opt/pekko-raft --strip-components=1
 
 FROM ${RUNTIME}
-COPY --from=build /image/opt /opt
-# Of group 0 too: some platforms run each container as another user of it.
-COPY --from=build --chown=10001:0 /image/data /data
+COPY --from=build /opt/pekko-raft /opt/pekko-raft
+# Group 0 may write too: some platforms run each container as another user of it. COPY would make the mode 755.
+USER 0
+RUN mkdir -p /data && chown 10001:0 /data && chmod 770 /data
 ENV PATH=/opt/pekko-raft/bin:$PATH PEKKO_RAFT_DATA_DIR=/data/raft PEKKO_RAFT_BIND_HOST=0.0.0.0
 USER 10001:10001
 VOLUME /data
-ENTRYPOINT ["java-node", "-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError", "io.pekkoraft.bootstrap.Main"]
+# JAVA_OPTS overrides these options, the garbage collector included.
+ENTRYPOINT ["java-node", "-XX:+UseG1GC", "-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError", "io.pekkoraft.bootstrap.Main"]

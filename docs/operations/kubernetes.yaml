@@ -45,7 +45,8 @@ spec:
                 raft-[012]) ;;
                 *) export PEKKO_RAFT_JOIN=true PEKKO_RAFT_MEMBERS=$PEKKO_RAFT_MEMBERS,$HOSTNAME@$HOSTNAME.raft:2551/8080 ;;
               esac
-              exec java-node -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError io.pekkoraft.bootstrap.Main
+              # Under this memory limit the JVM would not choose G1 by itself. JAVA_OPTS overrides these options.
+              exec java-node -XX:+UseG1GC -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError io.pekkoraft.bootstrap.Main
           env:
             - { name: PEKKO_RAFT_DATA_DIR, value: /data/raft }
             - { name: PEKKO_RAFT_BIND_HOST, value: 0.0.0.0 }
