@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.StreamConverters;
@@ -38,21 +37,8 @@ final class BackupRoute {
 
   private BackupRoute() {}
 
-  static boolean isFor(String path) {
-    return path.equals(SNAPSHOT) || path.equals(BACKUP);
-  }
-
   static CompletionStage<HttpResponse> handle(HttpRequest request, String path, ServedNode node) {
     boolean isBackup = path.equals(BACKUP);
-    if (!request.method().equals(isBackup ? HttpMethods.GET : HttpMethods.POST)) {
-      return now(Problem.methodNotAllowed(isBackup ? "GET, HEAD" : "POST"));
-    }
-    if (!SkipRoute.isAdministrator(request)) {
-      return now(
-          Problem.forbidden(
-              "snapshots and backups are made only for those who show a token, or ask from the"
-                  + " machine itself, at a loopback address; the node's HTTP has to listen there"));
-    }
     RaftGroup group = node.group();
     if (group == null) {
       return now(Problem.unavailable("NoGroup", node.whyNotStarted()));
@@ -60,8 +46,12 @@ final class BackupRoute {
     if (!isBackup) {
       return group.snapshot(TIMEOUT).handle(BackupRoute::snapshot);
     }
-    if (request.getUri().rawQueryString().filter(STALE::equals).isPresent()) {
+    String consistency = request.getUri().query().getOrElse("consistency", "linearizable");
+    if (consistency.equals("local")) {
       return group.staleBackup(TIMEOUT).handle(BackupRoute::backup);
+    }
+    if (!consistency.equals("linearizable")) {
+      return now(Problem.malformed("the consistency of a backup is linearizable or local"));
     }
     return group
         .status()

@@ -67,14 +67,7 @@ final class Connections {
   }
 
   private CompletionStage<HttpResponse> handle(HttpRequest request) {
-    return protection
-        .refusal(request)
-        .<CompletionStage<HttpResponse>>map(
-            refusal -> {
-              api.discard(request);
-              return CompletableFuture.completedFuture(refusal);
-            })
-        .orElseGet(() -> api.handle(protection.marked(request)));
+    return api.handle(request, protection);
   }
 
   private HttpResponse refusal() {

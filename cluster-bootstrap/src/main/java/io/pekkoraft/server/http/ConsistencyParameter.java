@@ -26,7 +26,7 @@ final class ConsistencyParameter {
       throw new IllegalArgumentException(
           "a question mark in a key is written %3F; a key has no query but consistency=");
     }
-    String value = query.substring(NAME.length());
+    String value = query.substring(NAME.length()).replaceAll("%3[aA]", ":");
     Matcher atMost = AT_MOST.matcher(value);
     if (atMost.matches()) {
       long number = Long.parseLong(atMost.group(1));

@@ -4,49 +4,56 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may do what over HTTP. Everybody may look. Where a token or authorities of clients are
- * configured, only who shows the token, or a certificate of theirs, may write and administer.
+ * Decides who may do what over HTTP.
+ *
+ * <p>If a token or authorities for client certificates are configured, writing and administering
+ * need those credentials, from every address, and reading can be made to need them too. Otherwise
+ * everybody may read and write, except foreign web pages, and only users of the node's own machine
+ * may administer: see {@link Sender}. Probes are always open.
  */
 public final class HttpProtection {
-
-  /** Set where the sender has shown a token or a certificate. */
-  private static final AttributeKey<Boolean> KNOWN =
-      AttributeKey.create("pekko-raft-known", Boolean.class);
-
   private static final String BEARER = "Bearer ";
-  private static final char BYTE_ORDER_MARK = '\ufeff';
+  private static final String BASIC = "Basic ";
 
-  private final @Nullable Supplier<byte[]> token;
-  private final @Nullable Supplier<SSLContext> tls;
+  private final @Nullable Supplier<String> token;
+  private final @Nullable Supplier<PemFiles.Tls> tls;
   private final boolean asksClients;
+  private final boolean protectsReads;
+  private final Sender sender;
 
   private HttpProtection(
-      @Nullable Supplier<byte[]> token, @Nullable Supplier<SSLContext> tls, boolean asksClients) {
+      @Nullable Supplier<String> token,
+      @Nullable Supplier<PemFiles.Tls> tls,
+      boolean asksClients,
+      boolean protectsReads,
+      Sender sender) {
     this.token = token;
     this.tls = tls;
     this.asksClients = asksClients;
+    this.protectsReads = protectsReads;
+    this.sender = sender;
   }
 
-  /** Whoever reaches the port may write. */
+  /** Every program that reaches the port may write. */
   public static HttpProtection none() {
-    return new HttpProtection(null, null, false);
+    return of(null, null, null, null);
   }
 
   /**
@@ -64,25 +71,72 @@ public final class HttpProtection {
       @Nullable Path key,
       @Nullable Path clientAuthorities) {
     if (clientAuthorities != null && certificate == null) {
-      throw new IllegalArgumentException("clients show certificates only where the node has one");
+      throw new IllegalArgumentException(
+          "tls.client-authorities needs tls.certificate: only HTTPS has client certificates");
     }
     return new HttpProtection(
         tokenFile == null
             ? null
-            : new FromFiles<>(List.of(tokenFile), contents -> token(contents.get(0))),
+            : new FromFiles<>(List.of(tokenFile), files -> TokenFile.token(files.get(0))),
         certificate == null && key == null
             ? null
-            : PemFiles.context(certificate, key, clientAuthorities),
-        clientAuthorities != null);
+            : PemFiles.tls(certificate, key, clientAuthorities),
+        clientAuthorities != null,
+        false,
+        Sender.of(List.of(), List.of()));
   }
 
-  private static byte[] token(byte[] content) {
-    String text = new String(content, UTF_8).strip();
-    String token = text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1).strip() : text;
-    if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-      throw new IllegalArgumentException("a token is one line of ASCII without blanks");
+  /**
+   * The same protection, in which reads need credentials too.
+   *
+   * @throws IllegalArgumentException if there are no credentials that a client could show
+   */
+  public HttpProtection withProtectedReads() {
+    if (!hasCredentials()) {
+      throw new IllegalArgumentException(
+          "protect-reads needs token-file or tls.client-authorities");
     }
-    return token.getBytes(UTF_8);
+    return new HttpProtection(token, tls, asksClients, true, sender);
+  }
+
+  /**
+   * The same protection, with more hosts and web pages that are not foreign.
+   *
+   * @param ownHosts names by which users of this machine may reach the node
+   * @param allowedOrigins web pages that may write
+   * @throws IllegalArgumentException if an origin is malformed
+   */
+  public HttpProtection withKnownNames(List<String> ownHosts, List<String> allowedOrigins) {
+    return new HttpProtection(
+        token, tls, asksClients, protectsReads, Sender.of(ownHosts, allowedOrigins));
+  }
+
+  /** Whether writes need a token or a client certificate. */
+  public boolean hasCredentials() {
+    return token != null || asksClients;
+  }
+
+  /** Says who may read and write, for the log. */
+  public String describe() {
+    if (!hasCredentials()) {
+      return "reads and writes are open to every program that reaches the port; set"
+          + " pekko-raft.node.http.token-file to require a token";
+    }
+    return (protectsReads ? "reads and writes need " : "reads are open; writes need ")
+        + credentials()
+        + (tls == null ? ", which is sent unencrypted" : "");
+  }
+
+  private String credentials() {
+    if (token == null) {
+      return "a client certificate";
+    }
+    return asksClients ? "the token or a client certificate" : "the token";
+  }
+
+  /** The chain that the node shows now, its own certificate first; empty without TLS. */
+  public List<X509Certificate> certificates() {
+    return tls == null ? List.of() : tls.get().chain();
   }
 
   /**
@@ -109,62 +163,92 @@ public final class HttpProtection {
 
   /** Makes the node's end of each connection; null without TLS. */
   @Nullable Supplier<SSLEngine> engines() {
-    Supplier<SSLContext> contexts = tls;
+    Supplier<PemFiles.Tls> contexts = tls;
     return contexts == null
         ? null
         : () -> {
-          SSLEngine engine = contexts.get().createSSLEngine();
+          SSLEngine engine = contexts.get().context().createSSLEngine();
           engine.setUseClientMode(false);
           engine.setWantClientAuth(asksClients);
           return engine;
         };
   }
 
-  /** Why a request is not answered; empty if it is. */
-  Optional<HttpResponse> refusal(HttpRequest request) {
-    boolean looks =
-        request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD);
-    if (looks || (token == null && !asksClients) || isKnown(request)) {
+  /** The answer to a request that may not do what it asks for; empty if it may. */
+  Optional<HttpResponse> refusal(HttpRequest request, Access access) {
+    if (access == Access.PROBE || (access == Access.READ && !protectsReads)) {
       return Optional.empty();
     }
-    return Optional.of(
+    String authorization = request.getHeader("Authorization").map(HttpHeader::value).orElse("");
+    if (isToken(after(BEARER, authorization))) {
+      return Optional.empty();
+    }
+    // A browser sends certificates and passwords by itself, also for a foreign page.
+    if (sender.isForeignPage(request)) {
+      return Optional.of(
+          Problem.forbidden(
+              "this request comes from a web page (it has an Origin header) that is not listed in"
+                  + " pekko-raft.node.http.allowed-origins"));
+    }
+    if (hasCredentials()) {
+      boolean isKnown =
+          (asksClients && showsCertificate(request))
+              || (access == Access.READ && isToken(password(authorization)));
+      return isKnown ? Optional.empty() : Optional.of(unauthorized(access));
+    }
+    return access == Access.ADMINISTER
+        ? sender.whyNotLocal(request).map(HttpProtection::notLocal)
+        : Optional.empty();
+  }
+
+  private static HttpResponse notLocal(String why) {
+    return Problem.forbidden(
+        "a node without a token takes this request only from the machine itself, and "
+            + why
+            + ". To administer it from elsewhere, set pekko-raft.node.http.token-file");
+  }
+
+  private HttpResponse unauthorized(Access access) {
+    if (token == null) {
+      return Problem.unauthorized(
+          "this node wants a client certificate from an authority that it trusts");
+    }
+    HttpResponse refusal =
         Problem.unauthorized(
-            "who changes anything here shows "
-                + (token == null
-                    ? "a certificate of an authority that this node knows"
-                    : "its token: curl -H 'Authorization: Bearer TOKEN', PEKKO_RAFT_HTTP_TOKEN_FILE"
-                        + " for bin/raft"
-                        + (asksClients ? ", or a certificate" : ""))));
+            "this node wants its token: use curl -H 'Authorization: Bearer TOKEN', or"
+                + " PEKKO_RAFT_HTTP_TOKEN_FILE for bin/raft"
+                + (asksClients ? ", or a client certificate" : ""));
+    // With this challenge a browser asks for the token as a password, to show the status page.
+    return access == Access.READ
+        ? refusal.addHeader(RawHeader.create("WWW-Authenticate", "Basic realm=\"pekko-raft\""))
+        : refusal;
   }
 
-  /** The same request, with whether its sender is known. */
-  HttpRequest marked(HttpRequest request) {
-    return isKnown(request) ? request.addAttribute(KNOWN, true) : request;
+  private boolean isToken(String shown) {
+    return token != null
+        && MessageDigest.isEqual(token.get().getBytes(UTF_8), shown.getBytes(UTF_8));
   }
 
-  /** Whether the sender may administer from elsewhere. */
-  static boolean isMarked(HttpRequest request) {
-    return request.getAttribute(KNOWN).isPresent();
+  /** Empty if the header has another scheme. */
+  private static String after(String scheme, String authorization) {
+    return authorization.regionMatches(true, 0, scheme, 0, scheme.length())
+        ? authorization.substring(scheme.length()).strip()
+        : "";
   }
 
-  private boolean isKnown(HttpRequest request) {
-    return showsToken(request) || (asksClients && showsCertificate(request));
+  private static String password(String authorization) {
+    try {
+      String pair = new String(Base64.getDecoder().decode(after(BASIC, authorization)), UTF_8);
+      return pair.substring(pair.indexOf(':') + 1);
+    } catch (IllegalArgumentException notBase64) {
+      return "";
+    }
   }
 
-  private boolean showsToken(HttpRequest request) {
-    Supplier<byte[]> wanted = token;
-    String shown = request.getHeader("Authorization").map(HttpHeader::value).orElse("");
-    return wanted != null
-        && shown.regionMatches(true, 0, BEARER, 0, BEARER.length())
-        && MessageDigest.isEqual(
-            wanted.get(), shown.substring(BEARER.length()).strip().getBytes(UTF_8));
-  }
-
-  /** A browser shows its certificate for a page from elsewhere too; then it says so. */
   private static boolean showsCertificate(HttpRequest request) {
     Optional<SSLSession> session =
         request.getAttribute(AttributeKeys.sslSession).map(SslSessionInfo::getSession);
-    if (session.isEmpty() || request.getHeader("Origin").isPresent()) {
+    if (session.isEmpty()) {
       return false;
     }
     try {

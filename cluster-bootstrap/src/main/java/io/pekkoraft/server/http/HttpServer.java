@@ -19,6 +19,9 @@ public final class HttpServer {
   /** A request has so long when the node stops; usually it takes a few milliseconds. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
+  /** Enough for two names of 1,024 bytes and a map's name, with every byte percent-encoded. */
+  private static final int MAX_URI_LENGTH = 10 << 10;
+
   private HttpServer() {}
 
   /** Listens until the actor system's coordinated shutdown. */
@@ -53,6 +56,10 @@ public final class HttpServer {
             configured
                 .getParserSettings()
                 .withUriParsingMode(Uri.RELAXED)
+                .withMaxUriLength(
+                    Math.max(configured.getParserSettings().getMaxUriLength(), MAX_URI_LENGTH))
+                // Pekko would log a header that it cannot parse, and a token with it.
+                .withModeledHeaderParsing(false)
                 .withIncludeSslSessionAttribute(true))
         .withRawRequestUriHeader(true)
         .withRemoteAddressAttribute(true)

@@ -4,6 +4,8 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -18,7 +20,7 @@ record IdempotencyKey(String text) {
   static final IdempotencyKey NONE = new IdempotencyKey("");
 
   /** How long the answer to a write is remembered. */
-  private static final Duration REMEMBERED = Duration.ofMinutes(10);
+  static final Duration REMEMBERED = Duration.ofMinutes(10);
 
   private static final String HEADER = "Idempotency-Key";
   private static final int MAX_BYTES = 200;
@@ -27,16 +29,29 @@ record IdempotencyKey(String text) {
    * @throws IllegalArgumentException if the header makes no sense
    */
   static IdempotencyKey of(HttpRequest request) {
-    String text = request.getHeader(HEADER).map(HttpHeader::value).orElse(null);
-    if (text == null) {
+    List<String> texts = new ArrayList<>();
+    for (HttpHeader header : request.getHeaders()) {
+      if (header.name().equalsIgnoreCase(HEADER)) {
+        texts.add(header.value());
+      }
+    }
+    if (texts.isEmpty()) {
       return NONE;
     }
+    if (texts.size() > 1) {
+      throw new IllegalArgumentException("the header " + HEADER + " is given more than once");
+    }
+    String text = texts.get(0);
     int bytes = text.getBytes(StandardCharsets.UTF_8).length;
     if (bytes == 0 || bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
           "the header %s has 1 to %d bytes, not %d".formatted(HEADER, MAX_BYTES, bytes));
     }
     return new IdempotencyKey(text);
+  }
+
+  boolean isGiven() {
+    return !text.isEmpty();
   }
 
   /**

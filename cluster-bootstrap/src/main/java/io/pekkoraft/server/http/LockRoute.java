@@ -14,7 +14,6 @@ import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.Query;
 import io.pekkoraft.structures.Structures;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,7 +42,6 @@ final class LockRoute {
 
   CompletionStage<HttpResponse> lock(StructureRequest asked, String name) {
     if (asked.is("GET")) {
-      asked.allow(List.of());
       return calls.read(
           asked,
           new Query(Query.Kind.LOCK, name, "", 0),
@@ -51,13 +49,8 @@ final class LockRoute {
           (answer, index) -> Answers.json(Json.render(owners(answer))));
     }
     if (asked.is("DELETE")) {
-      asked.allow(List.of("owner", "token"));
       return asked.has("token") ? releaseGrant(asked, name) : release(asked, name, 0);
     }
-    if (!asked.is("POST")) {
-      return StructureCalls.now(Problem.methodNotAllowed("GET, HEAD, POST, DELETE"));
-    }
-    asked.allow(List.of("owner", "ttl", "wait", "permits"));
     Duration timeToLive = asked.duration("ttl");
     if (timeToLive.isZero()) {
       throw new IllegalArgumentException("a lock has a time to live, as ?ttl=30s");

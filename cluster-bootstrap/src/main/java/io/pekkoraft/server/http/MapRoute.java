@@ -11,6 +11,7 @@ import io.pekkoraft.structures.Command.Change;
 import io.pekkoraft.structures.Command.Condition;
 import io.pekkoraft.structures.Query;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -30,26 +31,26 @@ final class MapRoute {
 
   CompletionStage<HttpResponse> key(StructureRequest asked, String key) {
     if (asked.is("GET")) {
-      asked.allow(List.of("consistency"));
       String consistency = asked.parameter("consistency", "");
       return calls.read(
           asked,
           new Query(Query.Kind.ENTRY, key, "", 0),
-          ConsistencyParameter.parse(consistency.isEmpty() ? null : "consistency=" + consistency),
+          ConsistencyParameter.parse(
+              asked.has("consistency") ? "consistency=" + consistency : null),
           (answer, index) -> {
             Item item = answer.items().get(0);
             byte[] value = item.value();
             return value == null
                 ? Problem.notFound("no such key")
-                : Answers.bytes(value).addHeader(Answers.index("Raft-Revision", item.revision()));
+                : Answers.bytes(value)
+                    .addHeader(Answers.index("Raft-Revision", item.revision()))
+                    .addHeader(Preconditions.entityTag(item.revision()));
           });
     }
-    if (!asked.is("PUT") && !asked.is("DELETE")) {
-      return StructureCalls.now(Problem.methodNotAllowed("GET, HEAD, PUT, DELETE"));
+    List<Condition> conditions = new ArrayList<>(Preconditions.of(asked.request()).onWriteOf(key));
+    if (asked.has("if")) {
+      conditions.add(revision(key, asked.number("if")));
     }
-    asked.allow(asked.is("PUT") ? List.of("if", "ttl") : List.of("if"));
-    List<Condition> conditions =
-        asked.has("if") ? List.of(revision(key, asked.number("if"))) : List.of();
     Change change =
         asked.is("PUT")
             ? put(key, asked.body(), asked.has("ttl") ? asked.parameter("ttl", "") : null)
@@ -57,10 +58,13 @@ final class MapRoute {
     return calls.update(
         asked,
         new Command.Update(conditions, List.of(change)),
-        (answer, index) ->
-            HttpResponse.create()
-                .withStatus(StatusCodes.NO_CONTENT)
-                .addHeader(Answers.index(Answers.RAFT_INDEX, index)));
+        (answer, index) -> {
+          HttpResponse done =
+              HttpResponse.create()
+                  .withStatus(StatusCodes.NO_CONTENT)
+                  .addHeader(Answers.index(Answers.RAFT_INDEX, index));
+          return asked.is("PUT") ? done.addHeader(Preconditions.entityTag(index)) : done;
+        });
   }
 
   static Condition revision(String key, long revision) {
@@ -78,16 +82,11 @@ final class MapRoute {
 
   CompletionStage<HttpResponse> map(StructureRequest asked, String prefix) {
     if (asked.is("POST")) {
-      asked.allow(List.of());
       return calls.update(
           asked,
           StructureJson.step(prefix, asked.body()),
           (answer, index) -> StructureCalls.json("revision", index));
     }
-    if (!asked.is("GET")) {
-      return StructureCalls.now(Problem.methodNotAllowed("GET, HEAD, POST"));
-    }
-    asked.allow(List.of("prefix", "after"));
     String after = asked.parameter("after", "");
     long epoch = asked.group().epoch(); // before the read: if it changes, the cursor is refused
     return calls.read(
@@ -116,17 +115,12 @@ final class MapRoute {
 
   CompletionStage<HttpResponse> counter(StructureRequest asked, String key) {
     if (asked.is("POST")) {
-      asked.allow(List.of("add"));
       Change add = new Change(Change.Kind.ADD, key, NO_BYTES, asked.number("add"), 0, false);
       return calls.update(
           asked,
           new Command.Update(List.of(), List.of(add)),
           (answer, index) -> StructureCalls.json("value", answer.numbers().get(0)));
     }
-    if (!asked.is("GET")) {
-      return StructureCalls.now(Problem.methodNotAllowed("GET, HEAD, POST"));
-    }
-    asked.allow(List.of());
     return calls.read(
         asked,
         new Query(Query.Kind.ENTRY, key, "", 0),

@@ -54,32 +54,16 @@ final class MembersRoute {
     this.mayChange = mayChange;
   }
 
-  static boolean isFor(String path) {
-    return path.equals(PATH) || path.startsWith(ONE) || path.equals(TRANSFER);
-  }
-
   /**
    * @param body of a {@code POST}
    */
   CompletionStage<HttpResponse> handle(HttpRequest request, String path, byte[] body) {
-    boolean gets = request.method().equals(HttpMethods.GET);
-    boolean posts = request.method().equals(HttpMethods.POST);
-    boolean deletes = request.method().equals(HttpMethods.DELETE);
-    if (path.equals(PATH) ? !gets && !posts : path.equals(TRANSFER) ? !posts : !deletes) {
-      return now(
-          Problem.methodNotAllowed(
-              path.equals(PATH) ? "GET, HEAD, POST" : path.equals(TRANSFER) ? "POST" : "DELETE"));
-    }
-    if (!gets && !(mayChange && SkipRoute.isAdministrator(request))) {
+    if (!mayChange && !request.method().equals(HttpMethods.GET)) {
       return now(
           Problem.forbidden(
-              mayChange
-                  ? "the members are changed only for those who show a token, or ask from the"
-                      + " machine itself, at a loopback address; the node's HTTP has to listen"
-                      + " there"
-                  : "the members are not changed over HTTP here: "
-                      + SETTING
-                      + " (PEKKO_RAFT_HTTP_CHANGE_MEMBERS) is off"));
+              "the members are not changed over HTTP here: "
+                  + SETTING
+                  + " (PEKKO_RAFT_HTTP_CHANGE_MEMBERS) is off"));
     }
     RaftGroup group = node.group();
     if (group == null) {

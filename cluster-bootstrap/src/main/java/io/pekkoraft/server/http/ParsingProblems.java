@@ -17,7 +17,7 @@ public final class ParsingProblems extends ParsingErrorHandler {
   @Override
   public HttpResponse handle(
       StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
-    log.debug("a request is refused with {}: {}", status, error.formatPretty());
+    log.debug("a request is refused with {}: {}", status, error.summary());
     boolean ofTarget =
         status.equals(StatusCodes.BadRequest()) && error.summary().contains("target");
     return Problem.unreadable(

@@ -1,22 +1,16 @@
 package io.pekkoraft.server.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
+import java.security.KeyStoreException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.SignatureException;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -26,59 +20,94 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import org.apache.pekko.pki.pem.DERPrivateKeyLoader;
-import org.apache.pekko.pki.pem.PEMDecoder;
 import org.jspecify.annotations.Nullable;
 
 /** TLS from files in PEM, for either end of a connection. */
 public final class PemFiles {
   private static final char[] NO_PASSWORD = {};
+  private static final String WRONG_ORDER =
+      "is no chain: put the own certificate first, then each issuer once, in order";
 
   private PemFiles() {}
 
   /**
-   * The files are read again when they change.
+   * @param chain the certificates that this end shows; empty if it shows none
+   */
+  record Tls(SSLContext context, List<X509Certificate> chain) {}
+
+  /**
+   * The files are read again when they change. The certificate and the key may be in one file.
    *
    * @param certificate the own one, and those up to its authority; null to show none
    * @param key its private key
    * @param authorities whose certificates are trusted; null for those that the JDK trusts
-   * @throws IllegalArgumentException if a file cannot be used; the message says why
+   * @throws IllegalArgumentException if a file cannot be used; the message names the file and does
+   *     not quote it
    */
   public static Supplier<SSLContext> context(
       @Nullable Path certificate, @Nullable Path key, @Nullable Path authorities) {
+    Supplier<Tls> tls = tls(certificate, key, authorities);
+    return () -> tls.get().context();
+  }
+
+  /** Like {@link #context}, with the certificates. */
+  static Supplier<Tls> tls(
+      @Nullable Path certificate, @Nullable Path key, @Nullable Path authorities) {
     if ((certificate == null) != (key == null)) {
-      throw new IllegalArgumentException("a certificate and its key are set together, or neither");
+      throw new IllegalArgumentException(
+          "a certificate and its key are set together, or neither; if one file has both, name it"
+              + " twice");
     }
     return new FromFiles<>(
         Stream.of(certificate, key, authorities).filter(Objects::nonNull).toList(),
         files -> {
-          SSLContext context = SSLContext.getInstance("TLS");
-          context.init(
-              certificate == null ? null : showing(certificates(files.get(0)), key(files.get(1))),
-              authorities == null ? null : trusting(certificates(files.get(files.size() - 1))),
-              null);
-          return context;
+          List<X509Certificate> chain =
+              certificate == null ? List.of() : PemBlocks.certificates(files.get(0));
+          try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                certificate == null ? null : showing(chain, files.get(0), files.get(1)),
+                authorities == null
+                    ? null
+                    : trusting(PemBlocks.certificates(files.get(files.size() - 1))),
+                null);
+            return new Tls(context, chain);
+          } catch (IOException | GeneralSecurityException refused) {
+            throw new IllegalArgumentException("Java cannot use " + files + " for TLS", refused);
+          }
         });
   }
 
-  private static KeyManager[] showing(Certificate[] chain, PrivateKey key)
+  private static KeyManager[] showing(
+      List<X509Certificate> chain, SecretFile chainFile, SecretFile keyFile)
       throws IOException, GeneralSecurityException {
-    if (!isPair(key, chain[0].getPublicKey())) {
-      throw new IllegalArgumentException("the key is not that of the first certificate");
+    PrivateKey key = PemBlocks.key(keyFile);
+    if (!isPair(key, chain.get(0).getPublicKey())) {
+      for (X509Certificate later : chain) {
+        if (isPair(key, later.getPublicKey())) {
+          throw chainFile.unusable(WRONG_ORDER);
+        }
+      }
+      throw keyFile.unusable(
+          "has the wrong key: the key is not that of the first certificate in " + chainFile);
     }
     KeyStore own = KeyStore.getInstance("PKCS12");
     own.load(null, null);
-    own.setKeyEntry("own", key, NO_PASSWORD, chain);
+    try {
+      own.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+    } catch (KeyStoreException noChain) {
+      throw chainFile.unusable(WRONG_ORDER);
+    }
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(own, NO_PASSWORD);
     return keys.getKeyManagers();
   }
 
-  private static TrustManager[] trusting(Certificate[] authorities)
+  private static TrustManager[] trusting(List<X509Certificate> authorities)
       throws IOException, GeneralSecurityException {
     KeyStore trusted = KeyStore.getInstance("PKCS12");
     trusted.load(null, null);
-    for (Certificate authority : authorities) {
+    for (X509Certificate authority : authorities) {
       trusted.setCertificateEntry("authority-" + trusted.size(), authority);
     }
     TrustManagerFactory trust =
@@ -107,35 +136,5 @@ public final class PemFiles {
     } catch (InvalidKeyException | SignatureException ofAnotherKind) {
       return false;
     }
-  }
-
-  private static PrivateKey key(byte[] pem) throws GeneralSecurityException {
-    PEMDecoder.DERData key = PEMDecoder.decode(new String(pem, UTF_8).strip());
-    if (key.label().equals("PRIVATE KEY")) {
-      for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
-        try {
-          return KeyFactory.getInstance(algorithm)
-              .generatePrivate(new PKCS8EncodedKeySpec(key.bytes()));
-        } catch (InvalidKeySpecException another) {
-          // its algorithm stands within
-        }
-      }
-    } else if (key.label().equals("RSA PRIVATE KEY")) {
-      return DERPrivateKeyLoader.load(key);
-    }
-    throw new IllegalArgumentException(
-        "the key is none of RSA, EC or EdDSA in PKCS #8, without a password: openssl pkcs8 -topk8"
-            + " -nodes makes one of it");
-  }
-
-  private static Certificate[] certificates(byte[] pem) throws GeneralSecurityException {
-    Certificate[] all =
-        CertificateFactory.getInstance("X.509")
-            .generateCertificates(new ByteArrayInputStream(pem))
-            .toArray(Certificate[]::new);
-    if (all.length == 0) {
-      throw new IllegalArgumentException("there is no certificate in it");
-    }
-    return all;
   }
 }

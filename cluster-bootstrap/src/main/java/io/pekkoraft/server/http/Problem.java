@@ -108,10 +108,11 @@ final class Problem {
   /** For requests that a server which ends cannot answer any more. */
   static HttpResponse stopping() {
     return problem(
-        StatusCodes.SERVICE_UNAVAILABLE,
-        "Stopping",
-        Reply.MAY_BE_DONE,
-        "this node stops: ask another one");
+            StatusCodes.SERVICE_UNAVAILABLE,
+            "Stopping",
+            Reply.MAY_BE_DONE,
+            "this node stops: ask another one")
+        .addHeader(retryAfter(SOON));
   }
 
   /** The node has no group to serve yet, or takes no part in it. */
@@ -150,7 +151,11 @@ final class Problem {
       return unavailable("NotLeader", Reply.leaderIs(other.leader()));
     }
     if (outcome instanceof Outcome.Overloaded overloaded) {
-      return unavailable("Overloaded", "too much is waiting already", overloaded.retryAfter());
+      return unavailable(
+          "Overloaded",
+          "too many requests are waiting, or the request has an Idempotency-Key and the table of"
+              + " those keys is full (64 MiB; a key expires after 10 minutes). Retry later",
+          overloaded.retryAfter());
     }
     if (outcome instanceof Outcome.MemberFailed failed) {
       return unavailable("MemberFailed", failed.reason(), Duration.ofSeconds(30));

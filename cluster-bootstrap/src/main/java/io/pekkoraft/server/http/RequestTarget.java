@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.Arrays;
+import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +30,21 @@ record RequestTarget(String path, @Nullable String query) {
     String target = request.getHeader(RawRequestURI.class).orElseThrow().uri();
     int end = target.indexOf('?');
     String path = end < 0 ? target : target.substring(0, end);
-    return new RequestTarget(
-        decoded(withoutHost(path)), end < 0 ? null : target.substring(end + 1));
+    String query = end < 0 ? null : target.substring(end + 1);
+    if (query != null) {
+      var unused = decoded(query); // Pekko would replace bytes that are not UTF-8
+    }
+    return new RequestTarget(decoded(withoutHost(path)), query);
+  }
+
+  /** The decoded names in the query, each as often as it stands there. */
+  List<String> parameterNames() {
+    return query == null
+        ? List.of()
+        : Arrays.stream(query.split("&", -1))
+            .filter(parameter -> !parameter.isEmpty())
+            .map(parameter -> decoded(parameter.split("=", 2)[0]))
+            .toList();
   }
 
   /** A proxy may be sent the whole address. */
@@ -56,7 +71,8 @@ record RequestTarget(String path, @Nullable String query) {
       }
       return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.toByteArray())).toString();
     } catch (CharacterCodingException | IndexOutOfBoundsException | NumberFormatException wrong) {
-      throw new IllegalArgumentException("a key must be UTF-8, percent-encoded", wrong);
+      throw new IllegalArgumentException(
+          "keys and parameters must be UTF-8, percent-encoded", wrong);
     }
   }
 }

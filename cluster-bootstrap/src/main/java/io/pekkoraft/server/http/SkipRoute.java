@@ -4,20 +4,15 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.server.json.Json;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.Query;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,15 +28,6 @@ final class SkipRoute {
 
   static CompletionStage<HttpResponse> handle(
       HttpRequest request, ServedNode node, Duration timeout) {
-    if (!request.method().equals(HttpMethods.POST)) {
-      return now(Problem.methodNotAllowed("POST"));
-    }
-    if (!isAdministrator(request)) {
-      return now(
-          Problem.forbidden(
-              "commands are skipped only for those who show a token, or ask from the machine"
-                  + " itself, at a loopback address; the node's HTTP has to listen there"));
-    }
     RaftGroup group = node.group();
     if (group == null) {
       return now(Problem.unavailable("NoGroup", node.whyNotStarted()));
@@ -73,19 +59,6 @@ final class SkipRoute {
    */
   static String command(String curl, StoppedApplying stopped) {
     return "%s%s?index=%d&hash=%s'".formatted(curl, PATH, stopped.index(), stopped.hash());
-  }
-
-  /**
-   * Whether the sender is on this machine, or has shown a token or a certificate. A browser here
-   * may speak for a page from elsewhere; then it says so.
-   */
-  static boolean isAdministrator(HttpRequest request) {
-    Optional<InetAddress> address =
-        request.getAttribute(AttributeKeys.remoteAddress).flatMap(RemoteAddress::getAddress);
-    return HttpProtection.isMarked(request)
-        || (address.isPresent()
-            && address.get().isLoopbackAddress()
-            && request.getHeader("Origin").isEmpty());
   }
 
   private static HttpResponse skipped(long index, long by) {

@@ -13,7 +13,6 @@ import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
@@ -54,12 +53,7 @@ final class StatusRoutes {
     return group.why().thenApply(why -> json(Json.render(WhyBody.of(why))));
   }
 
-  HttpResponse record(HttpRequest request) {
-    if (!SkipRoute.isAdministrator(request)) {
-      return Problem.forbidden(
-          "the record is for those who show a token, or ask from the machine itself, at a loopback"
-              + " address");
-    }
+  HttpResponse record() {
     RaftGroup group = node.group();
     return group == null
         ? notStarted(node)

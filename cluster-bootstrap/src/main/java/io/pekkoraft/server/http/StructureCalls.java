@@ -93,6 +93,7 @@ final class StructureCalls {
                   "nothing is changed; the revisions are "
                       + answer.items().stream()
                           .map(item -> item.key() + ": " + item.revision())
+                          .distinct()
                           .toList()));
       default -> new Said.Answered(answer, index);
     };

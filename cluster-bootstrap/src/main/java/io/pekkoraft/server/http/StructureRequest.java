@@ -2,11 +2,9 @@ package io.pekkoraft.server.http;
 
 import io.pekkoraft.api.RaftGroup;
 import java.time.Duration;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.japi.Pair;
 
 /** A request for a structure, with the words behind its question mark. */
 @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
@@ -16,22 +14,6 @@ record StructureRequest(HttpRequest request, RaftGroup group, IdempotencyKey onc
 
   boolean is(String method) {
     return request.method().name().equals(method);
-  }
-
-  /**
-   * @throws IllegalArgumentException if there are others
-   */
-  void allow(List<String> names) {
-    for (Pair<String, String> parameter : request.getUri().query().toList()) {
-      if (!names.contains(parameter.first())) {
-        throw new IllegalArgumentException(
-            "%s has no parameter '%s' here%s"
-                .formatted(
-                    request.method().name(),
-                    parameter.first(),
-                    names.isEmpty() ? "" : ", but " + names));
-      }
-    }
   }
 
   /** Also if nothing stands behind it, as where a script's variable is not set. */

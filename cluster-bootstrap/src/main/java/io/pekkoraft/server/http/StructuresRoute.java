@@ -42,13 +42,6 @@ final class StructuresRoute {
     this.locks = new LockRoute(node.structures(), calls, timeout, waiting);
   }
 
-  static boolean isFor(String path) {
-    return path.startsWith(MAP)
-        || path.startsWith(WATCH)
-        || path.startsWith(COUNTERS)
-        || path.startsWith(LOCKS);
-  }
-
   /**
    * @param body of a {@code PUT} or {@code POST}
    */

@@ -7,7 +7,6 @@ import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.Query;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.structures.WatchReader;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -34,13 +33,9 @@ final class WatchRoute {
   }
 
   CompletionStage<HttpResponse> watch(StructureRequest asked, String map) {
-    if (!asked.is("GET")) {
-      return StructureCalls.now(Problem.methodNotAllowed("GET"));
-    }
     if (map.isEmpty() || map.indexOf('/') >= 0) {
       throw new IllegalArgumentException("at /watch/MAP, MAP has a letter at least, and no slash");
     }
-    asked.allow(List.of("prefix", "after", "cursor"));
     if (asked.has("after") && asked.has("cursor")) {
       throw new IllegalArgumentException("a watch takes either ?after= or ?cursor=, not both");
     }

@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpProtocols;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
@@ -24,10 +25,12 @@ import org.apache.pekko.util.ByteString;
 final class Curl {
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
+  private final ServedNode node;
   private final HttpApi api;
   private final Materializer materializer;
 
   Curl(ServedNode node, Materializer materializer) {
+    this.node = node;
     this.api = new HttpApi(node, materializer, 1000, Duration.ofSeconds(30), true);
     this.materializer = materializer;
   }
@@ -46,6 +49,10 @@ final class Curl {
   }
 
   CompletableFuture<HttpResponse> ask(String line) {
+    return ask(line, InetAddress.getLoopbackAddress(), node.protection());
+  }
+
+  CompletableFuture<HttpResponse> ask(String line, InetAddress from, HttpProtection protection) {
     List<String> words = new ArrayList<>();
     Matcher matcher = WORD.matcher(line);
     while (matcher.find()) {
@@ -55,15 +62,17 @@ final class Curl {
     HttpRequest request =
         HttpRequest.create(target)
             .addHeader(RawRequestURI.create(target))
-            .addAttribute(
-                AttributeKeys.remoteAddress,
-                RemoteAddress.create(InetAddress.getLoopbackAddress()));
-    int header = words.indexOf("-H");
+            .addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(from));
     int method = words.indexOf("-X");
     int body = Math.max(words.indexOf("-d"), words.indexOf("--data-binary"));
-    if (header > 0) {
-      String[] named = words.get(header + 1).split(": ", 2);
-      request = request.addHeader(RawHeader.create(named[0], named[1]));
+    for (int i = 1; i < words.size(); i++) {
+      if (words.get(i - 1).equals("-H")) {
+        String[] named = words.get(i).split(": ", 2);
+        request = request.addHeader(RawHeader.create(named[0], named[1]));
+      }
+    }
+    if (words.contains("--http1.0")) {
+      request = request.withProtocol(HttpProtocols.HTTP_1_0);
     }
     if (body > 0) {
       request = request.withMethod(HttpMethods.POST).withEntity(words.get(body + 1));
@@ -71,7 +80,7 @@ final class Curl {
     if (method > 0) {
       request = request.withMethod(HttpMethods.lookup(words.get(method + 1)).orElseThrow());
     }
-    return api.handle(request).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS);
+    return api.handle(request, protection).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS);
   }
 
   /** A watch has no end. */

@@ -159,9 +159,10 @@ class HttpApiTest {
   @Test
   void a_consistency_that_there_is_not_is_refused_with_those_that_there_are() {
     String all = "linearizable, lease, local, at-most:500ms (or in s), or not-before:INDEX";
-    for (String wrong : List.of("strong", "", "at-most:1h", "not-before:-1", "local&x=1")) {
+    for (String wrong : List.of("strong", "", "at-most:1h", "not-before:-1")) {
       assertAnswer(get("/kv/a?consistency=" + wrong), 400, all);
     }
+    assertAnswer(get("/kv/a?consistency=local&x=1"), 400, "no parameter 'x'");
     assertAnswer(get("/kv/a?x"), 400, "written %3F");
     assertAnswer(put("/kv/a?consistency=local").withEntity("v"), 400, "written %3F");
     assertAnswer(get("/kv-local/a?consistency=local"), 400, "written %3F");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.cli.NodeClient;
 import io.pekkoraft.cluster.Certificates;
+import io.pekkoraft.structures.Command.Condition;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -105,7 +106,7 @@ class HttpProtectionTest {
   void a_file_that_cannot_be_used_leaves_the_one_before_in_use() throws IOException {
     Path file = file("number", "1");
     FromFiles<Integer> number =
-        new FromFiles<>(List.of(file), all -> Integer.valueOf(new String(all.get(0), US_ASCII)));
+        new FromFiles<>(List.of(file), all -> Integer.valueOf(all.get(0).text()));
     file("number", "");
     number.look();
     assertThat(number.get()).isEqualTo(1);

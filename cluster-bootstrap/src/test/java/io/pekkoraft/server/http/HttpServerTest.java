@@ -37,10 +37,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.stream.Materializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,34 +107,7 @@ class HttpServerTest {
   }
 
   @Test
-  void only_the_machine_itself_may_have_a_command_skipped() throws IOException {
-    node.stopped = new StoppedApplying(17, 1, "no code", "skip it");
-    for (String from : List.of("10.0.0.9", "127.0.0.1")) {
-      HttpRequest request =
-          HttpRequest.POST("/skip?index=17&hash=1")
-              .addAttribute(
-                  AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getByName(from)));
-      int answer =
-          SkipRoute.handle(request, node, Duration.ofSeconds(30))
-              .toCompletableFuture()
-              .join()
-              .status()
-              .intValue();
-      assertThat(answer).as(from).isEqualTo(from.startsWith("127") ? 200 : 403);
-    }
-  }
-
-  @Test
-  void only_the_machine_itself_may_have_snapshots_and_backups() throws IOException {
-    for (String from : List.of("10.0.0.9", "127.0.0.1")) {
-      HttpRequest request =
-          HttpRequest.POST("/snapshot")
-              .addAttribute(
-                  AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getByName(from)));
-      HttpResponse answer =
-          BackupRoute.handle(request, "/snapshot", node).toCompletableFuture().join();
-      assertThat(answer.status().intValue()).as(from).isEqualTo(from.startsWith("127") ? 200 : 403);
-    }
+  void a_snapshot_is_posted_and_a_backup_is_fetched() throws IOException {
     assertThat(ask("POST /snapshot", "")).contains("{\"index\":0}");
     assertThat(ask("GET /snapshot", "")).startsWith("HTTP/1.1 405");
     assertThat(ask("POST /backup", "")).startsWith("HTTP/1.1 405");
@@ -207,9 +176,19 @@ class HttpServerTest {
   }
 
   @Test
+  void the_longest_key_of_a_map_fits_into_an_address() throws IOException {
+    String key = "%E4%B8%AD".repeat(340);
+    assertThat(ask("PUT /map/m/" + key, "v")).startsWith("HTTP/1.1 204");
+    assertThat(ask("GET /map/m?prefix=" + key + "&after=" + key, "")).startsWith("HTTP/1.1 200");
+    assertThat(ask("GET /map/m/" + key + " HTTP/1.1\r\nIf-None-Match: \"1\"", ""))
+        .startsWith("HTTP/1.1 304")
+        .contains("ETag: \"1\"");
+  }
+
+  @Test
   void what_the_server_refuses_by_itself_is_a_problem_too() throws IOException {
     assertRefused(ask("PUT /kv/%zz", "v"), 400);
-    assertRefused(ask("PUT /kv/" + "k".repeat(10_000), "v"), 414);
+    assertRefused(ask("PUT /kv/" + "k".repeat(11_000), "v"), 414);
     assertRefused(ask("GET /kv/k HTTP/1.1\r\nX: " + "x".repeat(10_000), ""), 431);
     assertRefused(ask("JUMP /kv/k", ""), 501);
   }
@@ -421,7 +400,7 @@ class HttpServerTest {
 
   private static String ask(Socket socket, String line, String body) throws IOException {
     String first = line.contains(" HTTP/") ? line : line + " HTTP/1.1";
-    String head = first + "\r\nHost: here\r\nConnection: close\r\nContent-Length: ";
+    String head = first + "\r\nHost: localhost\r\nConnection: close\r\nContent-Length: ";
     byte[] bytes = body.getBytes(UTF_8);
     socket.getOutputStream().write((head + bytes.length + "\r\n\r\n" + body).getBytes(UTF_8));
     return new String(socket.getInputStream().readAllBytes(), UTF_8);

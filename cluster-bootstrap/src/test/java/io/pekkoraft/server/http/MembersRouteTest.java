@@ -19,7 +19,6 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -164,24 +163,16 @@ class MembersRouteTest {
     for (String query : List.of("?to=", "?too=b", "?to=b&to2=c")) {
       assertAnswer("POST /transfer" + query, "", 400, "/transfer?to=ID");
     }
-    assertAnswer("PUT /members", "", 405, "GET, HEAD, POST");
-    assertAnswer("POST /members/c", "", 405, "DELETE");
     assertThat(node.members).isEqualTo(before);
   }
 
   @Test
-  void it_is_changed_only_if_that_is_switched_on_and_asked_from_here() {
+  void it_is_changed_only_if_that_is_switched_on() {
     for (String line : List.of("POST /members", "DELETE /members/b", "POST /transfer")) {
       HttpResponse off = ask(false, HERE, line, "{\"id\":\"c\"}");
       assertThat(off.status().intValue()).as(line).isEqualTo(403);
       assertThat(body(off)).contains("PEKKO_RAFT_HTTP_CHANGE_MEMBERS");
-      assertThat(ask(true, "10.0.0.9", line, "{\"id\":\"c\"}").status().intValue()).isEqualTo(403);
     }
-    HttpRequest ofAPage =
-        HttpRequest.POST("/members")
-            .addHeader(RawHeader.create("Origin", "http://elsewhere"))
-            .addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(address(HERE)));
-    assertThat(ask(true, ofAPage, "{\"id\":\"c\"}").status().intValue()).isEqualTo(403);
     assertThat(ask(false, "10.0.0.9", "GET /members", "").status().intValue()).isEqualTo(200);
   }
 
