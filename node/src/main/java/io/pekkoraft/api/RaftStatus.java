@@ -5,6 +5,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,18 @@ public record RaftStatus(
         false,
         null,
         1);
+  }
+
+  /**
+   * Returns how many entries of this leader's log a member lacks. It is empty if this member does
+   * not lead, or if the other one has not told this leader yet how far its log goes.
+   */
+  public OptionalLong lag(NodeId member) {
+    return progress.stream()
+        .filter(known -> known.member().equals(member))
+        .filter(known -> known.lacks() < lastIndex || known.snapshotBytes() > 0)
+        .mapToLong(MemberProgress::lacks)
+        .findFirst();
   }
 
   /** The same, with another reason. */

@@ -41,11 +41,16 @@ public final class InWords {
   static List<String> members(RaftStatus status) {
     return status.progress().stream()
         .filter(progress -> !progress.member().equals(status.node()))
-        .map(progress -> progress.member() + " " + needs(progress))
+        .map(progress -> progress.member() + " " + needs(progress, status.lag(progress.member()).isPresent()))
         .toList();
   }
 
-  private static String needs(MemberProgress progress) {
+  private static String needs(MemberProgress progress, boolean lagIsKnown) {
+    if (!lagIsKnown) {
+      return progress.answers()
+          ? "answers, and its lag is not known yet"
+          : "has not answered for " + duration(progress.silence()) + ", and its lag is unknown";
+    }
     String lacks =
         progress.lacks() == 0
             ? "has all of the log"

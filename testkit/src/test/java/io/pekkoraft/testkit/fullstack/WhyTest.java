@@ -25,6 +25,19 @@ class WhyTest {
   }
 
   @Test
+  void a_new_leader_does_not_claim_that_the_old_one_lacks_the_whole_log() {
+    String old = cluster.awaitLeader();
+    cluster.commit(new byte[] {1}, SECOND);
+    cluster.isolate(old);
+    cluster.elapse(SECOND.multipliedBy(5));
+    assertThat(why(cluster.awaitLeader()).members())
+        .filteredOn(line -> line.startsWith(old + " "))
+        .singleElement()
+        .asString()
+        .endsWith(", and its lag is unknown");
+  }
+
+  @Test
   void the_leader_says_what_each_follower_and_the_oldest_requests_wait_for() {
     String leader = cluster.awaitLeader();
     String lost = cluster.others(leader).get(0);
