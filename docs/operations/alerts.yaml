@@ -1,38 +1,78 @@
-# Alerts for Prometheus, which finds them by rule_files. They suit scrapes every 15 seconds, or more often.
+# Alerts for Prometheus: add this file to rule_files. They suit scrapes every 15 seconds, or more often.
+# Clusters are kept apart by the job and by the label "cluster" (pekko-raft.node.cluster): make one of the two differ.
 groups:
   - name: pekko-raft
     rules:
+      # The series of a node that is down vanish. So this rule and the next one compare with the groups of the last day.
+      # Series without "cluster" come from an older version, and vanish for good when the node is upgraded.
       - alert: RaftNoLeader
-        expr: max by (group) (pekko_raft_leads) == 0
+        expr: |
+          (
+            group by (job, cluster, group) (pekko_raft_has_leader)
+            or group by (job, cluster, group) (last_over_time(pekko_raft_has_leader{cluster!=""}[1d]))
+          )
+          unless on (job, cluster, group) pekko_raft_has_leader == 1
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: Nobody leads {{ $labels.group }}, so its commands fail
-          description: "`bin/raft why` says what is missing: docs/operations/troubleshoot.md"
-      - alert: RaftAlarm
-        expr: increase(pekko_raft_alarms_total[15m]) > 0
+          summary: "{{ $labels.cluster }}/{{ $labels.group }}: no leader, so writes fail"
+          description: "`raft why` says what is missing: see docs/operations/troubleshoot.md"
+      - alert: RaftAllNodesDown
+        expr: |
+          group by (job, cluster, group) (last_over_time(pekko_raft_has_leader{cluster!=""}[1d]))
+          unless on (job, cluster, group) pekko_raft_has_leader
+        for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.group }}: member {{ $labels.node }} has raised an alarm"
+          summary: "{{ $labels.cluster }}/{{ $labels.group }}: no member reports metrics"
+          description: All nodes are down, or Prometheus cannot reach them. If the group was removed on purpose, silence its alerts for a day
+      # The second half finds an alarm that was raised before the first scrape, which increase() misses.
+      - alert: RaftAlarm
+        expr: |
+          increase(pekko_raft_alarms_total[15m]) > 0
+          or (pekko_raft_alarms_total > 0 unless last_over_time(pekko_raft_alarms_total[1h] offset 15m))
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }}/{{ $labels.group }}: member {{ $labels.node }} has raised an alarm"
           description: Its log says why, such as a snapshot that cannot be written, or a member that breaks the protocol
       - alert: RaftMemberSilent
-        expr: max by (group, member) (pekko_raft_member_answers) == 0
+        expr: max by (job, cluster, group, member) (pekko_raft_member_answers) == 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.group }}: member {{ $labels.member }} does not answer its leader"
+          summary: "{{ $labels.cluster }}/{{ $labels.group }}: member {{ $labels.member }} does not answer its leader"
           description: The group can lose fewer others until it does, or is replaced
       - alert: RaftMemberNotWell
         expr: pekko_raft_well == 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.group }}: member {{ $labels.node }} is not well"
-          description: "`bin/raft why {{ $labels.node }}` says why"
+          summary: "{{ $labels.cluster }}/{{ $labels.group }}: member {{ $labels.node }} has a problem"
+          description: "`raft why {{ $labels.node }}` says what it is"
       - alert: RaftQueueFilling
         expr: pekko_raft_queue / pekko_raft_queue_limit > 0.8
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.group }}: {{ $value | humanizePercentage }} of the room for {{ $labels.queue }} is taken at member {{ $labels.node }}"
-          description: When it is full, requests are refused as Overloaded
+          summary: "{{ $labels.cluster }}/{{ $labels.group }}: member {{ $labels.node }} uses {{ $value | humanizePercentage }} of its limit for {{ $labels.queue }}"
+          description: "At the limit, requests are refused as Overloaded: see docs/operations/troubleshoot.md"
+      - alert: RaftNodeFull
+        expr: pekko_raft_queue >= pekko_raft_queue_limit
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }}/{{ $labels.group }}: member {{ $labels.node }} has reached its limit for {{ $labels.queue }}, and refuses requests"
+          description: "See \"A node is full\" in docs/operations/troubleshoot.md"
+      - alert: RaftCertificateExpiring
+        expr: pekko_raft_certificate_expiry_seconds < 14 * 86400 > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: the certificate for {{ $labels.use }} expires in {{ $value | humanizeDuration }}"
+          description: "Renew it: see docs/operations/secure.md. Lower this threshold if your certificates are short-lived"
+      - alert: RaftCertificateExpired
+        expr: pekko_raft_certificate_expiry_seconds <= 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }}: the certificate for {{ $labels.use }} has expired, so new connections fail"
+          description: "Renew it: see docs/operations/secure.md"

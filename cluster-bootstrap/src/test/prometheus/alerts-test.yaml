@@ -2,69 +2,172 @@
 rule_files: [../../../../docs/operations/alerts.yaml]
 evaluation_interval: 15s
 tests:
-  - name: an election is no alert, a lost majority is
+  - name: an election is no alert, a lost majority is, and the loss of the last node does not resolve it
     interval: 15s
     input_series:
-      - { series: 'pekko_raft_leads{group="kv", node="a"}', values: "1 0 0x20" }
-      - { series: 'pekko_raft_leads{group="kv", node="b"}', values: "0 0 1x7 stale" }
+      - { series: 'pekko_raft_has_leader{cluster="shop", group="kv", node="a"}', values: "1 0 1x6 0x20 stale" }
+      - { series: 'pekko_raft_has_leader{cluster="shop", group="kv", node="b"}', values: "1 0 1x6 stale" }
     alert_rule_test:
       - { eval_time: 2m, alertname: RaftNoLeader }
       - eval_time: 5m
         alertname: RaftNoLeader
+        exp_alerts: &noLeader
+          - exp_labels: { severity: critical, cluster: shop, group: kv }
+            exp_annotations: &noLeaderText
+              summary: "shop/kv: no leader, so writes fail"
+              description: "`raft why` says what is missing: see docs/operations/troubleshoot.md"
+      - { eval_time: 5m, alertname: RaftAllNodesDown }
+      - { eval_time: 7m30s, alertname: RaftNoLeader, exp_alerts: *noLeader }
+      - { eval_time: 2h, alertname: RaftNoLeader, exp_alerts: *noLeader }
+  - name: all nodes die at once, and return
+    interval: 15s
+    input_series:
+      - { series: 'pekko_raft_has_leader{cluster="shop", group="kv", node="a"}', values: "1x4 stale _x20 1x20" }
+      - { series: 'pekko_raft_has_leader{cluster="shop", group="kv", node="b"}', values: "1x4 stale _x20 1x20" }
+      - { series: 'pekko_raft_has_leader{cluster="staging", group="kv", node="a"}', values: "1x50" }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: RaftNoLeader, exp_alerts: *noLeader }
+      - eval_time: 2m
+        alertname: RaftAllNodesDown
         exp_alerts:
-          - exp_labels: { severity: critical, group: kv }
+          - exp_labels: { severity: critical, cluster: shop, group: kv }
             exp_annotations:
-              summary: Nobody leads kv, so its commands fail
-              description: "`bin/raft why` says what is missing: docs/operations/troubleshoot.md"
+              summary: "shop/kv: no member reports metrics"
+              description: All nodes are down, or Prometheus cannot reach them. If the group was removed on purpose, silence its alerts for a day
+      - { eval_time: 8m, alertname: RaftNoLeader }
+      - { eval_time: 8m, alertname: RaftAllNodesDown }
+  - name: a healthy cluster with another name or job hides nothing
+    interval: 15s
+    input_series:
+      - { series: 'pekko_raft_has_leader{job="live", cluster="shop", group="kv", node="a"}', values: "0x20" }
+      - { series: 'pekko_raft_has_leader{job="live", cluster="bank", group="kv", node="a"}', values: "1x20" }
+      - { series: 'pekko_raft_has_leader{job="staging", cluster="shop", group="kv", node="a"}', values: "1x20" }
+      - { series: 'pekko_raft_member_answers{job="live", cluster="shop", group="kv", member="c"}', values: "0x20" }
+      - { series: 'pekko_raft_member_answers{job="live", cluster="bank", group="kv", member="c"}', values: "1x20" }
+      - { series: 'pekko_raft_member_answers{job="staging", cluster="shop", group="kv", member="c"}', values: "1x20" }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: RaftNoLeader
+        exp_alerts:
+          - exp_labels: { severity: critical, job: live, cluster: shop, group: kv }
+            exp_annotations: *noLeaderText
+      - eval_time: 3m
+        alertname: RaftMemberSilent
+        exp_alerts:
+          - exp_labels: { severity: warning, job: live, cluster: shop, group: kv, member: c }
+            exp_annotations:
+              summary: "shop/kv: member c does not answer its leader"
+              description: The group can lose fewer others until it does, or is replaced
+  - name: an upgrade from a version without the cluster label is no alert
+    interval: 15s
+    input_series:
+      - { series: 'pekko_raft_has_leader{group="kv", node="a"}', values: "1x4 stale" }
+      - { series: 'pekko_raft_has_leader{group="kv", node="b"}', values: "1x20 stale" }
+      - { series: 'pekko_raft_has_leader{cluster="shop", group="kv", node="a"}', values: "_x6 1x40" }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: RaftNoLeader }
+      - { eval_time: 9m, alertname: RaftNoLeader }
+      - { eval_time: 9m, alertname: RaftAllNodesDown }
   - name: a killed member is told of by its leader, also by the next one
     interval: 15s
     input_series:
-      - { series: 'pekko_raft_member_answers{group="kv", node="a", member="b"}', values: "1x4 stale" }
-      - { series: 'pekko_raft_member_answers{group="kv", node="a", member="c"}', values: "1 0x3 stale" }
-      - { series: 'pekko_raft_member_answers{group="kv", node="b", member="c"}', values: "_x5 0x20" }
+      - { series: 'pekko_raft_member_answers{cluster="shop", group="kv", node="a", member="b"}', values: "1x4 stale" }
+      - { series: 'pekko_raft_member_answers{cluster="shop", group="kv", node="a", member="c"}', values: "1 0x3 stale" }
+      - { series: 'pekko_raft_member_answers{cluster="shop", group="kv", node="b", member="c"}', values: "_x5 0x20" }
     alert_rule_test:
       - { eval_time: 2m, alertname: RaftMemberSilent }
       - eval_time: 3m
         alertname: RaftMemberSilent
         exp_alerts:
-          - exp_labels: { severity: warning, group: kv, member: c }
+          - exp_labels: { severity: warning, cluster: shop, group: kv, member: c }
             exp_annotations:
-              summary: "kv: member c does not answer its leader"
+              summary: "shop/kv: member c does not answer its leader"
               description: The group can lose fewer others until it does, or is replaced
   - name: the first alarm is told of, and is over after a while
     interval: 15s
     input_series:
-      - { series: 'pekko_raft_alarms_total{group="kv", node="a"}', values: "0x8 1x80" }
+      - { series: 'pekko_raft_alarms_total{cluster="shop", group="kv", node="a"}', values: "0x8 1x80" }
     alert_rule_test:
       - { eval_time: 2m, alertname: RaftAlarm }
       - eval_time: 3m
         alertname: RaftAlarm
         exp_alerts:
-          - exp_labels: { severity: critical, group: kv, node: a }
+          - exp_labels: { severity: critical, cluster: shop, group: kv, node: a }
             exp_annotations:
-              summary: "kv: member a has raised an alarm"
+              summary: "shop/kv: member a has raised an alarm"
               description: Its log says why, such as a snapshot that cannot be written, or a member that breaks the protocol
       - { eval_time: 19m, alertname: RaftAlarm }
   - name: a member with a reason, and a log without room
     interval: 15s
     input_series:
-      - { series: 'pekko_raft_well{group="kv", node="a"}', values: "1x4 0x20" }
-      - { series: 'pekko_raft_queue{group="kv", node="a", queue="log"}', values: "10x4 90x20" }
-      - { series: 'pekko_raft_queue_limit{group="kv", node="a", queue="log"}', values: "100x24" }
+      - { series: 'pekko_raft_well{cluster="shop", group="kv", node="a"}', values: "1x4 0x20" }
+      - { series: 'pekko_raft_queue{cluster="shop", group="kv", node="a", queue="log"}', values: "10x4 90x20" }
+      - { series: 'pekko_raft_queue_limit{cluster="shop", group="kv", node="a", queue="log"}', values: "100x24" }
     alert_rule_test:
       - { eval_time: 2m, alertname: RaftMemberNotWell }
       - { eval_time: 2m, alertname: RaftQueueFilling }
       - eval_time: 5m
         alertname: RaftMemberNotWell
         exp_alerts:
-          - exp_labels: { severity: warning, group: kv, node: a }
+          - exp_labels: { severity: warning, cluster: shop, group: kv, node: a }
             exp_annotations:
-              summary: "kv: member a is not well"
-              description: "`bin/raft why a` says why"
+              summary: "shop/kv: member a has a problem"
+              description: "`raft why a` says what it is"
       - eval_time: 5m
         alertname: RaftQueueFilling
         exp_alerts:
-          - exp_labels: { severity: warning, group: kv, node: a, queue: log }
+          - exp_labels: { severity: warning, cluster: shop, group: kv, node: a, queue: log }
             exp_annotations:
-              summary: "kv: 90% of the room for log is taken at member a"
-              description: When it is full, requests are refused as Overloaded
+              summary: "shop/kv: member a uses 90% of its limit for log"
+              description: "At the limit, requests are refused as Overloaded: see docs/operations/troubleshoot.md"
+      - { eval_time: 5m, alertname: RaftNodeFull }
+  - name: an alarm before the first scrape is reported, and a gap in the scrapes does not repeat it
+    interval: 15s
+    input_series:
+      - { series: 'pekko_raft_alarms_total{cluster="shop", group="kv", node="a"}', values: "_x4 1x100 stale _x8 1x100" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: RaftAlarm
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: shop, group: kv, node: a }
+            exp_annotations:
+              summary: "shop/kv: member a has raised an alarm"
+              description: Its log says why, such as a snapshot that cannot be written, or a member that breaks the protocol
+      - { eval_time: 20m, alertname: RaftAlarm }
+      - { eval_time: 42m, alertname: RaftAlarm }
+  - name: a store that stays full is critical, and a burst of connections is not
+    interval: 15s
+    input_series:
+      - { series: 'pekko_raft_queue{cluster="shop", group="kv", node="a", queue="store"}', values: "10x4 100x20" }
+      - { series: 'pekko_raft_queue_limit{cluster="shop", group="kv", node="a", queue="store"}', values: "100x24" }
+      - { series: 'pekko_raft_queue{cluster="shop", group="kv", node="a", queue="connections"}', values: "10x10 1024x1 10x10" }
+      - { series: 'pekko_raft_queue_limit{cluster="shop", group="kv", node="a", queue="connections"}', values: "1024x24" }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: RaftNodeFull
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: shop, group: kv, node: a, queue: store }
+            exp_annotations:
+              summary: "shop/kv: member a has reached its limit for store, and refuses requests"
+              description: "See \"A node is full\" in docs/operations/troubleshoot.md"
+  - name: certificates are reported two weeks before they expire, and when they have
+    interval: 15s
+    input_series:
+      - { series: 'pekko_raft_certificate_expiry_seconds{instance="a:8080", use="http"}', values: "2592000x40" }
+      - { series: 'pekko_raft_certificate_expiry_seconds{instance="a:8080", use="members"}', values: "864000x40" }
+      - { series: 'pekko_raft_certificate_expiry_seconds{instance="b:8080", use="members"}', values: "-5x40" }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: RaftCertificateExpiring
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: "a:8080", use: members }
+            exp_annotations:
+              summary: "a:8080: the certificate for members expires in 10d 0h 0m 0s"
+              description: "Renew it: see docs/operations/secure.md. Lower this threshold if your certificates are short-lived"
+      - eval_time: 6m
+        alertname: RaftCertificateExpired
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: "b:8080", use: members }
+            exp_annotations:
+              summary: "b:8080: the certificate for members has expired, so new connections fail"
+              description: "Renew it: see docs/operations/secure.md"

@@ -71,9 +71,9 @@ final class GroupMeters implements NodeObserver {
   /** Why it would stand, unless it is asked to. */
   private volatile Election next = Election.START;
 
-  GroupMeters(MeterRegistry registry, String group, String node) {
+  GroupMeters(MeterRegistry registry, String cluster, String group, String node) {
     this.registry = registry;
-    this.tags = Tags.of("group", group, "node", node);
+    this.tags = Tags.of(RaftMetrics.CLUSTER, cluster, "group", group, "node", node);
     this.waited = timer("waited");
     this.durable = timer("durable");
     this.replicated = timer("replicated");
@@ -92,12 +92,12 @@ final class GroupMeters implements NodeObserver {
             .register(registry);
     this.queues =
         MultiGauge.builder(PREFIX + "queue")
-            .description("What waits, by queue")
+            .description("How much of a queue, a table or the store is in use")
             .tags(tags)
             .register(registry);
     this.limits =
         MultiGauge.builder(PREFIX + "queue.limit")
-            .description("What may wait; what comes beyond is refused")
+            .description("How much may be in use; requests beyond it are refused")
             .tags(tags)
             .register(registry);
     // Before the first: so that a rate sees that one too.
@@ -163,7 +163,9 @@ final class GroupMeters implements NodeObserver {
     if (first) {
       registerGauges();
     }
-    lacks.register(rows(newest.progress(), MemberProgress::lacks), true);
+    List<MemberProgress> withKnownLag =
+        newest.progress().stream().filter(member -> newest.lag(member.member()).isPresent()).toList();
+    lacks.register(rows(withKnownLag, MemberProgress::lacks), true);
     answers.register(rows(newest.progress(), member -> member.answers() ? 1 : 0), true);
     queues.register(queues(explanation, Queue::holds), true);
     limits.register(queues(explanation, Queue::limit), true);

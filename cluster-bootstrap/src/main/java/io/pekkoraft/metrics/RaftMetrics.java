@@ -30,17 +30,21 @@ import org.jspecify.annotations.Nullable;
  */
 @DoNotInherit
 public final class RaftMetrics {
+  static final String CLUSTER = "cluster";
+
   private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
   private static final String JOURNAL = "pekko-raft.persistence.journal";
   private static final WalCounters NOTHING = new WalCounters(0, 0, 0, 0, 0, 0);
 
   private final ActorSystem<?> system;
   private final MeterRegistry registry;
+  private final String cluster;
   private final Map<String, GroupMeters> groups = new ConcurrentHashMap<>();
 
   private RaftMetrics(ActorSystem<?> system, MeterRegistry registry) {
     this.system = system;
     this.registry = registry;
+    this.cluster = system.settings().config().getString("pekko-raft.node.cluster");
   }
 
   /**
@@ -62,7 +66,7 @@ public final class RaftMetrics {
   /** A member that starts anew, as one that lost its disk does, goes on with the same meters. */
   private NodeObserver observe(GroupIdentity group, NodeId self) {
     return groups.computeIfAbsent(
-        group.group(), name -> new GroupMeters(registry, name, self.toString()));
+        group.group(), name -> new GroupMeters(registry, cluster, name, self.toString()));
   }
 
   private void look() {
@@ -83,7 +87,7 @@ public final class RaftMetrics {
             metrics -> metrics.log().flushNanos(),
             TimeUnit.NANOSECONDS)
         .description("How often the log was flushed to disk, and how long that took")
-        .register(registry);
+        .tag(CLUSTER, cluster).register(registry);
     countQueue();
     count("pekko.raft.log.events", "Events written to the log", null, WalCounters::events);
     count("pekko.raft.log.written", "What was written to the log", "bytes", WalCounters::bytes);
@@ -93,13 +97,13 @@ public final class RaftMetrics {
     Gauge.builder("pekko.raft.log.queued", this, metrics -> metrics.log().queuedBytes())
         .description("What waits to be written to the log")
         .baseUnit("bytes")
-        .register(registry);
+        .tag(CLUSTER, cluster).register(registry);
     Gauge.builder(
             "pekko.raft.log.queue.limit",
             () -> system.settings().config().getBytes(JOURNAL + ".max-queued-bytes"))
         .description("What may wait before members are held up")
         .baseUnit("bytes")
-        .register(registry);
+        .tag(CLUSTER, cluster).register(registry);
   }
 
   private void countDrops() {
@@ -108,7 +112,7 @@ public final class RaftMetrics {
       FunctionCounter.builder("pekko.raft.transport.dropped", transport, it -> it.dropped(why))
           .description("Messages between processes that were dropped here")
           .tag("cause", why.name().toLowerCase(Locale.ROOT))
-          .register(registry);
+          .tag(CLUSTER, cluster).register(registry);
     }
   }
 
@@ -117,7 +121,7 @@ public final class RaftMetrics {
     FunctionCounter.builder(name, this, metrics -> value.applyAsLong(metrics.log()))
         .description(description)
         .baseUnit(unit)
-        .register(registry);
+        .tag(CLUSTER, cluster).register(registry);
   }
 
   /** Nothing, where there is no log of ours, or not yet. */

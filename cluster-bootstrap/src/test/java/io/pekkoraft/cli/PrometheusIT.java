@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A Prometheus server answers all that the dashboard of the manual asks, and knows its alerts.
- * {@code -Draft.prometheus=DIR} says where {@code prometheus} and {@code promtool} are.
+ * {@code -Draft.prometheus=DIR} says where {@code prometheus} is.
  */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.prometheus", matches = ".+")
@@ -89,14 +89,6 @@ class PrometheusIT {
         prometheus.onExit().join();
       }
     }
-  }
-
-  @Test
-  void the_alerts_say_what_they_should() throws Exception {
-    Path test = Path.of("src/test/prometheus/alerts-test.yaml").toAbsolutePath();
-    Path said = home.resolve("promtool.log");
-    Process promtool = program("promtool", "test", "rules", test.toString()).start();
-    assertThat(promtool.waitFor()).as(Files.readString(said)).isZero();
   }
 
   private ProcessBuilder program(String name, String... arguments) {
@@ -169,10 +161,14 @@ class PrometheusIT {
             .filter(any -> any.getString("name").equals("group"))
             .findFirst()
             .orElseThrow();
-    assertThat(variable.getString("query")).isEqualTo("label_values(pekko_raft_term, group)");
+    assertThat(variable.getString("query")).matches("label_values\\(pekko_raft_term\\{.*}, group\\)");
     List<String> groups =
         get("label/group/values?match[]=", "pekko_raft_term").getStringList("data");
+    List<String> clusters =
+        get("label/cluster/values?match[]=", "pekko_raft_term").getStringList("data");
     return expression
+        .replace("$job", "raft")
+        .replace("$cluster", clusters.get(0))
         .replace("$group", "(" + String.join("|", groups) + ")")
         .replace("$__rate_interval", "8s");
   }

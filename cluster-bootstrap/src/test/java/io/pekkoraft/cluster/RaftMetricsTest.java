@@ -44,6 +44,7 @@ class RaftMetricsTest {
         .matcher(Files.readString(Path.of(file)))
         .results()
         .map(MatchResult::group)
+        .filter(name -> !name.equals("pekko_raft_certificate_expiry_seconds")) // only with TLS
         .distinct()
         .toList();
   }
@@ -73,6 +74,9 @@ class RaftMetricsTest {
       assertThat(registry.get("pekko.raft.log.flushes").functionTimer().count()).isGreaterThan(1);
       assertThat(registry.get("pekko.raft.log.flushes").functionTimer().totalTime(NANOSECONDS))
           .isPositive();
+      assertThat(registry.getMeters())
+          .filteredOn(meter -> !meter.getId().getName().equals("pekko.raft.build.info"))
+          .allSatisfy(meter -> assertThat(meter.getId().getTag("cluster")).as(meter.getId().getName()).isEqualTo("pekko-raft"));
       assertThat(registry.scrape())
           .contains(namesIn("../docs/operations/grafana.json"))
           .contains(namesIn("../docs/operations/alerts.yaml"));

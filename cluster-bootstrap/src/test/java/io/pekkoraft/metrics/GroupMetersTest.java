@@ -28,7 +28,7 @@ class GroupMetersTest {
   private static final NodeId B = NodeId.of("b");
 
   private final MeterRegistry registry = new SimpleMeterRegistry();
-  private final GroupMeters meters = new GroupMeters(registry, "orders", "a");
+  private final GroupMeters meters = new GroupMeters(registry, "shop", "orders", "a");
   private Role role = RECOVERING;
 
   private void becomes(Role... roles) {

@@ -1,0 +1,61 @@
+package io.pekkoraft.metrics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.pekkoraft.cluster.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The alerts and the dashboard that the manual ships. */
+class AlertRulesTest {
+  private static final Path ALERTS = Path.of("../docs/operations/alerts.yaml");
+  private static final Path DASHBOARD = Path.of("../docs/operations/grafana.json");
+  private static final Path CASES = Path.of("src/test/prometheus/alerts-test.yaml");
+
+  private static List<String> find(String pattern, Path file) throws IOException {
+    return Pattern.compile(pattern)
+        .matcher(Files.readString(file))
+        .results()
+        .map(match -> match.group(1))
+        .toList();
+  }
+
+  /** Needs {@code promtool} on the path, where {@code .ci/run} puts it. */
+  @Test
+  @Tag("slow")
+  void the_alerts_fire_when_they_should() throws IOException, InterruptedException {
+    Optional<Path> promtool = Programs.find("promtool");
+    assumeTrue(promtool.isPresent(), "promtool is not on the path");
+    Process process =
+        new ProcessBuilder(promtool.get().toString(), "test", "rules", CASES.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+  }
+
+  @Test
+  void every_alert_has_a_test_case_and_is_in_the_manual() throws IOException {
+    List<String> alerts = find("- alert: (\\w+)", ALERTS);
+    assertThat(find("alertname: (\\w+)", CASES)).hasSameElementsAs(alerts);
+    assertThat(find("`(Raft\\w+)`", Path.of("../docs/operations/metrics.md"))).containsAll(alerts);
+  }
+
+  @Test
+  void every_panel_shows_one_cluster() throws IOException {
+    List<String> expressions = find("\"expr\": \"(.*)\"", DASHBOARD);
+    assertThat(expressions).isNotEmpty();
+    for (String expression : expressions) {
+      assertThat(expression.replace("\\", ""))
+          .doesNotContainPattern("pekko_raft_\\w++(?!\\{job=\"\\$job\", cluster=\"\\$cluster\")");
+    }
+  }
+}
