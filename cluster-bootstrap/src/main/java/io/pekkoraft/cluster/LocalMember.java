@@ -226,7 +226,8 @@ final class LocalMember extends MemberRequests {
                         why.requests(),
                         why.queues(),
                         why.votes(),
-                        why.changes()));
+                        why.changes()))
+            .thenApply(why -> HostReport.addTo(why, here.system()));
   }
 
   /** {@link BackupSchedule.Listener#troubled}. */

@@ -164,7 +164,9 @@ final class GroupMeters implements NodeObserver {
       registerGauges();
     }
     List<MemberProgress> withKnownLag =
-        newest.progress().stream().filter(member -> newest.lag(member.member()).isPresent()).toList();
+        newest.progress().stream()
+            .filter(member -> newest.lag(member.member()).isPresent())
+            .toList();
     lacks.register(rows(withKnownLag, MemberProgress::lacks), true);
     answers.register(rows(newest.progress(), member -> member.answers() ? 1 : 0), true);
     queues.register(queues(explanation, Queue::holds), true);

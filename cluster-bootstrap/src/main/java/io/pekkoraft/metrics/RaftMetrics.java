@@ -87,7 +87,8 @@ public final class RaftMetrics {
             metrics -> metrics.log().flushNanos(),
             TimeUnit.NANOSECONDS)
         .description("How often the log was flushed to disk, and how long that took")
-        .tag(CLUSTER, cluster).register(registry);
+        .tag(CLUSTER, cluster)
+        .register(registry);
     countQueue();
     count("pekko.raft.log.events", "Events written to the log", null, WalCounters::events);
     count("pekko.raft.log.written", "What was written to the log", "bytes", WalCounters::bytes);
@@ -97,13 +98,15 @@ public final class RaftMetrics {
     Gauge.builder("pekko.raft.log.queued", this, metrics -> metrics.log().queuedBytes())
         .description("What waits to be written to the log")
         .baseUnit("bytes")
-        .tag(CLUSTER, cluster).register(registry);
+        .tag(CLUSTER, cluster)
+        .register(registry);
     Gauge.builder(
             "pekko.raft.log.queue.limit",
             () -> system.settings().config().getBytes(JOURNAL + ".max-queued-bytes"))
         .description("What may wait before members are held up")
         .baseUnit("bytes")
-        .tag(CLUSTER, cluster).register(registry);
+        .tag(CLUSTER, cluster)
+        .register(registry);
   }
 
   private void countDrops() {
@@ -112,7 +115,8 @@ public final class RaftMetrics {
       FunctionCounter.builder("pekko.raft.transport.dropped", transport, it -> it.dropped(why))
           .description("Messages between processes that were dropped here")
           .tag("cause", why.name().toLowerCase(Locale.ROOT))
-          .tag(CLUSTER, cluster).register(registry);
+          .tag(CLUSTER, cluster)
+          .register(registry);
     }
   }
 
@@ -121,7 +125,8 @@ public final class RaftMetrics {
     FunctionCounter.builder(name, this, metrics -> value.applyAsLong(metrics.log()))
         .description(description)
         .baseUnit(unit)
-        .tag(CLUSTER, cluster).register(registry);
+        .tag(CLUSTER, cluster)
+        .register(registry);
   }
 
   /** Nothing, where there is no log of ours, or not yet. */

@@ -161,7 +161,8 @@ class PrometheusIT {
             .filter(any -> any.getString("name").equals("group"))
             .findFirst()
             .orElseThrow();
-    assertThat(variable.getString("query")).matches("label_values\\(pekko_raft_term\\{.*}, group\\)");
+    assertThat(variable.getString("query"))
+        .matches("label_values\\(pekko_raft_term\\{.*}, group\\)");
     List<String> groups =
         get("label/group/values?match[]=", "pekko_raft_term").getStringList("data");
     List<String> clusters =

@@ -1,33 +1,26 @@
 package io.pekkoraft.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.handle;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.bootstrap.page.StatusPage;
-import java.io.File;
-import java.io.IOException;
+import io.pekkoraft.server.http.Usage;
+import io.pekkoraft.server.http.UsageReport;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,42 +77,21 @@ class StatusPageTest {
         .anyMatch(event -> event.getString("what").contains("term"));
     systems.kill("b");
     assertThat(read(address + "?groups")).doesNotContain("FOLLOWER\",\"term").contains("\"b\"");
+    Systems.await(
+        "the verdict follows",
+        () -> read(address + "?groups").contains("\"headline\":\"No leader: writes fail\""));
   }
 
   @Test
-  @Tag("extended")
-  void a_browser_shows_it() throws IOException, InterruptedException {
-    Optional<Path> browser =
-        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-            .map(path -> Path.of(path, "chromium"))
-            .filter(Files::isExecutable)
-            .findFirst();
-    assumeTrue(browser.isPresent(), "there is no chromium");
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                browser.get().toString(),
-                "--headless",
-                "--disable-gpu",
-                "--disable-quic",
-                "--no-first-run",
-                "--disable-background-networking",
-                "--disable-component-update",
-                "--disable-sync",
-                "--user-data-dir=" + directory.resolve("browser"),
-                "--virtual-time-budget=3000",
-                "--dump-dom"));
-    if (System.getProperty("user.name").equals("root")) {
-      command.add("--no-sandbox"); // without it, it does not start as root
-    }
-    command.add(address);
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    String shown = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).isZero();
-    assertThat(shown)
-        .contains("live, as seen from a", "<h2>counter</h2>", ">leader</td>", ">follower</td>")
-        .contains("What a has seen lately", " ago</time>")
-        .containsPattern("Answers in\">[\\d.]+ ms<");
+  void a_full_store_in_another_process_is_shown_and_leaves_that_process_ready() {
+    ActorSystem<Void> b = systems.running("b");
+    Usage full = new Usage(Usage.Resource.STORE, 990, 1000, true, 1);
+    HostReport.set(b, why -> UsageReport.addTo(why, List.of(full)));
+    Systems.await(
+        "a knows",
+        () -> read(address + "?groups").contains("\"headline\":\"Memory is full on b\""));
+    assertThat(read(address + "?groups")).contains(full.explanation());
+    Systems.await(
+        "b is ready", () -> PekkoRaft.get(b).health().toCompletableFuture().join().ready());
   }
 }

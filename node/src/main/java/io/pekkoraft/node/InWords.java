@@ -41,7 +41,11 @@ public final class InWords {
   static List<String> members(RaftStatus status) {
     return status.progress().stream()
         .filter(progress -> !progress.member().equals(status.node()))
-        .map(progress -> progress.member() + " " + needs(progress, status.lag(progress.member()).isPresent()))
+        .map(
+            progress ->
+                progress.member()
+                    + " "
+                    + needs(progress, status.lag(progress.member()).isPresent()))
         .toList();
   }
 

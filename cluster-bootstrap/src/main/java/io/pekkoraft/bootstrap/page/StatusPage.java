@@ -2,8 +2,8 @@ package io.pekkoraft.bootstrap.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.typesafe.config.ConfigRenderOptions;
-import com.typesafe.config.ConfigValueFactory;
+import io.pekkoraft.server.health.ServerFacts;
+import io.pekkoraft.server.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,8 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -31,8 +33,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * path("raft", () -> get(() -> handle(page::handle)))
  * }</pre>
  *
- * <p>Whoever may see it sees names and addresses of the members, and nothing of what the groups
- * hold. It needs {@code pekko-http}, and nothing from elsewhere.
+ * <p>It shows the names and addresses of the members, and none of the data that the groups hold. It
+ * needs {@code pekko-http}, and nothing from elsewhere.
  */
 @DoNotInherit
 public final class StatusPage {
@@ -49,11 +51,22 @@ public final class StatusPage {
    * @param groups as they are named in {@code PekkoRaft.start}
    */
   public StatusPage(ActorSystem<?> system, List<String> groups) {
-    this.groups = new GroupsView(system, groups);
+    this(new GroupsView(system, groups, null));
+  }
+
+  /** Returns the page of the runnable node, which also shows the size of its data. */
+  @InternalApi
+  public static StatusPage ofServer(
+      ActorSystem<?> system, String group, Supplier<ServerFacts> facts) {
+    return new StatusPage(new GroupsView(system, List.of(group), facts));
+  }
+
+  private StatusPage(GroupsView groups) {
+    this.groups = groups;
     this.html = read();
     this.policy =
         "default-src 'none'; connect-src 'self'; base-uri 'none'; frame-ancestors 'self';"
-            + " script-src "
+            + " img-src data:; script-src "
             + hashOf("script")
             + "; style-src "
             + hashOf("style");
@@ -90,11 +103,9 @@ public final class StatusPage {
             .addHeader(RawHeader.create("Content-Security-Policy", policy)));
   }
 
-  private static HttpResponse json(List<Map<String, Object>> groups) {
-    String text =
-        ConfigValueFactory.fromMap(Map.of(GROUPS, groups)).render(ConfigRenderOptions.concise());
+  private static HttpResponse json(Map<String, Object> page) {
     return HttpResponse.create()
-        .withEntity(ContentTypes.APPLICATION_JSON, text)
+        .withEntity(ContentTypes.APPLICATION_JSON, Json.render(page))
         .addHeader(RawHeader.create("Cache-Control", "no-store"));
   }
 }

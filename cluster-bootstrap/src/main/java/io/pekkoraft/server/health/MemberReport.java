@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the leader that the member knows in its term, or null
  * @param hears on a leader, the members that answer it; empty on the others
  * @param stopped whether it has stopped applying commands
- * @param full whether it refuses writes because its heap is full
+ * @param full whether it refuses writes because its store is full
  * @param problem what is wrong with it, for people; empty if nothing is
  */
 public record MemberReport(
@@ -28,8 +28,8 @@ public record MemberReport(
     boolean full,
     String problem) {
 
-  /** The name under which a runnable node lists its heap in {@link Explanation#queues}. */
-  public static final String HEAP = "heap";
+  /** The name under which a runnable node lists its store in {@link Explanation#queues}. */
+  private static final String STORE = "store";
 
   public static MemberReport of(Explanation why) {
     RaftStatus status = why.status();
@@ -44,7 +44,7 @@ public record MemberReport(
             .collect(Collectors.toSet()),
         status.stopped() != null,
         why.queues().stream()
-            .anyMatch(queue -> queue.name().equals(HEAP) && queue.holds() >= queue.limit()),
+            .anyMatch(queue -> queue.name().equals(STORE) && queue.holds() >= queue.limit()),
         problem(status));
   }
 

@@ -1,0 +1,106 @@
+package io.pekkoraft.bootstrap.page;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.node.InWords;
+import io.pekkoraft.server.health.Survey;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON fields from which the page draws one group. */
+final class GroupFields {
+  private static final int MOST_EVENTS = 10;
+
+  private GroupFields() {}
+
+  static Map<String, Object> of(Survey survey, Map<NodeId, String> httpAddresses) {
+    RaftStatus own = survey.own().status();
+    Optional<RaftStatus> leader =
+        survey.answers().stream()
+            .map(Survey.Answer::why)
+            .filter(Objects::nonNull)
+            .map(Explanation::status)
+            .filter(status -> status.role() == RaftStatus.Role.LEADER)
+            .max(Comparator.comparingLong(RaftStatus::term));
+    Map<String, Object> group = new HashMap<>();
+    group.put("name", own.group().group());
+    group.put("verdict", survey.fields());
+    group.put("reason", own.reason());
+    group.put("seenFrom", own.node().value());
+    group.put("committed", own.commitIndex());
+    group.put("snapshot", own.snapshotIndex());
+    group.put("room", survey.own().queues().stream().map(GroupFields::room).toList());
+    group.put(
+        "members",
+        survey.answers().stream()
+            .map(answer -> member(own.configuration(), answer, leader, httpAddresses))
+            .toList());
+    group.put("events", events(survey.own()));
+    return group;
+  }
+
+  private static Map<String, Object> room(Explanation.Queue queue) {
+    return Map.of("name", queue.name(), "used", queue.holds(), "limit", queue.limit());
+  }
+
+  private static List<Map<String, Object>> events(Explanation why) {
+    List<Explanation.Change> changes = why.changes();
+    return changes.stream()
+        .skip(Math.max(0, changes.size() - MOST_EVENTS))
+        .map(
+            change ->
+                Map.<String, Object>of(
+                    "ago", InWords.duration(change.ago()),
+                    "times", change.times(),
+                    "what", shortened(change.what(), why.status().stopped())))
+        .toList();
+  }
+
+  /** The paragraph about a command that cannot be applied is already below the verdict. */
+  private static String shortened(String event, @Nullable StoppedApplying stopped) {
+    return stopped == null
+        ? event
+        : event.replace(stopped.toString(), "applying has stopped at entry " + stopped.index());
+  }
+
+  private static Map<String, @Nullable Object> member(
+      Configuration members,
+      Survey.Answer answer,
+      Optional<RaftStatus> leader,
+      Map<NodeId, String> httpAddresses) {
+    Member member = answer.member();
+    Map<String, @Nullable Object> fields = new HashMap<>();
+    fields.put("id", member.id().value());
+    fields.put("address", member.address());
+    fields.put("http", httpAddresses.get(member.id()));
+    fields.put(
+        "part",
+        members.isWitness(member.id())
+            ? "witness"
+            : members.isVoter(member.id()) ? "voter" : "learner");
+    leader.ifPresent(status -> status.lag(member.id()).ifPresent(lag -> fields.put("lacks", lag)));
+    Explanation why = answer.why();
+    if (why != null) {
+      RaftStatus status = why.status();
+      Duration age = status.age();
+      fields.put("role", status.role().name());
+      fields.put("term", status.term());
+      fields.put("committed", status.commitIndex());
+      fields.put("applied", status.appliedIndex());
+      fields.put("reason", status.reason());
+      fields.put("answerMillis", answer.took().toNanos() / 1e6);
+      fields.put("ageMillis", age == null ? null : age.toMillis());
+    }
+    return fields;
+  }
+}

@@ -1,0 +1,63 @@
+package io.pekkoraft.server.health;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.log.Member;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answers of all members of a group to one round of questions.
+ *
+ * @param own the answer of the member in the process that asked
+ * @param answers one for each member of the configuration in {@code own}
+ */
+public record Survey(Explanation own, List<Answer> answers) {
+
+  /**
+   * One member's answer.
+   *
+   * @param why null if the member did not answer in time
+   */
+  public record Answer(Member member, @Nullable Explanation why, Duration took) {}
+
+  public Verdict verdict() {
+    return Verdict.of(own.status().configuration(), reports());
+  }
+
+  /** Returns the JSON form of the verdict, with the members' problems. */
+  public Map<String, Object> fields() {
+    Map<String, Object> fields = new LinkedHashMap<>(verdict().fields());
+    fields.put("problems", problems());
+    return fields;
+  }
+
+  /** A problem that several members report is listed once. */
+  private List<Map<String, Object>> problems() {
+    Map<String, List<String>> membersByProblem = new LinkedHashMap<>();
+    for (MemberReport report : reports()) {
+      if (!report.problem().isEmpty()) {
+        membersByProblem
+            .computeIfAbsent(report.problem(), problem -> new ArrayList<>())
+            .add(report.id().value());
+      }
+    }
+    return membersByProblem.entrySet().stream()
+        .map(one -> Map.<String, Object>of("text", one.getKey(), "members", one.getValue()))
+        .toList();
+  }
+
+  /** Includes the own answer if this member has been removed, or has not joined yet. */
+  private List<MemberReport> reports() {
+    List<Explanation> all =
+        new ArrayList<>(answers.stream().map(Answer::why).filter(Objects::nonNull).toList());
+    if (!all.contains(own)) {
+      all.add(own);
+    }
+    return all.stream().map(MemberReport::of).toList();
+  }
+}
