@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftHealth;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The groups that a member's process has to start before it is ready. Otherwise a rolling restart
@@ -12,17 +13,24 @@ import java.util.Set;
  */
 final class AwaitedGroups {
   private static final String OPTIONAL = "pekko-raft.node.optional-groups";
+  private static final String REQUIRED = "pekko-raft.node.required-groups";
 
+  private final List<String> required;
   private final List<String> awaited;
 
   /**
    * @param held the groups that had a member in the data directory when the process started
-   * @throws OperatorException if the setting is not a list of names
+   * @throws OperatorException if a setting is not a list of names
    */
   AwaitedGroups(List<String> held, Config config) {
     try {
       List<String> optional = config.getStringList(OPTIONAL);
-      this.awaited = held.stream().filter(name -> !optional.contains(name)).sorted().toList();
+      this.required = config.getStringList(REQUIRED);
+      this.awaited =
+          Stream.concat(required.stream(), held.stream().filter(name -> !optional.contains(name)))
+              .distinct()
+              .sorted()
+              .toList();
     } catch (ConfigException wrong) {
       throw OperatorException.configuration("configuration: " + wrong.getMessage());
     }
@@ -36,6 +44,12 @@ final class AwaitedGroups {
   /** Returns the health of the process, apart from that of the members that it has started. */
   RaftHealth health(Set<String> started) {
     List<String> missing = missing(started);
+    List<String> missingRequired = missing.stream().filter(required::contains).toList();
+    if (!missingRequired.isEmpty()) {
+      return notReady(
+          "%s lists the groups %s, which this process has not started yet"
+              .formatted(REQUIRED, missingRequired));
+    }
     if (!missing.isEmpty()) {
       return notReady(
           "the data directory holds the groups %s, which this process has not started yet. If the application no longer starts a group, or only on demand, list it in %s"

@@ -419,6 +419,13 @@ final class LocalMember extends MemberRequests {
     }
 
     @Override
+    public void isJoining() {
+      if (directory.isLater() && whyNotVoting.isEmpty()) {
+        whyNotVoting = "this member comes back as a new one, and does not vote yet";
+      }
+    }
+
+    @Override
     public void isMember() {
       returns.set(0);
       if (!whyNotVoting.isEmpty()) {

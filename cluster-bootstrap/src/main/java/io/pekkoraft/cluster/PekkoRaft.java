@@ -90,8 +90,9 @@ public abstract class PekkoRaft implements Extension {
   /**
    * Returns the health of all members of this process together. A process that is listed as a
    * member is not ready until it has started a group, and every group that its data directory holds
-   * and {@code pekko-raft.node.optional-groups} does not name. If only the coordination group is
-   * missing, this call starts it.
+   * and {@code pekko-raft.node.optional-groups} does not name, and those in {@code
+   * pekko-raft.node.required-groups}. If only the coordination group is missing, this call starts
+   * it.
    */
   public CompletionStage<RaftHealth> health() {
     return CompletableFuture.completedFuture(RaftHealth.GOOD);

@@ -65,6 +65,19 @@ class ReadyAfterStartTest {
   }
 
   @Test
+  void a_member_waits_for_a_required_group_that_its_disk_does_not_hold_yet() {
+    start("orders", "a", "b");
+    cluster.configure("a", "pekko-raft.node.required-groups = [orders, stock]");
+    restart("a");
+    start("orders", "a");
+    assertThat(health("a").ready()).isFalse();
+    assertThat(health("a").reason()).contains("[stock]", "pekko-raft.node.required-groups");
+
+    start("stock", "a", "b");
+    assertThat(health("a")).isEqualTo(RaftHealth.GOOD);
+  }
+
+  @Test
   void the_coordination_group_of_an_earlier_run_is_started_without_being_used() {
     cluster.names().forEach(name -> cluster.on(name, system -> PekkoRaft.get(system).session()));
     start("orders", "a", "b");

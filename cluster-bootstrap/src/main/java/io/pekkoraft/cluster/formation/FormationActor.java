@@ -352,6 +352,7 @@ public final class FormationActor
       end();
       if (state.step().isJoining()) {
         startAsking();
+        listener.isJoining();
       }
       listener.formed(start.proposal(), start.mayFound());
     } else if (decision instanceof Refuse refuse) {

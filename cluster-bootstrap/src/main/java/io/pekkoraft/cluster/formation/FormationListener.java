@@ -62,6 +62,9 @@ public interface FormationListener {
   void memberOfOther(
       NodeId teller, GroupIdentity other, Configuration members, boolean formedByThisProcess);
 
+  /** This node starts its member, and has yet to be admitted for good; called at most once. */
+  void isJoining();
+
   /** This node is the member that it is to be; called whenever the members change, too. */
   void isMember();
 

@@ -1,0 +1,33 @@
+package io.pekkoraft.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.RaftHealth;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A member that has lost its disk is not ready before it votes again. */
+class ReadyAfterReturnTest {
+
+  @Test
+  void a_member_that_is_restarted_during_its_return_is_not_ready_as_a_learner() {
+    try (OperatedGroup group = new OperatedGroup(3, "pekko-raft.autopilot.promote-after = 8 s")) {
+      group.form("a", "b", "c");
+      group.restartOnEmptyDisk("c");
+      group.awaitMembers("c", "a, b, c (learns)");
+      group.elapse(1);
+
+      group.restart("c");
+      for (int i = 0; i < 20; i++) {
+        group.cluster.elapse(Duration.ofMillis(200));
+        assertThat(RaftHealth.of(group.status("c")).ready()).isFalse();
+      }
+
+      group.awaitVoter("c");
+      group.await("c is ready", () -> RaftHealth.of(group.status("c")).ready());
+      group.restart("c");
+      group.await("c is ready again", () -> RaftHealth.of(group.status("c")).ready());
+      assertThat(group.status("c").reason()).isEmpty();
+    }
+  }
+}
