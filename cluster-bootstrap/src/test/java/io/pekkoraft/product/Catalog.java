@@ -11,7 +11,8 @@ final class Catalog {
           new Workload.Kind("commands", 1, Group.LEDGER, CommandWorkload::new),
           new Workload.Kind("reads", 1, Group.LEDGER, ReadWorkload::new),
           new Workload.Kind("readiness", 1, Group.LEDGER, ReadinessWorkload::new),
-          new Workload.Kind("sessions", 0.6, Group.LEDGER, SessionWorkload::new),
+          new Workload.Kind("sessions", 0.6, Group.LEDGER, SessionWorkload::one),
+          new Workload.Kind("session pool", 0.2, Group.LEDGER, SessionWorkload::pool),
           new Workload.Kind("idempotency keys", 0.3, Group.LEDGER, OnceWorkload::new),
           new Workload.Kind("timers and effects", 0.5, Group.LEDGER, EffectWorkload::new),
           new Workload.Kind("manual backups", 0.2, Group.LEDGER, BackupWorkload::new),
@@ -27,6 +28,7 @@ final class Catalog {
   static final List<Operation> OPERATIONS =
       List.of(
           new LostDiskOperation(),
+          new UnreachableReplacementOperation(),
           new DamageOperation(),
           new OutageOperation(),
           new RemovalOperation(),

@@ -107,6 +107,10 @@ final class Deployment {
 
   void start(Node node) {
     startWithoutWorkloads(node);
+    startWorkloads(node);
+  }
+
+  void startWorkloads(Node node) {
     if (node.kind != Node.Kind.WITNESS) {
       AppProcess process = node.process();
       node.machine.run(() -> run.workloads.forEach(workload -> workload.start(process)));

@@ -7,6 +7,7 @@ enum Invariant {
   AT_MOST_ONCE("a command takes effect at most once"),
   TRUE_ANSWERS("answers are true"),
   DEADLINES("every request ends by its deadline"),
+  USER_CODE_IS_CONTAINED("no user code fails a member"),
   CALLBACKS_DO_NOT_STALL("no callback stalls a member"),
   EXTREMES_ARE_SAFE("no single command ends a group"),
   NOT_EARLY("nothing expires early"),

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The application's state machine. Its state is a hash of all commands so far, which it answers
@@ -26,6 +27,11 @@ class Ledger implements StateMachine {
   private final Era era;
   private final int newestVersion;
   private int version = 1;
+
+  /** The command that this object has applied last, and its log time. */
+  private @Nullable LedgerCommand previous;
+
+  private Duration previousTime = Duration.ZERO;
 
   Ledger(Run run, Node node) {
     this.run = run;
@@ -42,6 +48,7 @@ class Ledger implements StateMachine {
   @Override
   public byte[] apply(CommandContext context, byte[] bytes) {
     LedgerCommand command = LedgerCommand.of(bytes);
+    checkLogTime(command, context.time());
     switch (command.kind()) {
       case PLAIN -> {}
       case TIMER -> context.startTimer(command.sentNanos() + "/" + command.id(), TIMER);
@@ -53,6 +60,20 @@ class Ledger implements StateMachine {
     state = run.history.apply(state, command.id(), version);
     era.add(state, node);
     return hash();
+  }
+
+  /** A lease that a state machine measures in log time must not end early, so that never jumps. */
+  private void checkLogTime(LedgerCommand command, Duration logTime) {
+    if (previous != null) {
+      Duration passed = Duration.ofNanos(run.now() - previous.sentNanos());
+      Duration advanced = logTime.minus(previousTime);
+      run.require(
+          advanced.toNanos() * 9 / 10 <= passed.toNanos(),
+          Invariant.NOT_EARLY,
+          () -> "log time at " + node + " has advanced by " + advanced + " within " + passed);
+    }
+    previous = command;
+    previousTime = logTime;
   }
 
   private byte[] hash() {

@@ -41,6 +41,14 @@ final class Run {
       long steps,
       long hash) {}
 
+  private static final class UserError extends NoClassDefFoundError {
+    private static final long serialVersionUID = 1;
+
+    UserError() {
+      super("of user code");
+    }
+  }
+
   private Run(long seed, RealFiles files) {
     this.files = files;
     mix = new Mix(seed);
@@ -61,6 +69,8 @@ final class Run {
         return run.result(null, "passed");
       } catch (InvariantViolation violation) {
         return run.result(violation.invariant(), withoutTrace(violation));
+      } catch (UserError escaped) { // it has left an actor, and Pekko would end the JVM
+        return run.result(Invariant.USER_CODE_IS_CONTAINED.title, escaped + " was not caught");
       } catch (AssertionError | IOException | RuntimeException thrown) {
         List<StackTraceElement> stack = Stream.of(thrown.getStackTrace()).limit(12).toList();
         return run.result(
@@ -160,7 +170,7 @@ final class Run {
   void throwNow() {
     story.reached(Situation.USER_CODE_THREW);
     Run.<RuntimeException>undeclared(
-        chance(0.8) ? new IOException("of user code") : new NoClassDefFoundError("of user code"));
+        chance(0.8) ? new IOException("of user code") : new UserError());
   }
 
   @SuppressWarnings("unchecked") // the point of it

@@ -3,15 +3,41 @@ package io.pekkoraft.product;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 
-/** Commands in a session. When the session is over, another one is opened. */
-record SessionWorkload(Run run) implements Workload {
-  private static final String KIND = "a command of a session";
+/**
+ * Commands in sessions. When a session is over, another one is opened.
+ *
+ * @param kind what each process has to be served
+ * @param sessions of each process, which it uses in turn
+ */
+record SessionWorkload(Run run, String kind, int sessions) implements Workload {
+
+  static Workload one(Run run) {
+    return new SessionWorkload(run, "a command of a session", 1);
+  }
+
+  /** Like a pool of connections: all are opened at the start, and each is idle most of the time. */
+  static Workload pool(Run run) {
+    return new SessionWorkload(run, "a command of a pooled session", 12);
+  }
 
   @Override
   public void start(AppProcess process) {
-    process.expect(KIND);
-    process.every(200, new User(process)::propose);
+    process.expect(kind);
+    Queue<User> users = new ArrayDeque<>();
+    for (int i = 0; i < sessions; i++) {
+      users.add(new User(process));
+    }
+    users.stream().skip(1).forEach(User::propose);
+    process.every(
+        200,
+        () -> {
+          User next = users.remove();
+          users.add(next);
+          next.propose();
+        });
   }
 
   private final class User {
@@ -51,7 +77,7 @@ record SessionWorkload(Run run) implements Workload {
             Invariant.SESSION_IDENTITY,
             () -> "session " + id + " of " + process.node + " has become " + session.id());
         id = session.id();
-        process.served(KIND, command.sentNanos());
+        process.served(kind, command.sentNanos());
       } else if (outcome instanceof Outcome.Rejected) {
         run.story.reached(Situation.SESSION_ENDED);
         RaftSession over = session;
