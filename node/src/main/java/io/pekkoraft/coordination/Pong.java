@@ -37,6 +37,9 @@ public record Pong(
   /** Enough for the microseconds of a term of eight years. */
   private static final int COUNTER_BITS = 48;
 
+  /** Fourteen bits, because a counter on the wire has to be below 2^62. */
+  private static final long EPOCH_MASK = (1 << 14) - 1;
+
   /**
    * Keeps copies.
    *
@@ -80,7 +83,7 @@ public record Pong(
    * whereas they could not read another field.
    */
   static long firstCounter(long epoch) {
-    return ((long) Long.hashCode(epoch) << COUNTER_BITS) & Long.MAX_VALUE;
+    return (Long.hashCode(epoch) & EPOCH_MASK) << COUNTER_BITS;
   }
 
   /** False if the counters show different epochs. */
