@@ -81,6 +81,18 @@ class GrownGroupTest {
   }
 
   @Test
+  void the_founder_comes_back_if_it_restarts_after_it_found_its_group_and_before_its_admission() {
+    GroupIdentity established = grow();
+    group.cluster.cutOneWay("a", "b");
+    group.cluster.cutOneWay("a", "c");
+    group.restartOnEmptyDisk("a");
+    group.await("a has found its group", () -> group.status("a").group().equals(established));
+    group.restart("a");
+    group.cluster.heal();
+    awaitReturnOfFounder(established);
+  }
+
+  @Test
   void the_founder_comes_back_from_the_loss_of_its_identity_file() {
     GroupIdentity established = grow();
     group.cluster.crash("a");

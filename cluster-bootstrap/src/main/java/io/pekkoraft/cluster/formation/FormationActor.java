@@ -555,12 +555,18 @@ public final class FormationActor
   private Effect<FormationEvent, FormationState> onSaidElsewhere(
       FormationState state, SaidElsewhere said) {
     MembersReply reply = said.reply();
-    if (reply.proposal().equals(state.proposal())) {
-      addresses.heard(reply.teller(), said.process(), false);
-      keepRounds(state);
-    } else if (claimsLoneNode(reply) && isToJoin(state) && !done) {
+    boolean isOwnGroup = reply.proposal().equals(state.proposal());
+    // A founder that restarts before its admission knows its group, but none of the addresses.
+    boolean needsAddress =
+        isOwnGroup
+            ? settings.book().address(reply.teller().node()) == null
+            : isToJoin(state) && !done;
+    if (needsAddress && claimsLoneNode(reply)) {
       settings.book().put(reply.teller().node(), said.process());
       return onMembersReply(state, reply);
+    } else if (isOwnGroup) {
+      addresses.heard(reply.teller(), said.process(), false);
+      keepRounds(state);
     } else {
       noteOtherGroup(state, reply);
     }
