@@ -27,6 +27,12 @@ final class LockRoute {
       new Outcome.Indeterminate(
           "the owner may still be in the queue, or be granted the lock: ask again, or release it");
 
+  private static final Outcome ENDED =
+      new Outcome.Rejected(
+          "the lock was granted for this Idempotency-Key, but has been released or has expired"
+              + " since; ask for it with a new key");
+
+  private final TokenFloor floor = new TokenFloor();
   private final Structures structures;
   private final StructureCalls calls;
   private final Duration timeout;
@@ -66,7 +72,8 @@ final class LockRoute {
             asked.permits(),
             timeToLive.toNanos(),
             wait.toNanos(),
-            TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+            asked.once().isGiven() ? 0 : TokenFloor.nowMicros());
+    var unused = Layout.command(acquire); // checks the names
     return waiting.await(() -> new Acquisition(asked, acquire).begin());
   }
 
@@ -88,6 +95,11 @@ final class LockRoute {
     }
     if (structures.releasesByToken()) {
       return release(asked, name, token);
+    }
+    if (asked.once().isGiven()) {
+      throw new IllegalArgumentException(
+          "a release with ?token= takes no Idempotency-Key until all members are upgraded; send it"
+              + " without the header, it is safe to repeat");
     }
     // Some member does not know that command yet. Looking first at least catches a request that
     // was delayed on its way to this node.
@@ -135,33 +147,44 @@ final class LockRoute {
     }
 
     CompletionStage<HttpResponse> begin() {
-      return calls
-          .propose(asked, acquire)
-          .thenCompose(
-              outcome ->
-                  outcome instanceof Outcome.Rejected && !asked.once().equals(IdempotencyKey.NONE)
-                      ? retried(outcome)
-                      : said(StructureCalls.said(outcome)));
+      if (!asked.once().isGiven()) {
+        return propose();
+      }
+      return floor
+          .raise(asked.group(), left())
+          .thenCompose(refusal -> refusal.map(StructureCalls::now).orElseGet(this::propose));
+    }
+
+    private Duration left() {
+      return Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
+    }
+
+    private CompletionStage<HttpResponse> propose() {
+      return asked
+          .once()
+          .propose(asked.group(), 0, Layout.command(acquire), left())
+          .thenCompose(outcome -> said(StructureCalls.said(outcome)));
     }
 
     /**
-     * The command contains the time of day, so the group takes a retry for another command with the
-     * same key. The retry renews what the first request was granted, because the client counts the
-     * time to live from now. It never acquires: it may be the first request, arriving late.
+     * With a key, the grant may be an old one that is only told again. The client counts the time
+     * to live from now, so the grant is renewed, and is not confirmed if it has ended.
      */
-    private CompletionStage<HttpResponse> retried(Outcome rejection) {
+    private CompletionStage<HttpResponse> decided(Answer answer) {
+      if (answer.status() != Status.HELD || !asked.once().isGiven()) {
+        return StructureCalls.now(verdict(answer));
+      }
       Command renew = new Command.Renew(acquire.name(), acquire.owner(), acquire.timeToLiveNanos());
       return asked
           .group()
-          .propose(Layout.command(renew), Duration.ofNanos(deadlineNanos - System.nanoTime()))
-          .thenApply(StructureCalls::said)
-          .thenCompose(
-              said -> {
-                if (!(said instanceof Said.Answered answered)) {
-                  return StructureCalls.now(Problem.of(STILL_QUEUED));
+          .propose(Layout.command(renew), left())
+          .thenApply(
+              outcome -> {
+                if (!(StructureCalls.said(outcome) instanceof Said.Answered renewed)) {
+                  return Problem.of(STILL_QUEUED);
                 }
-                boolean hasHolders = !answered.answer().items().isEmpty();
-                return hasHolders ? said(said) : StructureCalls.now(Problem.of(rejection));
+                boolean isSame = renewed.answer().numbers().get(0).equals(answer.numbers().get(0));
+                return isSame ? verdict(answer) : Problem.of(ENDED);
               });
     }
 
@@ -170,7 +193,7 @@ final class LockRoute {
         return StructureCalls.now(((Said.Refused) said).why());
       }
       if (answered.answer().status() != Status.QUEUED || acquire.waitNanos() == 0) {
-        return StructureCalls.now(verdict(answered.answer()));
+        return decided(answered.answer());
       }
       look(answered.index());
       return response.completeOnTimeout(
@@ -192,7 +215,7 @@ final class LockRoute {
                 if (!(said instanceof Said.Answered answered)) {
                   response.complete(Problem.of(STILL_QUEUED));
                 } else if (answered.answer().status() != Status.QUEUED) {
-                  response.complete(verdict(answered.answer()));
+                  decided(answered.answer()).thenAccept(response::complete);
                 } else {
                   var unusedToo = change.thenRun(() -> look(answered.index()));
                 }

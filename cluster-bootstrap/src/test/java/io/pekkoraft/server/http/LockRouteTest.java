@@ -106,7 +106,50 @@ class LockRouteTest {
     assertThat(curl.begin(retry.join())).contains("\"token\":").isEqualTo(curl.begin(first.join()));
   }
 
-  /** From then on the same request becomes a command with another time of day. */
+  @Test
+  void a_retry_of_a_refused_request_is_refused_again_when_the_lock_is_free() {
+    acquire("ann");
+    String request = "curl -H 'Idempotency-Key: k' -X POST '/locks/l?owner=bob&ttl=60s'  # Held";
+    String first = curl.type(request);
+    curl.type("curl -X DELETE '/locks/l?owner=ann'");
+    awaitNextMillisecond();
+    assertThat(curl.type(request)).isEqualTo(first);
+  }
+
+  @Test
+  void a_key_gets_neither_a_later_grant_nor_another_lock() {
+    String request = "curl -H 'Idempotency-Key: k' -X POST '/locks/l?owner=ann&ttl=60s'";
+    curl.type(request);
+    curl.type("curl -X DELETE '/locks/l?owner=ann'");
+    acquire("ann");
+    awaitNextMillisecond();
+    curl.type(request + "  # has been released or has expired");
+    curl.type("curl -X POST '/locks/other?owner=ann&ttl=60s'");
+    curl.type(request.replace("/l?", "/other?") + "  # another command");
+  }
+
+  @Test
+  void tokens_of_requests_with_a_key_do_not_go_back_in_a_restored_group() {
+    long before = Long.parseLong(acquire("ann"));
+    awaitNextMillisecond();
+    node.structures().clear();
+    node.epoch = 2;
+    String answer = curl.type("curl -H 'Idempotency-Key: k' -X POST '/locks/l?owner=bob&ttl=60s'");
+    assertThat(Long.parseLong(answer.replaceFirst(".*\"token\":([0-9]+).*", "$1")))
+        .isGreaterThan(before);
+  }
+
+  @Test
+  void a_release_by_token_gets_its_first_answer_or_refuses_the_key() {
+    String release = "curl -H 'Idempotency-Key: k' -X DELETE '/locks/l?owner=ann&token=";
+    release += acquire("ann") + "'";
+    curl.type(release + "  # takes no Idempotency-Key until all members are upgraded");
+    node.state.useVersion(2);
+    curl.type(release + "  # 204");
+    curl.type(release + "  # 204");
+  }
+
+  /** From then on a command that carries the time of day is another one. */
   private static void awaitNextMillisecond() {
     long now = System.currentTimeMillis();
     while (System.currentTimeMillis() == now) {
