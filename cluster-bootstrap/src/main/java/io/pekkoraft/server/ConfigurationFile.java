@@ -3,9 +3,11 @@ package io.pekkoraft.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import io.pekkoraft.cluster.OperatorException;
@@ -19,12 +21,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the configuration file. The library takes all for UTF-8, and puts a replacement character
  * where it is not: a directory's name would become another one.
  */
 public final class ConfigurationFile {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFile.class);
+  private static final Pattern SECRET = Pattern.compile("(?i)passw|secret|token|-----BEGIN");
+
   private ConfigurationFile() {}
 
   /**
@@ -35,13 +43,59 @@ public final class ConfigurationFile {
       throw wrong(file, Files.exists(file) ? "cannot be read" : "does not exist");
     }
     requireUtf8(file);
-    Config config =
-        ConfigFactory.parseFile(
-            file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
+    Config config = parse(file);
     Set<Path> included = new TreeSet<>();
     collectFiles(config.root(), included);
     included.forEach(ConfigurationFile::requireUtf8);
     return config;
+  }
+
+  private static Config parse(Path file) {
+    try {
+      return ConfigFactory.parseFile(
+          file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
+    } catch (ConfigException.Parse malformed) {
+      // The library's message quotes the text around the mistake.
+      ConfigOrigin at = malformed.origin();
+      if (at == null || at.filename() == null || !mayHoldSecret(at)) {
+        throw malformed;
+      }
+      throw wrong(
+          Path.of(at.filename()),
+          "has a syntax error in or before line "
+              + at.lineNumber()
+              + ", which is not shown because it may hold a secret. Put a value with special"
+              + " characters in double quotes");
+    }
+  }
+
+  /** Also of a file that is no configuration at all: it may be a key, given by mistake. */
+  private static boolean mayHoldSecret(ConfigOrigin at) {
+    try {
+      String text = new String(Files.readAllBytes(Path.of(at.filename())), UTF_8);
+      return !text.contains("pekko")
+          || text.lines()
+              .skip(Math.max(0, at.lineNumber() - 2))
+              .limit(2)
+              .anyMatch(SECRET.asPredicate());
+    } catch (IOException gone) {
+      return true;
+    }
+  }
+
+  /**
+   * Warns of top-level keys that no library knows. They may be there for substitutions, but more
+   * often a closing brace stands too early.
+   */
+  static void warnOfUnknownSections(Config file) {
+    Set<String> unknown = new TreeSet<>(file.root().keySet());
+    unknown.removeAll(ConfigFactory.defaultReferenceUnresolved().root().keySet());
+    if (!unknown.isEmpty()) {
+      LOG.warn(
+          "the configuration file has {} at the top level, where the node does not read it; its"
+              + " settings belong inside pekko-raft { } or pekko { }",
+          unknown);
+    }
   }
 
   /** What is made of two files has no URL, and a "file name" that names both. */
@@ -72,10 +126,11 @@ public final class ConfigurationFile {
     CoderResult result = UTF_8.newDecoder().decode(in, before, true);
     if (result.isError()) {
       String[] lines = before.flip().toString().split("\\R", -1);
+      String line = lines[lines.length - 1].strip();
+      String where = SECRET.matcher(line).find() ? "" : ", after '" + line + "'";
       throw wrong(
           file,
-          "is not saved as UTF-8: see line %d, after '%s'. Save it as UTF-8"
-              .formatted(lines.length, lines[lines.length - 1].strip()));
+          "is not saved as UTF-8: see line %d%s. Save it as UTF-8".formatted(lines.length, where));
     }
   }
 

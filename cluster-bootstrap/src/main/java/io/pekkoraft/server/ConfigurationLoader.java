@@ -13,7 +13,6 @@ import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.log.Names;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
-import io.pekkoraft.server.http.HttpProtection;
 import io.pekkoraft.server.kv.KeyValueCommand;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -40,16 +39,18 @@ final class ConfigurationLoader {
    * @param environment the process's variables
    */
   static ServerConfiguration load(@Nullable Path file, Map<String, String> environment) {
-    Config given;
     try {
-      given =
-          ConfigFactory.systemProperties()
-              .withFallback(Environment.read(environment))
-              .withFallback(file == null ? ConfigFactory.empty() : ConfigurationFile.read(file));
+      Config variables = Environment.read(environment);
+      Config written = file == null ? ConfigFactory.empty() : ConfigurationFile.read(file);
+      ServerConfiguration configuration =
+          load(ConfigFactory.systemProperties().withFallback(variables).withFallback(written));
+      ProtectionSettings.refuseEmptied(configuration.all(), List.of(variables, written));
+      ProtectionSettings.refuseMisplaced(configuration.all());
+      ConfigurationFile.warnOfUnknownSections(written);
+      return configuration;
     } catch (ConfigException e) {
       throw wrong(e);
     }
-    return load(given);
   }
 
   /**
@@ -163,24 +164,7 @@ final class ConfigurationLoader {
         port,
         http.getDuration("request-timeout"),
         http.getBoolean("change-members"),
-        protection(http));
-  }
-
-  private static HttpProtection protection(Config http) {
-    try {
-      return HttpProtection.of(
-          file(http, "token-file"),
-          file(http, "tls.certificate"),
-          file(http, "tls.key"),
-          file(http, "tls.client-authorities"));
-    } catch (IllegalArgumentException unfit) {
-      throw OperatorException.configuration(NODE + "http: " + unfit.getMessage() + ".");
-    }
-  }
-
-  private static @Nullable Path file(Config http, String key) {
-    String file = http.getString(key);
-    return file.isEmpty() ? null : Path.of(file);
+        ProtectionSettings.read(config, bracketed(own.getString("host"))));
   }
 
   private static Map<NodeId, String> httpAddresses(

@@ -164,12 +164,14 @@ final class RunningNode implements ServedNode {
             configuration.maxValueBytes(),
             http.requestTimeout(),
             http.changeMembers());
+    boolean isLoopback;
     try {
       ServerBinding binding =
           HttpServer.bind(system, api, http.protection(), http.host(), http.port())
               .toCompletableFuture()
               .get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       httpPort = binding.localAddress().getPort();
+      isLoopback = binding.localAddress().getAddress().isLoopbackAddress();
     } catch (ExecutionException | TimeoutException failed) {
       throw OperatorException.configuration(
           "the HTTP server cannot listen at "
@@ -194,6 +196,11 @@ final class RunningNode implements ServedNode {
         configuration.self().host(),
         configuration.self().port(),
         configuration.dataDirectory());
+    if (http.protection().hasCredentials() || isLoopback) {
+      LOG.info("HTTP: {}", http.protection().describe());
+    } else {
+      LOG.warn("HTTP: {}", http.protection().describe());
+    }
   }
 
   /**

@@ -39,7 +39,8 @@ public final class Server {
       PEKKO_RAFT_READMISSION=by-operator: a member that lost its disk does not come back by itself;
       PEKKO_RAFT_HTTP_CHANGE_MEMBERS=true: let this machine change the members;
       PEKKO_RAFT_HTTP_TOKEN_FILE, PEKKO_RAFT_HTTP_CERTIFICATE, PEKKO_RAFT_HTTP_KEY and
-      PEKKO_RAFT_HTTP_CLIENT_AUTHORITIES: the files that protect HTTP.
+      PEKKO_RAFT_HTTP_CLIENT_AUTHORITIES: the files that protect HTTP;
+      PEKKO_RAFT_HTTP_PROTECT_READS=true: reads need the token or a certificate too.
       PEKKO_RAFT_LOG_LEVEL: INFO, or DEBUG for single messages.
 
       Exit codes: 0 stopped when told to, 2 configuration, 3 this node must not take part as it is,

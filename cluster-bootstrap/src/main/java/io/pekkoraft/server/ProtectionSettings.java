@@ -1,0 +1,109 @@
+package io.pekkoraft.server;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigValue;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.server.http.HttpProtection;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the settings that protect HTTP, and refuses a configuration that was meant to protect the
+ * node but would leave it open.
+ */
+final class ProtectionSettings {
+  private static final String HTTP = "pekko-raft.node.http";
+  private static final String TOKEN_FILE = "token-file";
+  private static final String CERTIFICATE = "tls.certificate";
+  private static final String KEY = "tls.key";
+  private static final String AUTHORITIES = "tls.client-authorities";
+  private static final String PROTECT_READS = "protect-reads";
+  private static final List<String> FILES = List.of(TOKEN_FILE, CERTIFICATE, KEY, AUTHORITIES);
+
+  private ProtectionSettings() {}
+
+  /**
+   * @param all the whole configuration, resolved
+   * @param ownHost this node's host in the list of members
+   * @throws OperatorException if a setting or a file is unusable
+   */
+  static HttpProtection read(Config all, String ownHost) {
+    Config http = all.getConfig(HTTP);
+    try {
+      HttpProtection protection =
+          HttpProtection.of(
+                  file(http, TOKEN_FILE),
+                  file(http, CERTIFICATE),
+                  file(http, KEY),
+                  file(http, AUTHORITIES))
+              .withKnownNames(
+                  List.of(ownHost, http.getString("host")), http.getStringList("allowed-origins"));
+      return http.getBoolean(PROTECT_READS) ? protection.withProtectedReads() : protection;
+    } catch (IllegalArgumentException unfit) {
+      throw OperatorException.configuration(HTTP + ": " + unfit.getMessage() + ".");
+    }
+  }
+
+  private static @Nullable Path file(Config http, String key) {
+    String file = http.getString(key);
+    return file.isEmpty() ? null : Path.of(file);
+  }
+
+  /**
+   * Refuses an empty variable or system property that switches off what another source sets.
+   *
+   * @param sources the environment and the file, not resolved
+   */
+  static void refuseEmptied(Config all, List<Config> sources) {
+    for (String key : FILES) {
+      String path = HTTP + "." + key;
+      ConfigOrigin origin = all.getValue(path).origin();
+      boolean isWritten = origin.filename() != null || origin.resource() != null;
+      if (all.getString(path).isEmpty()
+          && !isWritten
+          && sources.stream().anyMatch(source -> sets(source, path))) {
+        throw OperatorException.configuration(
+            "%s is configured, but an empty value (%s) would switch it off. Remove the empty value, or give it a file's name."
+                .formatted(path, origin.description()));
+      }
+    }
+  }
+
+  private static boolean sets(Config source, String path) {
+    try {
+      return source.hasPath(path) && !source.getString(path).isEmpty();
+    } catch (ConfigException.NotResolved substitution) {
+      return true;
+    }
+  }
+
+  /** Refuses one of these settings in a wrong block, unless the right block has it too. */
+  static void refuseMisplaced(Config all) {
+    for (String key : Stream.concat(FILES.stream(), Stream.of(PROTECT_READS)).toList()) {
+      String path = HTTP + "." + key;
+      if (all.getValue(path).origin().resource() == null) {
+        continue; // not the packaged default
+      }
+      for (Map.Entry<String, ConfigValue> entry : all.entrySet()) {
+        String found = entry.getKey();
+        boolean isAlike =
+            found.equals(key)
+                || found.equals("node." + key)
+                || ("." + found).endsWith(".http." + key)
+                || (found.startsWith("pekko")
+                    && found.endsWith("." + key)
+                    && entry.getValue().origin().resource() == null);
+        if (isAlike && !found.equals(path)) {
+          throw OperatorException.configuration(
+              "%s (%s) has no effect there, and the node would run without that protection. Move it to %s; check the braces around it."
+                  .formatted(found, entry.getValue().origin().description(), path));
+        }
+      }
+    }
+  }
+}
