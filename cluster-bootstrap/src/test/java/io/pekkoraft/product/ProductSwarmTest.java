@@ -2,7 +2,7 @@ package io.pekkoraft.product;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.simulated.QuietLog;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import io.pekkoraft.testkit.quality.QualityFigures;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;

@@ -13,6 +13,7 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.message.ClientMessage;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,6 +17,7 @@ import io.pekkoraft.api.TypedRaftClient;
 import io.pekkoraft.api.TypedStateMachine;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -12,6 +12,7 @@ import io.pekkoraft.structures.RaftMap;
 import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;

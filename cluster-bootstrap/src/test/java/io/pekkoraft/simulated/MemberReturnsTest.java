@@ -13,6 +13,7 @@ import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -13,6 +13,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;

@@ -19,6 +19,7 @@ import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

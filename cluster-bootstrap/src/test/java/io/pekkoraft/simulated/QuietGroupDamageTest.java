@@ -12,6 +12,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

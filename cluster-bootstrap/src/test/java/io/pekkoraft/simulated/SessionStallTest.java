@@ -12,6 +12,7 @@ import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.role.SessionTable;
 import io.pekkoraft.testkit.fullstack.Network;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -11,6 +11,7 @@ import io.pekkoraft.testkit.Pictures;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.Instances;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

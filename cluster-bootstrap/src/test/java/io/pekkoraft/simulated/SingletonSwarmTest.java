@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.testkit.Pictures;
 import io.pekkoraft.testkit.fullstack.Disk;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

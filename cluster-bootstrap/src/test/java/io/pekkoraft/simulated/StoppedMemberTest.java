@@ -9,6 +9,7 @@ import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;

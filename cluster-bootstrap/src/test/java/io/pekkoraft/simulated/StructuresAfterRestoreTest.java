@@ -19,6 +19,7 @@ import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.Disk;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -28,6 +28,7 @@ import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.singleton.RaftSingleton;
 import io.pekkoraft.singleton.RaftSingletonActor;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -2,6 +2,7 @@ package io.pekkoraft.simulated;
 
 import io.pekkoraft.testkit.PictureExtension;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

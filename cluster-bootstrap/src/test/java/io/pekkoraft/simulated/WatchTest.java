@@ -19,6 +19,7 @@ import io.pekkoraft.structures.WatchFailure;
 import io.pekkoraft.structures.WatchFailure.Reason;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
