@@ -10,6 +10,7 @@ import io.pekkoraft.testkit.picture.MessageWords;
 import io.pekkoraft.testkit.picture.Recording;
 import io.pekkoraft.testkit.picture.Recording.Fate;
 import io.pekkoraft.testkit.picture.Recording.Sort;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -87,6 +88,9 @@ public final class Incident {
     recording =
         new Recording(
             members.stream().map(NodeId::value).toList(), FIELDS, MessageWords.KINDS, MOST_STEPS);
+    if (firstNanos != 0) {
+      recording.beganAt(Instant.EPOCH.plusNanos(firstNanos));
+    }
     for (int i = 0; i < records.size(); i++) {
       states.add(new @Nullable Object[] {"runs", null, null, null, null});
     }

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -95,6 +96,10 @@ public record Page(String title, String invariant, String what, String replay) {
     json.key("what").add(what).key("replay").add(replay).line();
     json.key("endNanos").add(recording.endNanos());
     json.key("firstNanos").add(recording.firstNanos());
+    Instant origin = recording.origin();
+    if (origin != null) {
+      json.key("originMillis").add(origin.toEpochMilli());
+    }
     json.key("forgotten").add(recording.count() - recording.steps().size()).line();
     json.key("lanes").addAll(recording.lanes());
     json.key("fields").addAll(recording.fields()).line();

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.picture;
 
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -171,6 +172,7 @@ public final class Recording {
   private int nextSweep;
   private long nextNumber;
   private long endNanos;
+  private @Nullable Instant origin;
   private String invariant = "";
   private String violation = "";
 
@@ -397,7 +399,16 @@ public final class Recording {
     endNanos = Math.max(endNanos, timeNanos);
   }
 
+  /** Sets the time of day at which the run's clock was zero. A simulated run has none. */
+  public void beganAt(Instant timeOfDay) {
+    origin = timeOfDay;
+  }
+
   // --- for the page
+
+  @Nullable Instant origin() {
+    return origin;
+  }
 
   public List<String> lanes() {
     return lanes;

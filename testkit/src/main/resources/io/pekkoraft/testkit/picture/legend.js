@@ -29,7 +29,7 @@ function makeLegend(view) {
   LABEL_ORDER.forEach((family) => sample(family, (g) => drawArrow(view, g, sampleArrow(family, {}), false)));
   section('What became of a message');
   const fates = [
-    ['lost', {fate: 'lost'}], ['no process where it came', {fate: 'nobody there'}], ['not let in: meant for another life', {fate: 'refused'}],
+    ['lost', {fate: 'lost'}], ['no process where it came', {fate: 'nobody there'}], ['not let in: meant for an earlier process', {fate: 'refused'}],
     ['held back by the test, then released', {held: true}], ['doubled by the network', {copy: true}], ['made by the test', {unsent: true}],
     ['still held back at the end', {fate: 'held'}], ['still under way at the end', {fate: 'under way'}],
   ];

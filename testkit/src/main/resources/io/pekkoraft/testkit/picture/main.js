@@ -22,8 +22,9 @@ function showHeading(run) {
   document.getElementById('title').textContent = run.title;
   const count = run.steps.length;
   const forgotten = run.forgotten > 0 ? `the last ${count} of ${run.forgotten + count} steps` : `${count} steps`;
+  const period = 'originMillis' in run ? `; time 0 is ${timeOfDay(run, 0)} on ${new Date(run.originMillis).toDateString()}` : '';
   document.getElementById('summary').textContent =
-    `${run.lanes.length} members, ${forgotten}, ${run.messages.length} messages, ${duration(run.endNanos)}`;
+    `${run.lanes.length} members, ${forgotten}, ${run.messages.length} messages, ${duration(run.endNanos)}${period}`;
   document.getElementById('verdict').hidden = !run.invariant;
   document.getElementById('invariant').textContent = run.invariant;
   document.getElementById('violation').textContent = run.what;
@@ -154,7 +155,8 @@ function applyAddress(view) {
   }
   const step = Number(wanted.get('step')) - view.run.forgotten - 1;
   const valid = wanted.has('step') && step >= 0 && step < view.run.steps.length;
-  view.choose(valid ? step : view.run.invariant ? violationStep(view) : endStep(view, -1));
+  // A real incident opens at its newest step, and a simulation at its first.
+  view.choose(valid ? step : view.run.invariant ? violationStep(view) : endStep(view, 'originMillis' in view.run ? 1 : -1));
   if (wanted.has('search')) {
     document.getElementById('search').value = wanted.get('search');
     search(view, wanted.get('search'));

@@ -172,6 +172,12 @@ function millis(nanos) {
   return `${clock(nanos)}\u2009ms`;
 }
 
+/** The time of day of an instant of a real run, to compare with logs; empty for a simulated run. */
+function timeOfDay(run, nanos) {
+  const format = {hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3, hourCycle: 'h23', timeZoneName: 'short'};
+  return 'originMillis' in run ? new Date(run.originMillis + nanos / 1e6).toLocaleTimeString('en-GB', format) : '';
+}
+
 function duration(nanos) {
   if (nanos < 1e6) {
     return `${+(nanos / 1e3).toPrecision(3)}\u2009µs`;

@@ -21,7 +21,7 @@ function showPanel(view) {
   const step = view.run.steps[view.selected];
   const now = document.getElementById('now');
   now.replaceChildren(
-    element('div', {class: 'when'}, `Step ${step.number} of ${view.run.forgotten + view.run.steps.length} · ${millis(step.time)}`),
+    element('div', {class: 'when'}, `Step ${step.number} of ${view.run.forgotten + view.run.steps.length} · ${timeOfDay(view.run, step.time) || millis(step.time)}`),
     element('div', {class: 'what'}, `${laneName(view.run, step.lane)}: ${titleOf(view.run, step)}`),
     ...(step.message ? [messageFacts(view, step.message, true)] : []),
     ...whatCameOfIt(view, step),

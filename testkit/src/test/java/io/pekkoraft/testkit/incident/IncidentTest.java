@@ -130,6 +130,18 @@ class IncidentTest {
   }
 
   @Test
+  void the_picture_knows_the_time_of_day_of_its_first_message() {
+    long recordedMillis = 1_800_000_000_000L;
+    long recordedNanos = 3_000_000_500L; // three seconds after the message
+    FlightRecord record =
+        new FlightRecord(
+            new GroupIdentity("shop", "stock", 1), A, 7, recordedNanos, recordedMillis * 1000,
+            List.of(sent(B, "Heartbeat", 3, 0, 1)));
+    assertThat(new Page("", "", "", "").html(Incident.draw(List.of(record))))
+        .contains("\"originMillis\":" + (recordedMillis - 3000));
+  }
+
+  @Test
   void what_must_not_be_is_found_in_headers_alone() {
     assertThat(
             violated(
