@@ -73,7 +73,7 @@ class StatusPageBrowserTest {
       Systems.count(counter, "first");
 
       browser.open(serve(a, new StatusPage(a, List.of("counter", "orders"))));
-      assertThat(awaitVerdict(browser, "Not started (orders)", "application"))
+      assertThat(awaitVerdict(browser, "Not started: writes fail (orders)", "application"))
           .contains("counter", "Committed entries", "Round trip")
           .doesNotContain("Keys in /kv");
 
@@ -90,7 +90,8 @@ class StatusPageBrowserTest {
           });
       assertThat(awaitVerdict(browser, "Healthy", "healthy"))
           .contains(ProductVersion.get(), "127.0.0.1:" + systems.port("b"), "127.0.0.1:8081")
-          .contains("37 MiB", "12,345", "91 MiB left of 128 MiB", "2.5 ms", "Recent events on a");
+          .contains(
+              "37 MiB", "12,345", "91 MiB left of 128 MiB", "2.5 ms", "Recent events on node a");
       assertThat(browser.evaluate("document.getElementById('legend').textContent"))
           .contains(
               browser

@@ -18,10 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Gathers the data that the page shows, in the form that it is sent as JSON. */
 final class GroupsView {
-  private static final Verdict NOT_STARTED =
-      new Verdict(
-          Verdict.Level.FAILING, "Not started", "This process has not started the group yet.");
-
   private final ActorSystem<?> system;
   private final Map<String, Surveyor> groups = new LinkedHashMap<>();
   private final @Nullable Supplier<ServerFacts> server;
@@ -66,14 +62,14 @@ final class GroupsView {
   private static Group notStarted(String name) {
     return new Group(
         name,
-        NOT_STARTED,
+        Verdict.NOT_STARTED,
         Map.of(
             "name",
             name,
             "reason",
             "it is not started in this process",
             "verdict",
-            NOT_STARTED.fields()));
+            Verdict.NOT_STARTED.fields()));
   }
 
   private Map<String, Object> page(List<Group> all, @Nullable ServerFacts facts) {

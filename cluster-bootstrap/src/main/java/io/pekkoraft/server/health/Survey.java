@@ -29,15 +29,8 @@ public record Survey(Explanation own, List<Answer> answers) {
     return Verdict.of(own.status().configuration(), reports());
   }
 
-  /** Returns the JSON form of the verdict, with the members' problems. */
+  /** Returns the JSON form of the verdict. A problem that several members report is listed once. */
   public Map<String, Object> fields() {
-    Map<String, Object> fields = new LinkedHashMap<>(verdict().fields());
-    fields.put("problems", problems());
-    return fields;
-  }
-
-  /** A problem that several members report is listed once. */
-  private List<Map<String, Object>> problems() {
     Map<String, List<String>> membersByProblem = new LinkedHashMap<>();
     for (MemberReport report : reports()) {
       if (!report.problem().isEmpty()) {
@@ -46,9 +39,19 @@ public record Survey(Explanation own, List<Answer> answers) {
             .add(report.id().value());
       }
     }
-    return membersByProblem.entrySet().stream()
-        .map(one -> Map.<String, Object>of("text", one.getKey(), "members", one.getValue()))
-        .toList();
+    return fields(verdict(), membersByProblem);
+  }
+
+  /** Returns the JSON form of a verdict with the members' problems. */
+  public static Map<String, Object> fields(
+      Verdict verdict, Map<String, List<String>> membersByProblem) {
+    Map<String, Object> fields = new LinkedHashMap<>(verdict.fields());
+    fields.put(
+        "problems",
+        membersByProblem.entrySet().stream()
+            .map(one -> Map.of("text", one.getKey(), "members", one.getValue()))
+            .toList());
+    return fields;
   }
 
   /** Includes the own answer if this member has been removed, or has not joined yet. */

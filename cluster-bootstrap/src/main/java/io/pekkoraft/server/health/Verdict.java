@@ -30,6 +30,13 @@ public record Verdict(Level level, String headline, String detail) {
           "No member answers",
           "The members are down, or cannot be reached from here.");
 
+  /** The verdict of a process whose member of the group does not run. */
+  public static final Verdict NOT_STARTED =
+      new Verdict(
+          Level.FAILING,
+          "Not started: writes fail",
+          "The group has not been started in this process.");
+
   /**
    * Judges a group.
    *

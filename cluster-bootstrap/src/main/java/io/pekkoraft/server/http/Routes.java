@@ -43,6 +43,7 @@ final class Routes {
   private final KeyWrites writes;
   private final LocalReads local;
   private final StatusRoutes reports;
+  private final HealthRoute health;
   private final MembersRoute members;
   private final StructuresRoute structures;
   private final RememberedAnswers remembered;
@@ -65,6 +66,7 @@ final class Routes {
     this.writes = new KeyWrites(node, materializer, maxValueBytes, timeout, bodies, waiting);
     this.local = new LocalReads(node);
     this.reports = new StatusRoutes(node);
+    this.health = new HealthRoute(node, Adapter.toTyped(materializer.system()));
     this.members = new MembersRoute(node, timeout, changesMembers);
     this.structures =
         new StructuresRoute(node, timeout, waiting, Adapter.toTyped(materializer.system()));
@@ -127,6 +129,7 @@ final class Routes {
             read("/status", call -> reports.status()),
             read("/why", call -> reports.why()),
             read("/metrics", call -> now(reports.metrics())),
+            probe("/health", call -> health.get()),
             probe("/ready", call -> reports.ready()),
             probe("/alive", call -> reports.alive()))
         .map(route -> route.with(Route.Part.OTHER_PARAMETERS))

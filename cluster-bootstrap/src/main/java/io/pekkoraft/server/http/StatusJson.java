@@ -2,6 +2,7 @@ package io.pekkoraft.server.http;
 
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.cluster.ProductVersion;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.json.Json;
@@ -38,7 +39,9 @@ final class StatusJson {
       members.add(node.describe(known));
     }
     body.put("members", members);
-    body.put("reason", status.reason());
+    List<Usage> usage = node.limits().usage();
+    body.put("reason", UsageReport.addTo(status, usage).reason());
+    body.put("room", room(usage));
     body.put("removed", status.removed());
     body.put("autopilot", status.autopilot());
     StoppedApplying stopped = status.stopped();
@@ -47,6 +50,16 @@ final class StatusJson {
           "stopped", stopped(stopped, node.protection().curl(node.httpAddress(status.node()))));
     }
     return Json.render(body);
+  }
+
+  private static Map<String, Object> room(List<Usage> usage) {
+    Map<String, Object> room = new LinkedHashMap<>();
+    for (Usage one : usage) {
+      room.put(
+          one.resource().label(),
+          Map.of("used", one.used(), "limit", one.limit(), "full", one.isFull()));
+    }
+    return room;
   }
 
   private static Map<String, Object> stopped(StoppedApplying stopped, String curl) {
@@ -73,6 +86,7 @@ final class StatusJson {
     body.put("group", node.identity().group());
     body.put("node", node.identity().node().value());
     body.put("incarnation", Long.toHexString(node.identity().incarnation()));
+    body.put("version", ProductVersion.get());
     body.put("pid", ProcessHandle.current().pid());
     return body;
   }

@@ -135,7 +135,11 @@ class IncidentTest {
     long recordedNanos = 3_000_000_500L; // three seconds after the message
     FlightRecord record =
         new FlightRecord(
-            new GroupIdentity("shop", "stock", 1), A, 7, recordedNanos, recordedMillis * 1000,
+            new GroupIdentity("shop", "stock", 1),
+            A,
+            7,
+            recordedNanos,
+            recordedMillis * 1000,
             List.of(sent(B, "Heartbeat", 3, 0, 1)));
     assertThat(new Page("", "", "", "").html(Incident.draw(List.of(record))))
         .contains("\"originMillis\":" + (recordedMillis - 3000));

@@ -1,0 +1,51 @@
+package io.pekkoraft.server;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import io.pekkoraft.bootstrap.page.StatusPage;
+import io.pekkoraft.cluster.HostReport;
+import io.pekkoraft.server.health.ServerFacts;
+import io.pekkoraft.server.http.NodeLimits;
+import io.pekkoraft.server.http.UsageReport;
+import io.pekkoraft.server.kv.KeyValueStore;
+import io.pekkoraft.server.kv.NodeState;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Connects the limits and the data of the runnable node to its reports. */
+final class NodeReports {
+  private NodeReports() {}
+
+  /** Makes the limits show in {@code why} and the metrics, and returns the node's status page. */
+  static StatusPage install(
+      ActorSystem<?> system,
+      ServerConfiguration configuration,
+      NodeState state,
+      NodeLimits limits,
+      MeterRegistry metrics) {
+    HostReport.set(system, why -> UsageReport.addTo(why, limits.usage()));
+    UsageReport.countRefusals(
+        limits,
+        metrics,
+        Tags.of(
+            "cluster", configuration.node().cluster(),
+            "group", configuration.group(),
+            "node", configuration.self().id().value()));
+    return StatusPage.ofServer(
+        system, configuration.group(), () -> facts(configuration, state, metrics));
+  }
+
+  private static ServerFacts facts(
+      ServerConfiguration configuration, NodeState state, MeterRegistry metrics) {
+    KeyValueStore.View keys = state.store().view();
+    // The timer exists once the group is formed.
+    Timer writes = metrics.find("pekko.raft.command").tag("stage", "answered").timer();
+    return new ServerFacts(
+        configuration.httpAddresses(),
+        keys.entries().size(),
+        keys.bytes() + state.structures().bytes(),
+        writes == null ? 0 : writes.count(),
+        writes == null ? 0 : writes.totalTime(TimeUnit.MILLISECONDS));
+  }
+}

@@ -1,0 +1,39 @@
+package io.pekkoraft.server.http;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.server.health.Survey;
+import io.pekkoraft.server.health.Surveyor;
+import io.pekkoraft.server.health.Verdict;
+import io.pekkoraft.server.json.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+
+/** {@code GET /health}: the {@link Verdict} on the whole group, with 503 if writes fail. */
+final class HealthRoute {
+  private final ServedNode node;
+  private final Surveyor surveyor;
+
+  HealthRoute(ServedNode node, ActorSystem<?> system) {
+    this.node = node;
+    this.surveyor = new Surveyor(system);
+  }
+
+  CompletionStage<HttpResponse> get() {
+    RaftGroup group = node.group();
+    if (group == null) {
+      Map<String, List<String>> problem =
+          Map.of(node.whyNotStarted(), List.of(node.identity().node().value()));
+      return Answers.now(answer(Verdict.NOT_STARTED, Survey.fields(Verdict.NOT_STARTED, problem)));
+    }
+    return surveyor.survey(group).thenApply(survey -> answer(survey.verdict(), survey.fields()));
+  }
+
+  private static HttpResponse answer(Verdict verdict, Map<String, Object> body) {
+    return Answers.json(Json.render(body))
+        .withStatus(verdict.writable() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE);
+  }
+}
