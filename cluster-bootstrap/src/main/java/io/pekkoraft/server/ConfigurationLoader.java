@@ -13,6 +13,7 @@ import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.log.Names;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.server.http.HeapShares;
 import io.pekkoraft.server.kv.KeyValueCommand;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -60,6 +61,7 @@ final class ConfigurationLoader {
     try {
       Config all =
           given
+              .withFallback(HeapDefaults.of(HeapShares.ofThisProcess()))
               .withFallback(ConfigFactory.parseResources("pekko-raft-node.conf"))
               .withFallback(ConfigFactory.defaultReferenceUnresolved())
               .resolve();

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -326,9 +327,9 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
 
     @Override
-    public void sessionsUse(long bytes) {
+    public void sessionsUse(long bytes, Predicate<String> knowsKey) {
       if (stateMachine instanceof SessionUsage interested) {
-        interested.sessionsUse(bytes);
+        interested.sessionsUse(bytes, knowsKey);
       }
     }
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,7 +95,7 @@ public final class Applier {
     void restore(long index, InputStream in) throws IOException;
 
     /** See {@link SessionUsage}. */
-    default void sessionsUse(long bytes) {}
+    default void sessionsUse(long bytes, Predicate<String> knowsKey) {}
 
     /** An entry has had its effect, if it has one; nobody was answered yet. */
     default void applied(LogEntry entry, byte[] result) {}
@@ -430,7 +431,7 @@ public final class Applier {
   }
 
   private NodeCommand.Applied applied(int[] results) {
-    machine.sessionsUse(own.sessions().bytes());
+    machine.sessionsUse(own.sessions().bytes(), own.sessions()::knowsKey);
     StatePlace ahead = stored != null && stored.index() > appliedIndex ? stored : null;
     return new NodeCommand.Applied(
         appliedIndex,

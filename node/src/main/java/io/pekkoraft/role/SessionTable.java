@@ -8,11 +8,11 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +98,7 @@ public final class SessionTable {
   }
 
   private final NavigableMap<Long, Session> sessions = new TreeMap<>();
-  private final Map<String, Session> keyed = new HashMap<>();
+  private final Map<String, Session> keyed = new ConcurrentHashMap<>();
   private final TreeSet<Session> byEnd =
       new TreeSet<>(
           Comparator.<Session>comparingLong(one -> one.endNanos).thenComparingLong(one -> one.id));
@@ -115,6 +115,11 @@ public final class SessionTable {
 
   long bytes() {
     return bytes;
+  }
+
+  /** May be asked by any thread. */
+  boolean knowsKey(String key) {
+    return keyed.containsKey(key);
   }
 
   boolean isEmpty() {

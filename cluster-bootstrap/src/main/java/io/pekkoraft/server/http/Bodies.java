@@ -1,6 +1,8 @@
 package io.pekkoraft.server.http;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -14,8 +16,10 @@ import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
-/** Reads what comes with requests into memory. */
+/** Reads the bodies of requests into memory, as far as the {@link MemoryBudget} allows. */
 final class Bodies {
   /**
    * Pekko's stages are Scala's: unless told where to go on they do so in the common pool, which on
@@ -23,17 +27,18 @@ final class Bodies {
    */
   private static final Executor AT_ONCE = Runnable::run;
 
+  /** A body is in memory about so many times: as it came, parsed, and as a command. */
+  static final int COPIES = 3;
+
   private final Materializer materializer;
   private final Duration timeout;
-  private final HeapRoom room;
 
   /**
    * @param timeout a body has arrived by then, or is not waited for
    */
-  Bodies(Materializer materializer, Duration timeout, HeapRoom room) {
+  Bodies(Materializer materializer, Duration timeout) {
     this.materializer = materializer;
     this.timeout = timeout;
-    this.room = room;
   }
 
   /**
@@ -51,35 +56,72 @@ final class Bodies {
     if (bytes > maxBytes) {
       return refused(request, Problem.tooLarge(tooLarge));
     }
-    HeapRoom.Held held = room.isFull() ? null : room.hold(bytes);
-    if (held == null) {
-      return refused(request, Problem.overloaded());
+    RequestMemory memory = RequestMemory.of(request);
+    Body body = new Body(memory, (int) bytes);
+    if (request.entity() instanceof HttpEntity.Strict arrived) {
+      return body.add(arrived.getData()).handTo(then);
     }
-    return read(request.entity().withSizeLimit(maxBytes), tooLarge, then)
-        .whenComplete((answer, failure) -> held.giveBack());
-  }
-
-  private CompletionStage<HttpResponse> read(
-      HttpEntity entity, String tooLarge, Function<byte[], CompletionStage<HttpResponse>> then) {
-    if (entity instanceof HttpEntity.Strict arrived) {
-      return then.apply(arrived.getData().toArray());
-    }
-    return entity
-        .toStrict(timeout.toMillis(), Long.MAX_VALUE, materializer)
+    return request
+        .entity()
+        .withSizeLimit(maxBytes)
+        .getDataBytes()
+        .completionTimeout(timeout)
+        .runFold(body, Body::add, materializer)
         .handleAsync(
             (arrived, failure) ->
                 failure == null
-                    ? then.apply(arrived.getData().toArray())
+                    ? arrived.handTo(then)
                     : CompletableFuture.completedFuture(notRead(failure, tooLarge)),
             AT_ONCE)
         .thenComposeAsync(answer -> answer, AT_ONCE);
   }
 
   /**
+   * Reserves memory as the bytes arrive, so that a client gets none by only announcing a length.
+   * After a refusal it discards the rest.
+   */
+  private static final class Body {
+    private final RequestMemory memory;
+    private final int maxBytes;
+    private byte[] bytes = {};
+    private int length;
+    private @Nullable HttpResponse refusal;
+
+    Body(RequestMemory memory, int maxBytes) {
+      this.memory = memory;
+      this.maxBytes = maxBytes;
+    }
+
+    Body add(ByteString more) {
+      int needed = length + more.size();
+      if (refusal == null && needed > bytes.length) {
+        int capacity = Math.max(needed, Math.min(maxBytes, 4 * bytes.length));
+        refusal = memory.reserve((long) COPIES * capacity);
+        bytes = refusal == null ? Arrays.copyOf(bytes, capacity) : new byte[0];
+      }
+      if (refusal == null) {
+        more.copyToBuffer(ByteBuffer.wrap(bytes, length, more.size()));
+        length = needed;
+      } else {
+        memory.release();
+      }
+      return this;
+    }
+
+    CompletionStage<HttpResponse> handTo(Function<byte[], CompletionStage<HttpResponse>> then) {
+      byte[] whole = bytes;
+      bytes = new byte[0];
+      return refusal != null
+          ? CompletableFuture.completedFuture(refusal)
+          : then.apply(length == whole.length ? whole : Arrays.copyOf(whole, length));
+    }
+  }
+
+  /**
    * Answers when all of the body has come, though nobody wants it: many clients look for an answer
    * only then, and would find their connection closed. Who asks before sending it is told at once.
    */
-  private CompletionStage<HttpResponse> refused(HttpRequest request, HttpResponse refusal) {
+  CompletionStage<HttpResponse> refused(HttpRequest request, HttpResponse refusal) {
     if (request.getHeader("Expect").isPresent()) {
       return CompletableFuture.completedFuture(refusal);
     }

@@ -16,7 +16,8 @@ public record HeapShares(long heapBytes) {
   private static final long HEAP_PER_LOG_BYTE = 14;
 
   private static final long HEAP_WITHOUT_LOG_BYTES = 64 * MIB;
-  private static final long HEAP_PER_CONNECTION = 448 << 10;
+  private static final long HEAP_PER_CONNECTION = 400 << 10;
+  private static final long MIN_CONNECTIONS = 32;
 
   public static HeapShares ofThisProcess() {
     return new HeapShares(Runtime.getRuntime().maxMemory());
@@ -46,6 +47,6 @@ public record HeapShares(long heapBytes) {
 
   /** The most that {@code pekko.http.server.max-connections} should be. */
   public long connections() {
-    return heapBytes / HEAP_PER_CONNECTION;
+    return Math.max(MIN_CONNECTIONS, (heapBytes - HEAP_WITHOUT_LOG_BYTES) / HEAP_PER_CONNECTION);
   }
 }

@@ -58,13 +58,22 @@ public final class HttpApi {
   }
 
   CompletionStage<HttpResponse> handle(HttpRequest request, HttpProtection protection) {
+    return RequestMemory.serve(node.limits(), request, counted -> answer(counted, protection))
+        .thenApply(HttpApi::uncached);
+  }
+
+  NodeLimits limits() {
+    return node.limits();
+  }
+
+  private CompletionStage<HttpResponse> answer(HttpRequest request, HttpProtection protection) {
     CompletionStage<HttpResponse> response;
     try {
       response = dispatch(request, protection);
     } catch (RuntimeException unexpected) {
       response = CompletableFuture.failedFuture(unexpected);
     }
-    return response.exceptionally(HttpApi::failed).thenApply(HttpApi::uncached);
+    return response.exceptionally(HttpApi::failed);
   }
 
   /** Whether somebody asks how the node is. */

@@ -2,17 +2,12 @@ package io.pekkoraft.server.http;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.ConnectionContext;
-import org.apache.pekko.http.javadsl.Http;
-import org.apache.pekko.http.javadsl.ServerBinding;
-import org.apache.pekko.http.javadsl.ServerBuilder;
 import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.stream.javadsl.Tcp.ServerBinding;
 
 /** Serves an {@link HttpApi} at a port. */
 public final class HttpServer {
@@ -27,25 +22,30 @@ public final class HttpServer {
   /** Listens until the actor system's coordinated shutdown. */
   public static CompletionStage<ServerBinding> bind(
       ActorSystem<?> system, HttpApi api, HttpProtection protection, String host, int port) {
-    int limit = ServerSettings.create(system.classicSystem()).getMaxConnections();
-    Supplier<SSLEngine> engines = protection.engines();
-    ServerBuilder plain = Http.get(system).newServerAt(host, port);
-    return (engines == null
-            ? plain
-            : plain.enableHttps(ConnectionContext.httpsServer(engines::get)))
-        .adaptSettings(
-            settings ->
-                settings(settings).withMaxConnections(2 * (limit + Connections.ANSWERED_BEYOND)))
-        .bindFlow(new Connections(api, protection, limit).each())
+    ServerSettings configured = ServerSettings.create(system.classicSystem());
+    int limit = configured.getMaxConnections();
+    Listener listener =
+        new Listener(
+            system.classicSystem(),
+            settings(configured).withMaxConnections(limit + 2 * Connections.ANSWERED_BEYOND),
+            protection.engines(),
+            new Connections(api, protection, limit),
+            api.limits());
+    return listener
+        .bind(host, port)
         .thenApply(
             binding -> {
-              CoordinatedShutdown.get(system)
-                  .addTask(
-                      // Before connections are closed, which cuts off what is under way.
-                      CoordinatedShutdown.PhaseServiceUnbind(),
-                      "pekko-raft-answer-http",
-                      () -> api.end(GRACE).thenApply(nothing -> Done.done()));
-              return binding.addToCoordinatedShutdown(GRACE, system);
+              CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+              shutdown.addTask(
+                  // Before connections are closed, which cuts off what is under way.
+                  CoordinatedShutdown.PhaseServiceUnbind(),
+                  "pekko-raft-answer-http",
+                  () -> binding.unbind().thenCombine(api.end(GRACE), (one, other) -> Done.done()));
+              shutdown.addTask(
+                  CoordinatedShutdown.PhaseServiceRequestsDone(),
+                  "pekko-raft-close-http",
+                  () -> listener.close(GRACE));
+              return binding;
             });
   }
 
@@ -64,7 +64,6 @@ public final class HttpServer {
         .withRawRequestUriHeader(true)
         .withRemoteAddressAttribute(true)
         .withTransparentHeadRequests(true)
-        .withParsingErrorHandler(ParsingProblems.class.getName())
-        .withTerminationDeadlineExceededResponse(Problem.stopping());
+        .withParsingErrorHandler(ParsingProblems.class.getName());
   }
 }

@@ -12,8 +12,8 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.server.kv.KeyValueCommand;
 import io.pekkoraft.server.kv.KeyValueResult;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -24,17 +24,15 @@ import org.jspecify.annotations.Nullable;
 final class KeyReads {
   private final ServedNode node;
   private final Duration timeout;
-  private final HeapRoom room;
   private final WaitingRequests waiting;
 
-  KeyReads(ServedNode node, Duration timeout, HeapRoom room, WaitingRequests waiting) {
+  KeyReads(ServedNode node, Duration timeout, WaitingRequests waiting) {
     this.node = node;
     this.timeout = timeout;
-    this.room = room;
     this.waiting = waiting;
   }
 
-  CompletionStage<HttpResponse> get(String key, @Nullable String query) {
+  CompletionStage<HttpResponse> get(HttpRequest request, String key, @Nullable String query) {
     ReadConsistency consistency;
     byte[] question;
     try {
@@ -47,22 +45,15 @@ final class KeyReads {
     if (group == null) {
       return now(notStarted(node));
     }
-    byte[] here = node.store().view().entries().getOrDefault(key, new byte[0]);
-    HeapRoom.Held held = room.hold(here.length);
-    if (held == null) {
-      return now(Problem.overloaded());
-    }
-    return waiting
-        .await(
-            () ->
-                group
-                    .read(question, consistency, timeout)
-                    .thenApply(
-                        outcome ->
-                            outcome instanceof ReadOutcome.Answered answered
-                                ? value(answered, here)
-                                : refused(((ReadOutcome.Refused) outcome).why(), consistency)))
-        .whenComplete((answer, failure) -> held.giveBack());
+    return waiting.await(
+        () ->
+            RequestMemory.of(request)
+                .read(group, question, consistency, timeout)
+                .thenApply(
+                    outcome ->
+                        outcome instanceof ReadOutcome.Answered answered
+                            ? value(answered)
+                            : refused(((ReadOutcome.Refused) outcome).why(), consistency)));
   }
 
   /** Whoever waits for more than there is learns how far this node is. */
@@ -73,13 +64,10 @@ final class KeyReads {
         : Problem.of(why);
   }
 
-  private static HttpResponse value(ReadOutcome.Answered answered, byte[] here) {
+  private static HttpResponse value(ReadOutcome.Answered answered) {
     KeyValueResult result = KeyValueResult.fromBytes(answered.answer());
     byte @Nullable [] value = result.value();
-    return (result.present() && value != null
-            // A client may read slowly: what the store holds takes no memory besides.
-            ? bytes(Arrays.equals(value, here) ? here : value)
-            : Problem.notFound("no such key"))
+    return (result.present() && value != null ? bytes(value) : Problem.notFound("no such key"))
         .addHeader(index(Answers.RAFT_INDEX, answered.index()));
   }
 }

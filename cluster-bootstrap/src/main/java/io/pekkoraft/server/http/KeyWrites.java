@@ -6,7 +6,10 @@ import static io.pekkoraft.server.http.Answers.now;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.server.json.RequestJson;
 import io.pekkoraft.server.kv.KeyValueCommand;
+import io.pekkoraft.server.kv.KeyValueCommand.Write;
+import io.pekkoraft.server.kv.PrefixDeletion;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -15,10 +18,11 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.stream.Materializer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * {@code PUT} and {@code DELETE /kv/KEY}, and {@code POST /kv} with one write per line (see {@link
- * WriteLines}). {@code Raft-Index} tells where in the log the write is.
+ * {@code PUT} and {@code DELETE /kv/KEY}, {@code POST /kv} with one write per line (see {@link
+ * WriteLines}), and deletions by prefix. {@code Raft-Index} tells where in the log the write is.
  */
 final class KeyWrites {
   private final ServedNode node;
@@ -45,6 +49,30 @@ final class KeyWrites {
 
   CompletionStage<HttpResponse> delete(String key, IdempotencyKey once) {
     return propose(new KeyValueCommand.Delete(key), once, timeout, KeyWrites::done);
+  }
+
+  /**
+   * @param map the name of a map; null for the keys of {@code /kv}
+   */
+  CompletionStage<HttpResponse> deletePrefix(
+      @Nullable String map, HttpRequest request, IdempotencyKey once) {
+    String prefix;
+    try {
+      prefix = PrefixDeletes.prefix(request);
+    } catch (IllegalArgumentException malformed) {
+      return now(Problem.malformed(String.valueOf(malformed.getMessage())));
+    }
+    if (map != null && map.isEmpty()) {
+      return now(Problem.malformed("at /map/MAP, MAP has a letter at least"));
+    }
+    RaftGroup group = node.group();
+    if (group == null) {
+      return now(notStarted(node));
+    }
+    PrefixDeletion deletion =
+        new PrefixDeletion(map != null, map == null ? prefix : map + "/" + prefix);
+    return waiting.await(
+        () -> PrefixDeletes.delete(node.limits().state(), group, once, deletion, timeout));
   }
 
   /** The time that the body takes to arrive is part of the request's. */
@@ -74,22 +102,43 @@ final class KeyWrites {
           if (group == null) {
             return now(notStarted(node));
           }
-          List<KeyValueCommand.Put> puts;
+          HttpResponse noRoom =
+              RequestMemory.of(request)
+                  .reserve((long) Bodies.COPIES * body.length + WriteLines.overheadBytes(body));
+          if (noRoom != null) {
+            return now(noRoom);
+          }
+          List<Write> writes;
           try {
-            puts = WriteLines.parse(body);
+            writes = WriteLines.parse(body);
+          } catch (RequestJson.TooLongException tooLong) {
+            return now(Problem.tooLarge(valueLimit()));
           } catch (IllegalArgumentException malformed) {
             return now(Problem.malformed(String.valueOf(malformed.getMessage())));
           }
-          for (KeyValueCommand.Put put : puts) {
-            if (put.value().length > maxValueBytes) {
-              return now(Problem.tooLarge(valueLimit() + "; that of " + put.key() + " has more"));
-            }
-          }
-          return waiting.await(
-              () ->
-                  ManyWrites.propose(
-                      group, once, puts, maxValueBytes, timeout, startNanos, materializer));
+          HttpResponse refusal = refusal(writes);
+          return refusal != null
+              ? now(refusal)
+              : waiting.await(
+                  () ->
+                      ManyWrites.propose(
+                          group, once, writes, maxValueBytes, timeout, startNanos, materializer));
         });
+  }
+
+  /** Null if all of the writes may be proposed. */
+  private @Nullable HttpResponse refusal(List<Write> writes) {
+    for (Write write : writes) {
+      if (write instanceof KeyValueCommand.Put put && put.value().length > maxValueBytes) {
+        return Problem.tooLarge(valueLimit() + "; that of " + put.key() + " has more");
+      }
+      if (write instanceof KeyValueCommand.Delete && !node.limits().state().deletesMany()) {
+        return PrefixDeletes.needsUpgrade();
+      }
+    }
+    return Admission.admits(node.limits(), writes)
+        ? null
+        : node.limits().refusal(Usage.Resource.STORE);
   }
 
   String valueLimit() {
@@ -103,7 +152,7 @@ final class KeyWrites {
   }
 
   private CompletionStage<HttpResponse> propose(
-      KeyValueCommand command,
+      Write command,
       IdempotencyKey once,
       Duration remaining,
       Function<Outcome.Committed, HttpResponse> answer) {
@@ -119,6 +168,9 @@ final class KeyWrites {
       bytes = command.toBytes();
     } catch (IllegalArgumentException malformed) {
       return now(Problem.malformed(String.valueOf(malformed.getMessage())));
+    }
+    if (!Admission.admits(node.limits(), List.of(command))) {
+      return now(node.limits().refusal(Usage.Resource.STORE));
     }
     return waiting.await(
         () ->

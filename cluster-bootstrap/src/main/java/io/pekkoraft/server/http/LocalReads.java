@@ -3,15 +3,15 @@ package io.pekkoraft.server.http;
 import static io.pekkoraft.server.http.Answers.bytes;
 import static io.pekkoraft.server.http.Answers.index;
 
+import io.pekkoraft.server.kv.KeyValueCommand;
 import io.pekkoraft.server.kv.KeyValueStore;
-import java.util.Base64;
-import java.util.Map;
-import org.apache.pekko.NotUsed;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +19,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code GET /kv-local/KEY}: one value
- *   <li>{@code GET /kv-local}: all keys, one per line: the key as {@link LineText}, a tab, and the
- *       value in Base64
+ *   <li>{@code GET /kv-local}: all keys, or those with {@code ?prefix=}, one per line: the key as
+ *       {@link LineText}, a tab, and the value in Base64
  * </ul>
  */
 final class LocalReads {
   private static final String APPLIED_INDEX = "Raft-Applied-Index";
-  private static final int LINES_PER_CHUNK = 256;
+
+  /** A listing holds on to the value that it is sending, which may be deleted meanwhile. */
+  private static final long LISTING_BYTES = KeyValueCommand.MAX_VALUE_BYTES;
 
   private final ServedNode node;
 
@@ -42,28 +44,24 @@ final class LocalReads {
     return response.addHeader(index(APPLIED_INDEX, applied));
   }
 
-  HttpResponse all() {
+  HttpResponse all(HttpRequest request) {
+    HttpResponse refusal = RequestMemory.of(request).reserve(LISTING_BYTES);
+    if (refusal != null) {
+      return refusal;
+    }
+    String prefix = request.getUri().query().getOrElse("prefix", "");
     KeyValueStore.View view = node.store().view();
     long applied = view.appliedIndex();
-    Source<ByteString, NotUsed> lines =
-        Source.fromIterator(() -> view.entries().entrySet().iterator())
-            .grouped(LINES_PER_CHUNK)
-            .map(
-                entries -> {
-                  StringBuilder chunk = new StringBuilder();
-                  entries.forEach(entry -> appendLine(chunk, entry));
-                  return ByteString.fromString(chunk.toString());
-                });
+    Stream<Supplier<String>> lines =
+        view.entries().tailMap(prefix, true).entrySet().stream()
+            .takeWhile(entry -> entry.getKey().startsWith(prefix))
+            .flatMap(
+                entry ->
+                    Pieces.between(
+                        LineText.of(entry.getKey()) + '\t', Pieces.base64(entry.getValue()), "\n"));
     return HttpResponse.create()
-        .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, lines))
+        .withEntity(
+            HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, Source.from(Pieces.of(lines))))
         .addHeader(index(APPLIED_INDEX, applied));
-  }
-
-  private static void appendLine(StringBuilder chunk, Map.Entry<String, byte[]> entry) {
-    chunk
-        .append(LineText.of(entry.getKey()))
-        .append('\t')
-        .append(Base64.getEncoder().encodeToString(entry.getValue()))
-        .append('\n');
   }
 }

@@ -4,8 +4,10 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.server.json.Json;
 import io.pekkoraft.server.kv.KeyValueCommand;
+import io.pekkoraft.server.kv.KeyValueCommand.Delete;
 import io.pekkoraft.server.kv.KeyValueCommand.Put;
 import io.pekkoraft.server.kv.KeyValueCommand.Puts;
+import io.pekkoraft.server.kv.KeyValueCommand.Write;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,9 +39,9 @@ final class ManyWrites {
   private long lastIndex;
   private @Nullable Outcome firstFailure;
 
-  private record Together(int number, List<Put> puts) {}
+  private record Together(int number, List<Write> writes) {}
 
-  private record Ended(List<Put> puts, Outcome outcome) {}
+  private record Ended(List<Write> writes, Outcome outcome) {}
 
   private ManyWrites() {}
 
@@ -50,12 +52,12 @@ final class ManyWrites {
   static CompletionStage<HttpResponse> propose(
       RaftGroup group,
       IdempotencyKey once,
-      List<Put> puts,
+      List<Write> writes,
       int maxValueBytes,
       Duration timeout,
       long startNanos,
       Materializer materializer) {
-    return Source.from(commands(puts, maxValueBytes))
+    return Source.from(commands(writes, maxValueBytes))
         .mapAsyncUnordered(
             IN_FLIGHT,
             together -> {
@@ -64,41 +66,58 @@ final class ManyWrites {
                   left.isNegative() || left.isZero()
                       ? CompletableFuture.completedFuture(new Outcome.TimedOut(timeout))
                       : once.propose(
-                          group, together.number(), command(together.puts()).toBytes(), left);
-              return outcome.thenApply(how -> new Ended(together.puts(), how));
+                          group, together.number(), command(together.writes()).toBytes(), left);
+              return outcome.thenApply(how -> new Ended(together.writes(), how));
             })
         .runFold(new ManyWrites(), ManyWrites::add, materializer)
         .thenApplyAsync(ManyWrites::answer, Runnable::run);
   }
 
-  private static List<Together> commands(List<Put> puts, int maxValueBytes) {
+  /** Deletions come first, because they make room. No key occurs twice, so the order is free. */
+  private static List<Together> commands(List<Write> writes, int maxValueBytes) {
     List<Together> commands = new ArrayList<>();
-    int room = 0;
-    for (Put put : puts) {
-      // A letter of Java has at most 3 bytes in UTF-8.
-      int bytes = BYTES_BESIDE + 3 * put.key().length() + put.value().length;
-      if (bytes > room) {
-        commands.add(new Together(commands.size(), new ArrayList<>()));
-        room = Math.min(maxValueBytes, MOST_TOGETHER_BYTES);
+    for (Class<? extends Write> kind : List.of(Delete.class, Put.class)) {
+      int room = 0;
+      for (Write write : writes) {
+        if (!kind.isInstance(write)) {
+          continue;
+        }
+        // A letter of Java has at most 3 bytes in UTF-8.
+        int bytes =
+            BYTES_BESIDE
+                + 3 * write.key().length()
+                + (write instanceof Put put ? put.value().length : 0);
+        if (bytes > room) {
+          commands.add(new Together(commands.size(), new ArrayList<>()));
+          room = Math.min(maxValueBytes, MOST_TOGETHER_BYTES);
+        }
+        room -= bytes;
+        commands.get(commands.size() - 1).writes().add(write);
       }
-      room -= bytes;
-      commands.get(commands.size() - 1).puts().add(put);
     }
     return commands;
   }
 
-  private static KeyValueCommand command(List<Put> puts) {
-    return puts.size() == 1 ? puts.get(0) : new Puts(puts);
+  /**
+   * @param writes all of one kind
+   */
+  private static KeyValueCommand command(List<Write> writes) {
+    if (writes.size() == 1) {
+      return writes.get(0);
+    }
+    return writes.get(0) instanceof Put
+        ? new Puts(writes.stream().map(Put.class::cast).toList())
+        : new KeyValueCommand.Deletes(writes.stream().map(Write::key).toList());
   }
 
   private ManyWrites add(Ended command) {
     if (command.outcome instanceof Outcome.Committed committed) {
-      written += command.puts.size();
+      written += command.writes.size();
       lastIndex = Math.max(lastIndex, committed.index());
       return this;
     }
     List<String> keys = command.outcome instanceof Outcome.Indeterminate ? unknown : notWritten;
-    command.puts.forEach(put -> keys.add(put.key()));
+    command.writes.forEach(write -> keys.add(write.key()));
     if (firstFailure == null) {
       firstFailure = command.outcome;
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.server.json.Json;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Command.Change;
@@ -13,7 +12,6 @@ import io.pekkoraft.structures.Query;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -98,19 +96,13 @@ final class MapRoute {
             0),
         ReadConsistency.linearizable(),
         (answer, index) ->
-            Answers.json(
-                Json.render(
-                    Map.of(
-                        "entries",
-                        answer.items().stream()
-                            .map(item -> StructureJson.object(prefix, item))
-                            .toList(),
-                        "revision",
-                        answer.numbers().get(1),
-                        "cursor",
-                        new WatchCursor(epoch, answer.numbers().get(1), 0).toString(),
-                        "more",
-                        answer.numbers().get(0) > 0))));
+            HttpResponse.create()
+                .withEntity(
+                    ItemJson.page(
+                        prefix,
+                        answer.items(),
+                        new WatchCursor(epoch, answer.numbers().get(1), 0),
+                        answer.numbers().get(0) > 0)));
   }
 
   CompletionStage<HttpResponse> counter(StructureRequest asked, String key) {

@@ -1,13 +1,8 @@
 package io.pekkoraft.server.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigSyntax;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.server.json.Json;
+import io.pekkoraft.server.json.RequestJson;
 import io.pekkoraft.server.members.Members;
 import io.pekkoraft.server.members.Reply;
 import java.time.Duration;
@@ -38,8 +33,7 @@ final class MembersRoute {
   static final String SETTING = "pekko-raft.node.http.change-members";
   static final int MAX_BODY_BYTES = 64 << 10;
 
-  private static final ConfigParseOptions JSON =
-      ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON);
+  private static final int MAX_VALUES = 1000;
 
   private final ServedNode node;
   private final Duration timeout;
@@ -91,12 +85,13 @@ final class MembersRoute {
     if (request.method().equals(HttpMethods.GET)) {
       return members.show();
     }
+    Map<String, ?> asked;
     try {
-      return members.change(
-          ConfigFactory.parseString(new String(body, UTF_8), JSON).root().unwrapped());
-    } catch (ConfigException wrong) {
+      asked = RequestJson.object(body, MAX_VALUES);
+    } catch (IllegalArgumentException wrong) {
       return malformed(String.valueOf(wrong.getMessage()));
     }
+    return members.change(asked);
   }
 
   private static CompletionStage<Reply> malformed(String why) {

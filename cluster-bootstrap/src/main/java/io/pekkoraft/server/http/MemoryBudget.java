@@ -99,20 +99,14 @@ final class MemoryBudget {
       }
     }
 
-    long bytes() {
-      synchronized (MemoryBudget.this) {
-        return bytes;
-      }
-    }
-
     /**
-     * From now on the client reads the answer, and may be dropped if it is slow.
+     * From now on it depends on the client when the memory is free, so a slow one may be dropped.
      *
-     * @param abortAnswer ends the answer and lets go of its memory; must not block
+     * @param abortTransfer ends the transfer and lets go of its memory; must not block
      */
-    void beginSending(Runnable abortAnswer) {
+    void dropWhenSlow(Runnable abortTransfer) {
       synchronized (MemoryBudget.this) {
-        abort = abortAnswer;
+        abort = abortTransfer;
         noteProgress();
       }
     }

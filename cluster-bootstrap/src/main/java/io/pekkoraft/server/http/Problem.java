@@ -125,9 +125,16 @@ final class Problem {
     return unavailable(outcome, detail, SOON);
   }
 
-  /** For what the heap has no room for; the log says more. */
-  static HttpResponse overloaded() {
-    return unavailable("Overloaded", "this node's memory has no room for it; its log says more");
+  /** A deletion by prefix has deleted some keys, and has then been stopped. */
+  static HttpResponse partlyDeleted(long deleted, Outcome why) {
+    String detail = deleted + " keys are deleted; repeat the request for the rest: " + why;
+    return problem(
+            StatusCodes.SERVICE_UNAVAILABLE,
+            "PartlyWritten",
+            Reply.PARTLY_DONE,
+            detail,
+            Map.of("deleted", deleted))
+        .addHeader(retryAfter(SOON));
   }
 
   static HttpResponse internal() {

@@ -35,6 +35,9 @@ final class Routes {
       "A snapshot belongs to one node and is safe to repeat: send the request without the header";
   private static final int MAX_UNEXPECTED_BODY_BYTES = 1024;
 
+  /** A backup is streamed from a file, through a few buffers. */
+  private static final int BACKUP_BUFFER_BYTES = 512 << 10;
+
   private final ServedNode node;
   private final Duration timeout;
   private final int maxValueBytes;
@@ -59,10 +62,8 @@ final class Routes {
     this.node = node;
     this.timeout = timeout;
     this.maxValueBytes = maxValueBytes;
-    HeapRoom room =
-        HeapRoom.ofThisProcess(() -> node.store().view().bytes() + node.structures().bytes());
-    this.bodies = new Bodies(materializer, timeout, room);
-    this.reads = new KeyReads(node, timeout, room, waiting);
+    this.bodies = new Bodies(materializer, timeout);
+    this.reads = new KeyReads(node, timeout, waiting);
     this.writes = new KeyWrites(node, materializer, maxValueBytes, timeout, bodies, waiting);
     this.local = new LocalReads(node);
     this.reports = new StatusRoutes(node);
@@ -79,7 +80,7 @@ final class Routes {
 
   private List<Route> keyRoutes() {
     return List.of(
-        read(KV + "*", call -> reads.get(call.after(KV), call.target().query()))
+        read(KV + "*", call -> reads.get(call.request(), call.after(KV), call.target().query()))
             .parameters("consistency")
             .hint(KEY_HINT),
         write(PUT, KV + "*", call -> writes.put(call.after(KV), call.request(), call.once()))
@@ -87,8 +88,10 @@ final class Routes {
             .hint(KEY_HINT),
         write(DELETE, KV + "*", call -> writes.delete(call.after(KV), call.once())).hint(KEY_HINT),
         write(POST, "/kv", call -> writes.putMany(call.request(), call.once())).with(BODY),
-        read("/kv-local", call -> now(local.all())),
-        read(LOCAL, call -> now(local.all())),
+        write(DELETE, "/kv", call -> writes.deletePrefix(null, call.request(), call.once()))
+            .parameters("prefix", "all"),
+        read("/kv-local", call -> now(local.all(call.request()))).parameters("prefix"),
+        read(LOCAL, call -> now(local.all(call.request()))).parameters("prefix"),
         read(LOCAL + "*", call -> now(local.one(call.after(LOCAL)))).hint(KEY_HINT));
   }
 
@@ -111,6 +114,11 @@ final class Routes {
         write(DELETE, "/map/*/*", plain).parameters("if").with(CONDITIONS),
         read("/map/*", plain).parameters("prefix", "after"),
         write(POST, "/map/*", withStep).with(BODY),
+        write(
+                DELETE,
+                "/map/*",
+                call -> writes.deletePrefix(call.after("/map/"), call.request(), call.once()))
+            .parameters("prefix", "all"),
         read("/watch/*", plain).parameters("prefix", "after", "cursor"),
         read("/counters/*", plain),
         write(POST, "/counters/*", plain).parameters("add"),
@@ -154,14 +162,19 @@ final class Routes {
         call ->
             remembered.answer(
                 call, new byte[0], () -> SkipRoute.handle(call.request(), node, timeout));
-    Handler backup = call -> BackupRoute.handle(call.request(), call.path(), node);
+    Handler snapshot = call -> BackupRoute.handle(call.request(), call.path(), node);
+    Handler backup =
+        call -> {
+          HttpResponse noRoom = RequestMemory.of(call.request()).reserve(BACKUP_BUFFER_BYTES);
+          return noRoom == null ? snapshot.handle(call) : now(noRoom);
+        };
     return List.of(
         read(MembersRoute.PATH, call -> members.handle(call.request(), call.path(), new byte[0])),
         admin(POST, MembersRoute.PATH, withList).with(BODY).with(IDEMPOTENCY_KEY),
         admin(DELETE, MembersRoute.ONE + "*", change).with(IDEMPOTENCY_KEY),
         admin(POST, MembersRoute.TRANSFER, change).parameters("to").with(IDEMPOTENCY_KEY),
         admin(POST, SkipRoute.PATH, skip).parameters("index", "hash").with(IDEMPOTENCY_KEY),
-        admin(POST, BackupRoute.SNAPSHOT, backup).hint(SNAPSHOT_HINT),
+        admin(POST, BackupRoute.SNAPSHOT, snapshot).hint(SNAPSHOT_HINT),
         admin(GET, BackupRoute.BACKUP, backup).parameters("consistency"),
         admin(GET, "/record", call -> now(reports.record())));
   }
@@ -180,8 +193,15 @@ final class Routes {
     return List.of();
   }
 
-  /** Runs the route's handler, unless the request has a body that the handler would not read. */
+  /**
+   * Runs the route's handler, unless its idempotency key has no room, or it would ignore a body.
+   */
   CompletionStage<HttpResponse> run(Route route, Call call) {
+    if (route.access() == Access.WRITE
+        && call.once().isGiven()
+        && !Admission.admitsKey(node.limits(), call.once().text())) {
+      return bodies.refused(call.request(), node.limits().refusal(Usage.Resource.IDEMPOTENCY_KEYS));
+    }
     if (route.takes(BODY) || call.request().entity().isKnownEmpty()) {
       return route.handler().handle(call);
     }

@@ -58,9 +58,8 @@ final class StructureCalls {
   }
 
   CompletionStage<Said> ask(StructureRequest asked, Query query, ReadConsistency consistency) {
-    return asked
-        .group()
-        .read(Layout.query(query), consistency, timeout)
+    return RequestMemory.of(asked.request())
+        .read(asked.group(), Layout.query(query), consistency, timeout)
         .thenApplyAsync(
             outcome ->
                 outcome instanceof ReadOutcome.Answered answered
@@ -74,7 +73,13 @@ final class StructureCalls {
   }
 
   CompletionStage<Outcome> propose(StructureRequest asked, Command command) {
-    return asked.once().propose(asked.group(), 0, Layout.command(command), timeout);
+    byte[] bytes = Layout.command(command);
+    return Admission.propose(
+        RequestMemory.of(asked.request()),
+        asked.group(),
+        command,
+        timeout,
+        left -> asked.once().propose(asked.group(), 0, bytes, left));
   }
 
   static Said said(Outcome outcome) {

@@ -1,6 +1,7 @@
 package io.pekkoraft.server.http;
 
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.server.json.RequestJson;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -68,6 +69,8 @@ final class StructuresRoute {
         throw new IllegalArgumentException("at /map/MAP/KEY, MAP and KEY have a letter at least");
       }
       return slash < 0 ? maps.map(asked, key + "/") : maps.key(asked, key);
+    } catch (RequestJson.TooLongException tooLong) {
+      return StructureCalls.now(Problem.tooLarge(String.valueOf(tooLong.getMessage())));
     } catch (IllegalArgumentException malformed) {
       return StructureCalls.now(Problem.malformed(String.valueOf(malformed.getMessage())));
     }

@@ -5,12 +5,15 @@ import io.pekkoraft.server.json.Json;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.WatchReader;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
@@ -27,6 +30,8 @@ final class WatchLines {
 
   private record Position(WatchCursor cursor, long sentNanos, boolean hasEnded) {}
 
+  private record Change(Item item, WatchCursor after) {}
+
   private final WatchReader reader;
   private final String map;
   private final TimeAndChance time;
@@ -40,35 +45,46 @@ final class WatchLines {
   /** Reads more when the client has taken what there was. */
   Source<ByteString, NotUsed> from(WatchCursor cursor) {
     return Source.unfoldAsync(new Position(cursor, time.monotonicNanos(), false), this::next)
-        .filter(lines -> !lines.isEmpty())
-        .map(ByteString::fromString);
+        .mapConcat(pieces -> pieces);
   }
 
-  private CompletionStage<Optional<Pair<Position, String>>> next(Position at) {
+  private CompletionStage<Optional<Pair<Position, Iterable<ByteString>>>> next(Position at) {
     return at.hasEnded()
         ? CompletableFuture.completedFuture(Optional.empty())
         : reader.next(at.cursor().revision()).thenApply(result -> Optional.of(lines(at, result)));
   }
 
-  private Pair<Position, String> lines(Position at, WatchReader.Result result) {
+  private Pair<Position, Iterable<ByteString>> lines(Position at, WatchReader.Result result) {
     WatchCursor from = at.cursor();
     if (!(result instanceof WatchReader.Batch batch)) {
-      return Pair.create(new Position(from, at.sentNanos(), true), end(from, result));
+      return Pair.create(new Position(from, at.sentNanos(), true), whole(end(from, result)));
     }
     WatchCursor until =
         batch.revision() == from.revision()
             ? from
             : new WatchCursor(from.epoch(), batch.revision(), 0);
-    String lines = changes(from, batch.items());
+    List<Change> changes = changes(from, batch.items());
     long now = time.monotonicNanos();
-    if (lines.isEmpty() && now - at.sentNanos() >= SILENCE.toNanos()) {
-      lines = line(revision(until), until);
+    if (changes.isEmpty()) {
+      return now - at.sentNanos() >= SILENCE.toNanos()
+          ? Pair.create(new Position(until, now, false), whole(line(revision(until), until)))
+          : Pair.create(new Position(until, at.sentNanos(), false), List.of());
     }
-    return Pair.create(new Position(until, lines.isEmpty() ? at.sentNanos() : now, false), lines);
+    return Pair.create(
+        new Position(until, now, false), Pieces.of(changes.stream().flatMap(this::line)));
   }
 
-  private String changes(WatchCursor from, List<Item> items) {
-    StringBuilder lines = new StringBuilder();
+  private static Iterable<ByteString> whole(String line) {
+    return List.of(ByteString.fromString(line));
+  }
+
+  private Stream<Supplier<String>> line(Change change) {
+    Map<String, String> cursor = Map.of("cursor", change.after().toString());
+    return Pieces.between("", ItemJson.object(map + "/", change.item(), cursor), "\n");
+  }
+
+  private static List<Change> changes(WatchCursor from, List<Item> items) {
+    List<Change> changes = new ArrayList<>();
     int ofStep = 0;
     for (int i = 0; i < items.size(); i++) {
       long revision = items.get(i).revision();
@@ -81,9 +97,9 @@ final class WatchLines {
           endsStep
               ? new WatchCursor(from.epoch(), revision, 0)
               : new WatchCursor(from.epoch(), revision - 1, ofStep);
-      lines.append(line(StructureJson.object(map + "/", items.get(i)), after));
+      changes.add(new Change(items.get(i), after));
     }
-    return lines.toString();
+    return changes;
   }
 
   private String end(WatchCursor at, WatchReader.Result result) {

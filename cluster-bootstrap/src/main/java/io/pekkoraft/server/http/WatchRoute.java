@@ -46,7 +46,8 @@ final class WatchRoute {
             new WatchReader.Origin(
                 system, asked.group(), true, structures.changes()::next, system.executionContext()),
             watched,
-            epoch);
+            epoch,
+            RequestMemory.of(asked.request())::read);
     if (!asked.has("after") && !asked.has("cursor")) {
       var unused = Layout.query(new Query(Query.Kind.EVENTS, watched, "", 0)); // checks the prefix
       return calls.read(

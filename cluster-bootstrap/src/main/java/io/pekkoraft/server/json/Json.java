@@ -91,7 +91,7 @@ public final class Json {
     }
   }
 
-  private static @Nullable Object read(JsonParser in) throws IOException {
+  static @Nullable Object read(JsonParser in) throws IOException {
     return switch (in.currentToken()) {
       case START_OBJECT -> readObject(in);
       case START_ARRAY -> readArray(in);

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ public final class NodeState implements StateMachine, SessionUsage {
   private final Structures structures = new Structures();
   private volatile int version = 1;
   private volatile long sessionBytes;
+  private volatile Predicate<String> knownKeys = key -> false;
 
   public KeyValueStore store() {
     return store;
@@ -50,9 +52,15 @@ public final class NodeState implements StateMachine, SessionUsage {
     return sessionBytes;
   }
 
+  /** Whether this member remembers the answer to an idempotency key. For any thread. */
+  public boolean knowsKey(String key) {
+    return knownKeys.test(key);
+  }
+
   @Override
-  public void sessionsUse(long bytes) {
+  public void sessionsUse(long bytes, Predicate<String> knowsKey) {
     sessionBytes = bytes;
+    knownKeys = knowsKey;
   }
 
   /** Whether all members can delete keys in batches and by prefix. For any thread. */

@@ -1,0 +1,169 @@
+package io.pekkoraft.server.http;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.http.scaladsl.Http;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.TLSClosing;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
+import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
+import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
+import org.apache.pekko.stream.javadsl.BidiFlow;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.TLS;
+import org.apache.pekko.stream.javadsl.TLSPlacebo;
+import org.apache.pekko.stream.javadsl.Tcp;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accepts sockets, and puts TLS and Pekko's HTTP layer on each. Pekko's own binding does the same,
+ * but has no place for {@link UnparsedInput}, and does not count sockets that wait to be closed.
+ */
+final class Listener {
+  private static final Duration LAST_ANSWERS = Duration.ofMillis(100);
+
+  private final ActorSystem system;
+  private final ServerSettings settings;
+  private final @Nullable Supplier<SSLEngine> engines;
+  private final Connections connections;
+  private final NodeLimits limits;
+
+  /** The open sockets, each with the end of its output. */
+  private final Map<Object, CompletableFuture<Void>> sockets = new ConcurrentHashMap<>();
+
+  private final SharedKillSwitch noMoreRequests = KillSwitches.shared("no-more-requests");
+
+  /**
+   * @param settings so many sockets are open at most as it allows connections
+   * @param engines null without TLS
+   */
+  Listener(
+      ActorSystem system,
+      ServerSettings settings,
+      @Nullable Supplier<SSLEngine> engines,
+      Connections connections,
+      NodeLimits limits) {
+    this.system = system;
+    this.settings = settings;
+    this.engines = engines;
+    this.connections = connections;
+    this.limits = limits;
+  }
+
+  CompletionStage<Tcp.ServerBinding> bind(String host, int port) {
+    return Tcp.get(system)
+        .bind(
+            host,
+            port,
+            settings.getBacklog(),
+            settings.getSocketOptions(),
+            true,
+            Optional.of(settings.getTimeouts().idleTimeout())
+                .filter(idle -> idle.isFinite())
+                .map(idle -> Duration.ofNanos(idle.toNanos())))
+        .to(Sink.foreach(this::accept))
+        .run(system);
+  }
+
+  /** Closes each connection after its present answer. Completes then, or soon after the grace. */
+  CompletionStage<Done> close(Duration grace) {
+    noMoreRequests.shutdown();
+    return allClosed(grace)
+        .thenCompose(
+            done -> {
+              connections.abandonRequests();
+              return allClosed(LAST_ANSWERS);
+            });
+  }
+
+  private CompletionStage<Done> allClosed(Duration longest) {
+    return CompletableFuture.allOf(sockets.values().toArray(CompletableFuture[]::new))
+        .thenApply(closed -> Done.done())
+        .completeOnTimeout(Done.done(), longest.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private void accept(Tcp.IncomingConnection socket) {
+    if (sockets.size() >= settings.getMaxConnections()) {
+      limits.refuse(Usage.Resource.CONNECTIONS);
+      socket.handleWith(
+          Flow.fromSinkAndSource(
+              Sink.cancelled(),
+              Source.failed(new ConnectionDroppedException("too many connections"))),
+          system);
+      return;
+    }
+    SharedKillSwitch drop = KillSwitches.shared("drop");
+    UnparsedInput unparsed =
+        new UnparsedInput(
+            limits, () -> drop.abort(new ConnectionDroppedException("no room for the request")));
+    Flow<HttpRequest, HttpResponse, ?> answers =
+        Flow.of(HttpRequest.class)
+            .map(unparsed::parsed)
+            .via(noMoreRequests.flow())
+            .via(connections.each());
+    Flow<SslTlsInbound, SslTlsOutbound, ?> http =
+        Flow.fromGraph(unparsed).via(httpLayer(socket.remoteAddress()).reversed().join(answers));
+    CompletableFuture<Void> input = new CompletableFuture<>();
+    CompletableFuture<Void> output = new CompletableFuture<>();
+    Object ticket = new Object();
+    sockets.put(ticket, output);
+    var unused = input.runAfterBoth(output, () -> sockets.remove(ticket));
+    socket.handleWith(
+        completing(input)
+            .via(drop.flow())
+            .via(tls().reversed().join(http))
+            .via(drop.flow())
+            .via(completing(output)),
+        system);
+  }
+
+  private static Flow<ByteString, ByteString, ?> completing(CompletableFuture<Void> atEnd) {
+    return Flow.of(ByteString.class)
+        .watchTermination(
+            (nothing, end) ->
+                end.whenCompleteAsync((done, failure) -> atEnd.complete(null), Runnable::run));
+  }
+
+  private BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls() {
+    if (engines != null) {
+      return TLS.create(engines, TLSClosing.eagerClose());
+    }
+    return BidiFlow.fromFlows(
+            Flow.of(SslTlsOutbound.class),
+            Flow.of(SessionBytes.class).map(bytes -> (SslTlsInbound) bytes))
+        .atop(TLSPlacebo.getInstance());
+  }
+
+  /** The Java API cannot say that a connection is secure. Its models are those of the Scala API. */
+  @SuppressWarnings("unchecked")
+  private BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> httpLayer(
+      InetSocketAddress remote) {
+    BidiFlow<?, ?, ?, ?, NotUsed> layer =
+        Http.apply(system)
+            .serverLayer(
+                (org.apache.pekko.http.scaladsl.settings.ServerSettings) settings,
+                scala.Option.apply(remote),
+                system.log(),
+                engines != null)
+            .asJava();
+    return (BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed>) layer;
+  }
+}

@@ -1,0 +1,123 @@
+package io.pekkoraft.server.http;
+
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.RequestEntity;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
+import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.stage.AbstractInHandler;
+import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Counts against the {@link MemoryBudget} what Pekko's parser has taken from one connection and not
+ * handed on. The parser keeps a request's head until it is complete, and a chunk of a body too.
+ * Within its own limits that can be 1 MiB for each connection.
+ */
+final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbound>> {
+  /** The parser has the bytes, and what it has made of them. */
+  private static final int COPIES = 2;
+
+  private final Inlet<SslTlsInbound> in = Inlet.create("UnparsedInput.in");
+  private final Outlet<SslTlsInbound> out = Outlet.create("UnparsedInput.out");
+  private final FlowShape<SslTlsInbound, SslTlsInbound> shape = FlowShape.of(in, out);
+  private final NodeLimits limits;
+  private final MemoryBudget.Lease lease;
+  private final AtomicLong unparsed = new AtomicLong();
+  private final Runnable drop;
+
+  /**
+   * @param drop closes the connection
+   */
+  UnparsedInput(NodeLimits limits, Runnable drop) {
+    this.limits = limits;
+    this.lease = limits.budget().lease();
+    this.drop = drop;
+    lease.dropWhenSlow(drop);
+  }
+
+  /** To be called for each request that the parser hands on; returns the one to use. */
+  HttpRequest parsed(HttpRequest request) {
+    handedOn();
+    RequestEntity entity = request.entity();
+    if (entity instanceof HttpEntity.Strict) {
+      return request;
+    }
+    Source<ByteString, ?> data =
+        entity
+            .getDataBytes()
+            .map(
+                bytes -> {
+                  handedOn();
+                  return bytes;
+                });
+    OptionalLong length = entity.getContentLengthOption();
+    return request.withEntity(
+        length.isPresent()
+            ? HttpEntities.create(entity.getContentType(), length.getAsLong(), data)
+            : HttpEntities.create(entity.getContentType(), data));
+  }
+
+  private void handedOn() {
+    if (COPIES * unparsed.getAndSet(0) > MemoryBudget.FREE_BYTES) {
+      lease.resize(0);
+    }
+  }
+
+  @Override
+  public FlowShape<SslTlsInbound, SslTlsInbound> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new Logic();
+  }
+
+  private final class Logic extends GraphStageLogic {
+    Logic() {
+      super(shape);
+      setHandler(
+          in,
+          new AbstractInHandler() {
+            @Override
+            public void onPush() {
+              SslTlsInbound next = grab(in);
+              if (next instanceof SessionBytes received) {
+                unparsed.addAndGet(received.bytes().size());
+              }
+              push(out, next);
+            }
+          });
+      setHandler(
+          out,
+          new AbstractOutHandler() {
+            @Override
+            public void onPull() { // the parser wants more, so it keeps all that it has
+              long bytes = COPIES * unparsed.get();
+              if (bytes <= MemoryBudget.FREE_BYTES || lease.resize(bytes)) {
+                pull(in);
+              } else {
+                limits.refuse(Usage.Resource.BUFFERS);
+                drop.run();
+              }
+            }
+          });
+    }
+
+    @Override
+    public void postStop() {
+      lease.close();
+    }
+  }
+}

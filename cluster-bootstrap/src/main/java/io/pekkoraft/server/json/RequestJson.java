@@ -1,0 +1,185 @@
+package io.pekkoraft.server.json;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a JSON object that a client has sent. Its depth, the number of its values and the length of
+ * each string are checked while it is read, so that a small body cannot take much memory.
+ */
+public final class RequestJson {
+  /** Enough for the largest value, 1 MiB, in Base64. */
+  private static final int MAX_STRING_LENGTH = 1_400_000;
+
+  private static final int MAX_NAME_LENGTH = 256;
+  private static final int MAX_NUMBER_LENGTH = 64;
+
+  /** Shorter text is decoded at once, because a reader has a buffer of this size. */
+  private static final int STREAMED_FROM_BYTES = 8192;
+
+  private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+
+  private static final JsonFactory FACTORY =
+      new JsonFactoryBuilder()
+          // Names come from clients, so they must not collect in a table.
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxStringLength(MAX_STRING_LENGTH)
+                  .maxNameLength(MAX_NAME_LENGTH)
+                  .maxNumberLength(MAX_NUMBER_LENGTH)
+                  .build())
+          .build();
+
+  /** A string is longer than any value may be. */
+  public static final class TooLongException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    private TooLongException(Throwable cause) {
+      super("a string has at most " + MAX_STRING_LENGTH + " characters", cause);
+    }
+  }
+
+  /** Something follows the object. */
+  public static final class TrailingValueException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    private TrailingValueException() {
+      super("no JSON object: more follows its end");
+    }
+  }
+
+  private final JsonParser in;
+  private final int maxValues;
+  private int values;
+
+  private RequestJson(JsonParser in, int maxValues) {
+    this.in = in;
+    this.maxValues = maxValues;
+  }
+
+  /**
+   * Reads a whole body, with values as {@link Json#parse} has them.
+   *
+   * @param maxValues counts objects, arrays and everything in them
+   * @throws IllegalArgumentException for the client, if it is anything but one such object
+   */
+  public static Map<String, @Nullable Object> object(byte[] body, int maxValues) {
+    Map<String, @Nullable Object> object = objectOrBlank(body, 0, body.length, maxValues);
+    if (object == null) {
+      throw new IllegalArgumentException("no JSON object: the body is empty");
+    }
+    return object;
+  }
+
+  /** As {@link #object}, for a part of a body. Returns null if that is only white space. */
+  public static @Nullable Map<String, @Nullable Object> objectOrBlank(
+      byte[] body, int start, int end, int maxValues) {
+    int markEnd = Math.min(end, start + BYTE_ORDER_MARK.length);
+    boolean hasMark =
+        Arrays.equals(body, start, markEnd, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length);
+    try (JsonParser in = parser(body, hasMark ? markEnd : start, end)) {
+      return new RequestJson(in, maxValues).readRoot();
+    } catch (CharacterCodingException wrong) {
+      throw new IllegalArgumentException("no text in UTF-8", wrong);
+    } catch (StreamConstraintsException wrong) {
+      throw new IllegalArgumentException("a name or a number in the JSON is too long", wrong);
+    } catch (JsonProcessingException wrong) {
+      throw new IllegalArgumentException("no JSON object: " + wrong.getOriginalMessage(), wrong);
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+
+  private static JsonParser parser(byte[] body, int start, int end) throws IOException {
+    int length = end - start;
+    return length < STREAMED_FROM_BYTES
+        ? FACTORY.createParser(
+            UTF_8.newDecoder().decode(ByteBuffer.wrap(body, start, length)).toString())
+        : FACTORY.createParser(
+            new InputStreamReader(
+                new ByteArrayInputStream(body, start, length), UTF_8.newDecoder()));
+  }
+
+  private @Nullable Map<String, @Nullable Object> readRoot() throws IOException {
+    JsonToken first = in.nextToken();
+    if (first == null) {
+      return null;
+    }
+    if (first != JsonToken.START_OBJECT) {
+      throw new IllegalArgumentException(
+          first == JsonToken.START_ARRAY
+              ? "no JSON object, but an array"
+              : "no JSON object: it has to begin with {");
+    }
+    Map<String, @Nullable Object> object = readObject(1);
+    if (in.nextToken() != null) {
+      throw new TrailingValueException();
+    }
+    return object;
+  }
+
+  private @Nullable Object read(int depth) throws IOException {
+    if (++values > maxValues) {
+      throw new IllegalArgumentException("the JSON has more than " + maxValues + " values");
+    }
+    if (depth > Json.MAX_DEPTH) {
+      throw new IllegalArgumentException(
+          "the JSON is nested more than " + Json.MAX_DEPTH + " deep");
+    }
+    return switch (in.currentToken()) {
+      case START_OBJECT -> readObject(depth);
+      case START_ARRAY -> readArray(depth);
+      case VALUE_STRING -> readString();
+      default -> Json.read(in);
+    };
+  }
+
+  private Map<String, @Nullable Object> readObject(int depth) throws IOException {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    while (in.nextToken() != JsonToken.END_OBJECT) {
+      String name = in.currentName();
+      if (fields.containsKey(name)) {
+        throw new IllegalArgumentException("the JSON has \"" + name + "\" twice in one object");
+      }
+      in.nextToken();
+      fields.put(name, read(depth + 1));
+    }
+    return fields;
+  }
+
+  private List<@Nullable Object> readArray(int depth) throws IOException {
+    List<@Nullable Object> elements = new ArrayList<>();
+    while (in.nextToken() != JsonToken.END_ARRAY) {
+      elements.add(read(depth + 1));
+    }
+    return elements;
+  }
+
+  private String readString() throws IOException {
+    try {
+      return in.getText();
+    } catch (StreamConstraintsException tooLong) {
+      throw new TooLongException(tooLong);
+    }
+  }
+}

@@ -1,0 +1,318 @@
+package io.pekkoraft.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.server.http.Usage.Resource;
+import io.pekkoraft.server.json.Json;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What clients get from a node whose store or buffers are full. Both have 4 MiB here. */
+@Timeout(120)
+class FullNodeTest {
+  private static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "full");
+  private static final String LARGE = "x".repeat(200_000);
+
+  private final OneNode node = new OneNode();
+  private final AtomicLong nanos = new AtomicLong();
+  private final HttpApi api;
+
+  FullNodeTest() {
+    node.limits = new NodeLimits(node.state, new HeapShares(32 << 20), nanos::get);
+    node.state.useVersion(3);
+    api =
+        new HttpApi(
+            node, Materializer.matFromSystem(SYSTEM), 1 << 20, Duration.ofSeconds(60), true);
+  }
+
+  @AfterAll
+  static void stop() {
+    SYSTEM.terminate();
+  }
+
+  @Test
+  void deep_wide_and_long_json_is_refused_on_every_route() {
+    String deep = "{\"put\":" + "[".repeat(2000) + "]".repeat(2000) + "}";
+    for (String path : List.of("/kv", "/map/m", "/members")) {
+      assertThat(ask("POST " + path, deep)).startsWith("400").contains("nested", "\"done\":\"no\"");
+      assertThat(ask("POST " + path, "[".repeat(2000))).startsWith("400").contains("an array");
+    }
+    assertThat(ask("POST /kv", "[{}]")).contains("one object on each line");
+    assertThat(ask("POST /kv", "{\"key\":\"a\",\"key\":\"b\"}")).contains("twice");
+    assertThat(ask("POST /map/m", "{\"put\":[" + "{},".repeat(20_000) + "{}]}"))
+        .contains("more than 10000 values");
+    assertThat(ask("POST /kv", "{\"key\":\"a\",\"value\":\"" + LARGE.repeat(8) + "\"}"))
+        .startsWith("413");
+    assertThat(ask("POST /kv", "{\"key\":\"a\",\"value\":\"\"}\n".repeat(50_000)))
+        .startsWith("413")
+        .contains("in parts");
+    assertThat(node.index).isZero();
+    assertThat(usage(Resource.BUFFERS).used()).isZero();
+  }
+
+  @Test
+  void a_full_store_refuses_growth_and_nothing_else() {
+    ask("PUT /kv/old", "value");
+    ask("POST /counters/old?add=1", "");
+    ask("POST /locks/job?owner=ann&ttl=10m", "");
+    fill("/map/files/");
+
+    for (String write : List.of("PUT /kv/new", "PUT /map/m/new", "PUT /kv/old")) {
+      assertThat(ask(write, "a longer value")).startsWith("503").contains("store is full");
+    }
+    for (String write : List.of("POST /counters/new?add=1", "POST /locks/job?owner=bob&ttl=1s")) {
+      assertThat(ask(write, "")).startsWith("503").contains("store is full", "\"done\":\"no\"");
+    }
+    assertThat(ask("POST /kv", "{\"key\":\"new\",\"value\":\"\"}")).startsWith("503");
+    assertThat(usage(Resource.STORE).refusals()).isEqualTo(7);
+
+    assertThat(ask("PUT /kv/old", "other")).startsWith("204");
+    assertThat(ask("GET /map/files/0", "")).isEqualTo("200 " + LARGE);
+    for (String request :
+        List.of(
+            "GET /map/files?prefix=10",
+            "POST /counters/old?add=1",
+            "POST /locks/job?owner=ann&ttl=10m",
+            "GET /locks/job",
+            "DELETE /locks/job?owner=ann",
+            "DELETE /kv/old")) {
+      assertThat(ask(request, "")).as(request).startsWith("20");
+      assertThat(usage(Resource.STORE).isFull()).isTrue();
+    }
+    assertThat(ask("POST /map/files", "{\"remove\":[\"1\",\"2\"]}")).startsWith("200");
+    assertThat(ask("PUT /kv/new", "value")).startsWith("204");
+  }
+
+  @Test
+  void old_values_count_as_long_as_a_snapshot_needs_them() {
+    fill("/kv/");
+    CapturedState snapshot = node.state.capture();
+    assertThat(ask("DELETE /kv?all=true", "")).startsWith("200");
+    assertThat(ask("PUT /kv/new", "value")).startsWith("503");
+    snapshot.close();
+    assertThat(usage(Resource.STORE).used()).isZero();
+  }
+
+  @Test
+  void a_full_table_of_idempotency_keys_lets_retries_pass() {
+    node.state.sessionsUse(1 << 20, "known"::equals);
+    assertThat(ask("PUT /kv/a", "v", "new")).startsWith("503").contains("ten minutes");
+    assertThat(ask("PUT /kv/a", "v", "known")).startsWith("204");
+    assertThat(ask("PUT /kv/a", "v")).startsWith("204");
+  }
+
+  @Test
+  void keys_are_deleted_by_prefix_and_in_batches() {
+    ask("POST /kv", lines(10_001, "{\"key\":\"a/%d\",\"value\":\"\"}\n"));
+    ask("POST /kv", lines(3, "{\"key\":\"b%d\",\"value\":\"\"}\n"));
+    assertThat(ask("GET /kv-local?prefix=b", "")).isEqualTo("200 b0\t\nb1\t\nb2\t\n");
+    assertThat(ask("DELETE /kv?prefix=", "")).startsWith("400");
+    assertThat(ask("DELETE /kv", "")).startsWith("400");
+
+    node.refusals.addAll(List.of(Optional.empty(), Optional.of(new Outcome.NoLeader("none"))));
+    assertThat(ask("DELETE /kv?prefix=a/", ""))
+        .startsWith("503")
+        .contains("\"deleted\":10000", "\"done\":\"partly\"");
+    assertThat(ask("DELETE /kv?prefix=a/", "", "once")).isEqualTo("200 {\"deleted\":1}");
+    assertThat(ask("DELETE /kv?prefix=a/", "", "once")).isEqualTo("200 {\"deleted\":1}");
+
+    String deletes = lines(3, "{\"key\":\"b%d\",\"delete\":true}\n");
+    assertThat(ask("POST /kv", deletes + "{\"key\":\"b1\",\"value\":\"v\"}")).startsWith("200");
+    assertThat(node.store.view().entries()).containsOnlyKeys("b1");
+
+    ask("PUT /map/m/b", "stays");
+    ask("PUT /map/m2/a", "stays");
+    ask("PUT /map/m/a", "");
+    ask(
+        "POST /map/m",
+        "{\"put\":["
+            + lines(999, "{\"key\":\"a%d\",\"value\":\"\"},")
+            + "{\"key\":\"aa\",\"value\":\"\"}]}");
+    assertThat(ask("DELETE /map/m?prefix=a", "")).isEqualTo("200 {\"deleted\":1001}");
+    assertThat(ask("DELETE /map/m?all=true", "")).isEqualTo("200 {\"deleted\":1}");
+    assertThat(ask("GET /map/m2/a", "")).isEqualTo("200 stays");
+  }
+
+  @Test
+  void new_deletions_are_not_proposed_while_an_older_member_could_not_apply_them() {
+    node.state.useVersion(2);
+    assertThat(ask("DELETE /kv?prefix=a", "")).startsWith("409").contains("upgrade");
+    assertThat(ask("DELETE /map/m?prefix=a", "")).startsWith("409");
+    assertThat(ask("POST /kv", lines(2, "{\"key\":\"%d\",\"delete\":true}\n"))).startsWith("409");
+    assertThat(node.index).isZero();
+  }
+
+  @Test
+  void a_streamed_value_arrives_as_it_was_written() {
+    String text = "a\u0001\"\u00fc\u4e2d\ud83d\ude42".repeat(5000);
+    ask("PUT /map/m/text", text);
+    ask(
+        "POST /map/m",
+        "{\"put\":[{\"key\":\"bytes\",\"base64\":\"" + "/9j/".repeat(5000) + "4A==\"}]}");
+    assertThat(Json.parse(ask("GET /map/m", "").substring(4)))
+        .isEqualTo(
+            Map.of(
+                "cursor",
+                "1-2",
+                "more",
+                false,
+                "revision",
+                2L,
+                "entries",
+                List.of(
+                    Map.of("key", "bytes", "revision", 2L, "base64", "/9j/".repeat(5000) + "4A=="),
+                    Map.of("key", "text", "revision", 1L, "value", text))));
+  }
+
+  @Test
+  void readers_that_do_not_read_are_first_refused_and_then_dropped() {
+    for (int i = 0; i < 5; i++) {
+      ask("PUT /map/m/" + i, LARGE);
+      ask("PUT /kv/" + i, LARGE.repeat(2));
+    }
+    ask("PUT /kv/small", "value");
+    for (String path : List.of("/map/m", "/watch/m?after=0", "/kv/0", "/kv-local/0", "/kv-local")) {
+      HttpResponse first = answer("GET " + path, "", "");
+      int served = 1;
+      while (served < 20 && answer("GET " + path, "", "").status().isSuccess()) {
+        served++;
+      }
+      assertThat(served).as(path).isLessThan(20);
+      assertThat(ask("GET " + path, "")).startsWith("503").contains("requests and answers");
+      assertThat(usage(Resource.BUFFERS).isFull()).isTrue();
+      assertThat(ask("GET /kv/small", "")).isEqualTo("200 value");
+
+      nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
+      assertThat(answer("GET " + path, "", "").status().isSuccess()).isTrue();
+      assertThatThrownBy(() -> text(first))
+          .hasRootCauseInstanceOf(ConnectionDroppedException.class);
+      nanos.addAndGet(Duration.ofMinutes(2).toNanos());
+      assertThat(usage(Resource.BUFFERS).used()).isZero();
+    }
+  }
+
+  @Test
+  void unfinished_heads_and_chunks_count_against_the_budget() throws IOException {
+    InetSocketAddress address =
+        HttpServer.bind(SYSTEM, api, HttpProtection.none(), "127.0.0.1", 0)
+            .toCompletableFuture()
+            .join()
+            .localAddress();
+    String head = "PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
+    String headers = ("X: " + "x".repeat(8000) + "\r\n").repeat(30);
+    String chunk = "Transfer-Encoding: chunked\r\n\r\n30d40\r\n" + LARGE;
+    Map<String, String> ends = Map.of(headers, "\r\n", chunk, "\r\n0\r\n\r\n");
+    for (String unfinished : List.of(headers, chunk)) {
+      try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+        socket.getOutputStream().write((head + unfinished).getBytes(UTF_8));
+        await(() -> usage(Resource.BUFFERS).used() > 100_000);
+        socket
+            .getOutputStream()
+            .write(Objects.requireNonNull(ends.get(unfinished)).getBytes(UTF_8));
+        assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+            .startsWith(unfinished.equals(chunk) ? "HTTP/1.1 204" : "HTTP/1.1 431");
+      }
+      await(() -> usage(Resource.BUFFERS).used() == 0);
+    }
+    assertThat(node.limits.budget().lease().resize(4 << 20)).isTrue();
+    try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+      assertThatThrownBy(
+              () -> {
+                socket.getOutputStream().write((head + headers).getBytes(UTF_8));
+                throw new IOException("closed: " + socket.getInputStream().read());
+              })
+          .isInstanceOf(IOException.class);
+    }
+    assertThat(usage(Resource.BUFFERS).refusals()).isEqualTo(1);
+  }
+
+  private static void await(BooleanSupplier holds) {
+    while (!holds.getAsBoolean()) {
+      assertThat(Thread.interrupted()).as("the test's time is over").isFalse();
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  private void fill(String path) {
+    int count = 0;
+    while (count < 100 && ask("PUT " + path + count, LARGE).startsWith("204")) {
+      count++;
+    }
+    assertThat(count).isEqualTo(21);
+  }
+
+  private Usage usage(Resource resource) {
+    return node.limits.usage(resource);
+  }
+
+  private static String lines(int count, String format) {
+    return IntStream.range(0, count).mapToObj(format::formatted).collect(Collectors.joining());
+  }
+
+  private String ask(String line, String body) {
+    return ask(line, body, "");
+  }
+
+  private String ask(String line, String body, String idempotencyKey) {
+    HttpResponse answer = answer(line, body, idempotencyKey);
+    return answer.status().intValue() + " " + text(answer);
+  }
+
+  private HttpResponse answer(String line, String body, String idempotencyKey) {
+    String[] words = line.split(" ", 2);
+    HttpRequest request =
+        HttpRequest.create(words[1])
+            .withMethod(HttpMethods.lookup(words[0]).orElseThrow())
+            .withEntity(body.getBytes(UTF_8))
+            .addHeader(RawRequestURI.create(words[1]))
+            .addAttribute(
+                AttributeKeys.remoteAddress,
+                RemoteAddress.create(InetAddress.getLoopbackAddress()));
+    return api.handle(
+            idempotencyKey.isEmpty()
+                ? request
+                : request.addHeader(RawHeader.create("Idempotency-Key", idempotencyKey)))
+        .toCompletableFuture()
+        .join();
+  }
+
+  private static String text(HttpResponse answer) {
+    return answer
+        .entity()
+        .getDataBytes()
+        .runFold(ByteString.emptyByteString(), ByteString::concat, SYSTEM)
+        .toCompletableFuture()
+        .join()
+        .utf8String();
+  }
+}
