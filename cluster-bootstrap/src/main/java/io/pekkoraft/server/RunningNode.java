@@ -28,7 +28,6 @@ import io.pekkoraft.server.kv.NodeState;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -75,7 +74,7 @@ final class RunningNode implements ServedNode {
     this.limits = new NodeLimits(state, HeapShares.ofThisProcess());
     this.member = member;
     this.metrics = metrics;
-    this.page = new StatusPage(system, List.of(configuration.group()));
+    this.page = NodeReports.install(system, configuration, state, limits, metrics);
   }
 
   /**
