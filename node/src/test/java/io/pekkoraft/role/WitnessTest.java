@@ -1,5 +1,6 @@
 package io.pekkoraft.role;
 
+import static io.pekkoraft.role.ReplicationTest.accept;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
@@ -27,12 +28,16 @@ import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.SnapshotWanted;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A member that votes and acknowledges, without commands and without a state. */
 class WitnessTest {
   private static final LogEntry[] LOG = terms(1, 1, 1, 2);
+  private static final NodeId D = NodeId.of("d");
+  private static final NodeId E = NodeId.of("e");
+  private static final int COMMAND = 10_000;
 
   private static RoleUnderTest groupWithWitness(NodeId witness) {
     Configuration full = RoleUnderTest.configuration("a", "b", "c");
@@ -153,6 +158,41 @@ class WitnessTest {
     assertThat(append.slice().lastIndex()).isEqualTo(6);
     leader.from(C, new AppendReply(3, append.sentNanos(), true, 5, 6, 0));
     assertThat(leader.state().commitIndex()).isEqualTo(6);
+  }
+
+  /** Entries that were read in vain would be read again at once, without end. */
+  @Test
+  void the_log_is_read_from_disk_for_a_witness_only_when_it_may_have_more() {
+    Configuration members =
+        RoleUnderTest.configuration("a", "b", "c", "d", "e")
+            .withVoter(new Member(C, 1, "pekko://c", true));
+    RoleUnderTest leader =
+        new RoleUnderTest(RoleUnderTest.settings(16, 4 * LogEntry.heapBytes(COMMAND)), 0, members);
+    RoleUnderTest.recovered(leader, 2, LOG).win().persistAll();
+    List.of(B, D, E, C).forEach(follower -> accept(leader, follower));
+    takeSnapshot(leader, 4);
+    // While d fetches that snapshot, the log above it stays on disk.
+    leader.from(D, new SnapshotWanted(3, 4, leader.state().snapshot(), 0, 0));
+
+    // The witness waits for b, which is slow. The entries that both lack leave the heap.
+    for (int i = 0; i < 3; i++) {
+      leader.deliver(new NodeCommand.Proposals(List.of(new OutcomeTest.Request(COMMAND))));
+      leader.persistAll();
+      accept(leader, D);
+      accept(leader, E);
+    }
+    takeSnapshot(leader, 8);
+    assertThat(leader.state().log().reaches(5)).isFalse();
+    leader.from(C, new HeartbeatReply(3, leader.ports.now, 5, 5));
+    assertThat(leader.ports.logRead).isEmpty();
+
+    accept(leader, B);
+    assertThat(leader.ports.logRead).containsExactly(5L);
+  }
+
+  private static void takeSnapshot(RoleUnderTest leader, long index) {
+    leader.deliver(new NodeCommand.Applied(index));
+    leader.deliver(new NodeCommand.SnapshotTaken(index, "snapshot-" + index, 10, "hash"));
   }
 
   /** The leader's first entry is the fifth. */
