@@ -14,6 +14,7 @@ import io.pekkoraft.cluster.RaftGroupSetup;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.metrics.ProcessMeters;
 import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
@@ -26,6 +27,7 @@ import io.pekkoraft.server.http.ServedNode;
 import io.pekkoraft.server.kv.KeyValueStore;
 import io.pekkoraft.server.kv.NodeState;
 import io.pekkoraft.structures.Structures;
+import io.pekkoraft.transport.CertificateExpiry;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -112,6 +114,7 @@ final class RunningNode implements ServedNode {
                             }
                           }));
       RunningNode node = new RunningNode(configuration, system, state, member, metrics);
+      node.watchHttpCertificate();
       node.serveHttp();
       return node;
     } catch (RuntimeException | Error failed) {
@@ -152,6 +155,18 @@ final class RunningNode implements ServedNode {
     new JvmGcMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
     return registry;
+  }
+
+  private void watchHttpCertificate() {
+    if (!protection().certificates().isEmpty()) {
+      CertificateExpiry expiry =
+          CertificateExpiry.watch(
+              system,
+              "HTTP",
+              "Replace the files of pekko-raft.node.http.tls; no restart is needed.",
+              protection()::certificates);
+      ProcessMeters.certificate(metrics, "http", expiry::secondsLeft);
+    }
   }
 
   private void serveHttp() {
