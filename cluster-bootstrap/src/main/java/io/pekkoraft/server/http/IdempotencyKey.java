@@ -3,10 +3,14 @@ package io.pekkoraft.server.http;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
@@ -50,12 +54,23 @@ record IdempotencyKey(String text) {
     return new IdempotencyKey(text);
   }
 
+  /** A short text that differs between requests that differ. */
+  static String digest(Stream<byte[]> pieces) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      pieces.forEachOrdered(digest::update);
+      return HexFormat.of().formatHex(digest.digest());
+    } catch (NoSuchAlgorithmException everyJavaHasIt) {
+      throw new IllegalStateException(everyJavaHasIt);
+    }
+  }
+
   boolean isGiven() {
     return !text.isEmpty();
   }
 
   /**
-   * @param part of the request that the command is, from 0 on
+   * @param part of the request that the command is; part 0 has the key itself
    */
   CompletionStage<Outcome> propose(RaftGroup group, int part, byte[] command, Duration timeout) {
     return text.isEmpty()

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -32,6 +34,9 @@ final class ManyWrites {
 
   /** Lengths of a key and a value, as {@link Puts} has them. */
   private static final int BYTES_BESIDE = 6;
+
+  /** The part that writes nothing, and ties an idempotency key to all the others. */
+  private static final int DIGEST_PART = -1;
 
   private final List<String> notWritten = new ArrayList<>();
   private final List<String> unknown = new ArrayList<>();
@@ -57,19 +62,49 @@ final class ManyWrites {
       Duration timeout,
       long startNanos,
       Materializer materializer) {
-    return Source.from(commands(writes, maxValueBytes))
-        .mapAsyncUnordered(
-            IN_FLIGHT,
-            together -> {
-              Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
-              CompletionStage<Outcome> outcome =
-                  left.isNegative() || left.isZero()
-                      ? CompletableFuture.completedFuture(new Outcome.TimedOut(timeout))
-                      : once.propose(
-                          group, together.number(), command(together.writes()).toBytes(), left);
-              return outcome.thenApply(how -> new Ended(together.writes(), how));
-            })
-        .runFold(new ManyWrites(), ManyWrites::add, materializer)
+    BiFunction<Integer, KeyValueCommand, CompletionStage<Outcome>> propose =
+        (part, command) -> {
+          Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+          return left.isNegative() || left.isZero()
+              ? CompletableFuture.completedFuture(new Outcome.TimedOut(timeout))
+              : once.propose(group, part, command.toBytes(), left);
+        };
+    Function<Together, CompletionStage<Ended>> write =
+        together ->
+            propose
+                .apply(together.number(), command(together.writes()))
+                .thenApply(how -> new Ended(together.writes(), how));
+    List<Together> commands = commands(writes, maxValueBytes);
+    if (!once.isGiven() || commands.size() < 2) {
+      return new ManyWrites().run(commands, write, materializer);
+    }
+    // Each part has a key of its own, so a reused key has to be noticed before most are written: by
+    // a digest of all parts if it was used for a batch, and by the first part otherwise.
+    String digest =
+        IdempotencyKey.digest(commands.stream().map(part -> command(part.writes()).toBytes()));
+    return propose
+        .apply(DIGEST_PART, new KeyValueCommand.Get(digest))
+        .thenCompose(
+            outcome ->
+                outcome instanceof Outcome.Committed
+                    ? write.apply(commands.get(0))
+                    : CompletableFuture.completedFuture(new Ended(List.of(), outcome)))
+        .thenCompose(
+            first ->
+                first.outcome() instanceof Outcome.Committed
+                    ? new ManyWrites()
+                        .add(first)
+                        .run(commands.subList(1, commands.size()), write, materializer)
+                    : Answers.now(Problem.of(first.outcome())));
+  }
+
+  private CompletionStage<HttpResponse> run(
+      List<Together> commands,
+      Function<Together, CompletionStage<Ended>> write,
+      Materializer materializer) {
+    return Source.from(commands)
+        .mapAsyncUnordered(IN_FLIGHT, write::apply)
+        .runFold(this, ManyWrites::add, materializer)
         .thenApplyAsync(ManyWrites::answer, Runnable::run);
   }
 

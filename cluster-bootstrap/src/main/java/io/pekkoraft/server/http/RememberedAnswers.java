@@ -10,16 +10,14 @@ import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Command.Change;
 import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.Query;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -62,7 +60,7 @@ final class RememberedAnswers {
     }
     String key = PREFIX + call.once().text();
     String digest = digest(call, body);
-    // At the deadline this has the best answer so far.
+    // If only the storing is late, the request itself still has its answer.
     CompletableFuture<HttpResponse> done = new CompletableFuture<>();
     return lookUp(group, key, digest)
         .thenCompose(
@@ -140,14 +138,7 @@ final class RememberedAnswers {
   }
 
   private static String digest(Route.Call call, byte[] body) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      String line =
-          call.request().method().name() + " " + call.path() + "?" + call.target().query();
-      digest.update((line + "\n").getBytes(UTF_8));
-      return HexFormat.of().formatHex(digest.digest(body));
-    } catch (NoSuchAlgorithmException everyJavaHasIt) {
-      throw new IllegalStateException(everyJavaHasIt);
-    }
+    String line = call.request().method().name() + " " + call.path() + "?" + call.target().query();
+    return IdempotencyKey.digest(Stream.of((line + "\n").getBytes(UTF_8), body));
   }
 }

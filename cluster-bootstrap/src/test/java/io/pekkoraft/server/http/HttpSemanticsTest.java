@@ -9,6 +9,7 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -39,6 +40,7 @@ class HttpSemanticsTest {
             .toList();
     node.members = new Configuration(members.subList(0, 3), members.subList(3, 4));
     node.backup = new byte[] {1};
+    node.state.useVersion(node.state.newestVersion());
     curl = new Curl(node, materializer);
   }
 
@@ -54,6 +56,8 @@ class HttpSemanticsTest {
         "-d '{\"key\":\"k\",\"value\":\"v\"}' /kv",
         "-X PUT -d v /map/m/k?if=0",
         "-X DELETE /map/m/k",
+        "-X DELETE /kv?prefix=k",
+        "-X DELETE /map/m?all=true",
         "-d '{\"put\":[{\"key\":\"k\",\"value\":\"v\"}]}' /map/m",
         "-X POST /counters/c?add=1",
         "-X POST /locks/l?owner=ann&ttl=30s",
@@ -210,6 +214,29 @@ class HttpSemanticsTest {
     curl.type("curl -H 'Idempotency-Key: k' -X DELETE /members/d  # used for another request");
     node.elapse(Duration.ofMinutes(10));
     curl.type(skip + "  # another chain hash");
+  }
+
+  /** Each value takes a command of its own. */
+  private static String batch(String... keys) {
+    return Stream.of(keys)
+        .map(key -> "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(key, "v".repeat(900)))
+        .collect(Collectors.joining("\n", "curl -H 'Idempotency-Key: k' -d '", "' /kv"));
+  }
+
+  @Test
+  void a_batch_with_the_key_of_another_request_writes_nothing() {
+    curl.type("curl -H 'Idempotency-Key: k' -X PUT -d v /kv/first");
+    curl.type(batch("a", "b") + "  # 409 ");
+    assertThat(node.store.view().entries()).containsOnlyKeys("first");
+  }
+
+  @Test
+  void a_batch_that_begins_like_the_first_one_is_still_another_request() {
+    String first = curl.type(batch("a", "b"));
+    curl.type(batch("a", "b", "c") + "  # 409 ");
+    curl.type(batch("a", "c") + "  # 409 ");
+    assertThat(node.store.view().entries()).containsOnlyKeys("a", "b");
+    assertThat(curl.type(batch("a", "b"))).isEqualTo(first);
   }
 
   @Test
