@@ -1,5 +1,6 @@
 package io.pekkoraft.server.http;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.StreamTcpException;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -142,7 +144,10 @@ final class Bodies {
     if (cause instanceof TimeoutException) {
       return Problem.bodyTimedOut();
     }
-    if (cause instanceof EntityStreamException) {
+    if (cause instanceof EntityStreamException
+        || cause instanceof ConnectionDroppedException
+        || cause instanceof StreamTcpException
+        || cause instanceof IOException) {
       return Problem.malformed("the request ended before its body did"); // its client has gone
     }
     throw new CompletionException(cause);

@@ -62,7 +62,6 @@ public final class HttpServer {
                 .withModeledHeaderParsing(false)
                 .withIncludeSslSessionAttribute(true))
         .withRawRequestUriHeader(true)
-        .withRemoteAddressAttribute(true)
         .withTransparentHeadRequests(true)
         .withParsingErrorHandler(ParsingProblems.class.getName());
   }

@@ -1,6 +1,5 @@
 package io.pekkoraft.server.http;
 
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +12,10 @@ import javax.net.ssl.SSLEngine;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.http.scaladsl.Http;
 import org.apache.pekko.stream.KillSwitches;
@@ -45,6 +46,7 @@ final class Listener {
   private final @Nullable Supplier<SSLEngine> engines;
   private final Connections connections;
   private final NodeLimits limits;
+  private final BidiFlow<SslTlsInbound, HttpRequest, HttpResponse, SslTlsOutbound, NotUsed> layer;
 
   /** The open sockets, each with the end of its output. */
   private final Map<Object, CompletableFuture<Void>> sockets = new ConcurrentHashMap<>();
@@ -66,6 +68,7 @@ final class Listener {
     this.engines = engines;
     this.connections = connections;
     this.limits = limits;
+    this.layer = httpLayer().reversed(); // once, because it fills the parser's tables
   }
 
   CompletionStage<Tcp.ServerBinding> bind(String host, int port) {
@@ -111,16 +114,21 @@ final class Listener {
       return;
     }
     SharedKillSwitch drop = KillSwitches.shared("drop");
-    UnparsedInput unparsed =
-        new UnparsedInput(
-            limits, () -> drop.abort(new ConnectionDroppedException("no room for the request")));
+    Runnable close = () -> drop.abort(new ConnectionDroppedException("no room for this client"));
+    UnparsedInput unparsed = new UnparsedInput(limits, close);
+    RemoteAddress sender = RemoteAddress.create(socket.remoteAddress());
     Flow<HttpRequest, HttpResponse, ?> answers =
         Flow.of(HttpRequest.class)
-            .map(unparsed::parsed)
+            .map(
+                request ->
+                    unparsed
+                        .parsed(request)
+                        .addAttribute(AttributeKeys.remoteAddress, sender)
+                        .addAttribute(RequestMemory.DROP_CONNECTION, close))
             .via(noMoreRequests.flow())
             .via(connections.each());
     Flow<SslTlsInbound, SslTlsOutbound, ?> http =
-        Flow.fromGraph(unparsed).via(httpLayer(socket.remoteAddress()).reversed().join(answers));
+        Flow.fromGraph(unparsed).via(layer.join(answers));
     CompletableFuture<Void> input = new CompletableFuture<>();
     CompletableFuture<Void> output = new CompletableFuture<>();
     Object ticket = new Object();
@@ -154,13 +162,12 @@ final class Listener {
 
   /** The Java API cannot say that a connection is secure. Its models are those of the Scala API. */
   @SuppressWarnings("unchecked")
-  private BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> httpLayer(
-      InetSocketAddress remote) {
+  private BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> httpLayer() {
     BidiFlow<?, ?, ?, ?, NotUsed> layer =
         Http.apply(system)
             .serverLayer(
                 (org.apache.pekko.http.scaladsl.settings.ServerSettings) settings,
-                scala.Option.apply(remote),
+                scala.Option.empty(),
                 system.log(),
                 engines != null)
             .asJava();

@@ -20,8 +20,6 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * the answer. It travels as an attribute of the request.
  */
 final class RequestMemory {
+  /** Closes the connection that a request came by. */
+  static final AttributeKey<Runnable> DROP_CONNECTION =
+      AttributeKey.create("pekko-raft-drop-connection", Runnable.class);
+
   private static final AttributeKey<RequestMemory> KEY =
       AttributeKey.create("pekko-raft-memory", RequestMemory.class);
 
@@ -44,9 +46,11 @@ final class RequestMemory {
 
   private final NodeLimits limits;
   private final MemoryBudget.Lease lease;
+  private final Runnable dropConnection;
   private volatile @Nullable HttpResponse refusal;
 
-  private RequestMemory(NodeLimits limits) {
+  private RequestMemory(NodeLimits limits, Runnable dropConnection) {
+    this.dropConnection = dropConnection;
     this.limits = limits;
     this.lease = limits.budget().lease();
   }
@@ -60,7 +64,7 @@ final class RequestMemory {
       NodeLimits limits,
       HttpRequest request,
       Function<HttpRequest, CompletionStage<HttpResponse>> route) {
-    RequestMemory memory = new RequestMemory(limits);
+    RequestMemory memory = new RequestMemory(limits, request.getAttribute(DROP_CONNECTION).orElse(() -> {}));
     boolean isRead = request.method().equals(HttpMethods.GET);
     return route
         .apply(request.addAttribute(KEY, memory))
@@ -179,11 +183,8 @@ final class RequestMemory {
   }
 
   private Source<ByteString, ?> watched(Source<ByteString, ?> pieces) {
-    SharedKillSwitch abort = KillSwitches.shared("slow-reader");
-    lease.dropWhenSlow(
-        () -> abort.abort(new ConnectionDroppedException("the client reads too slowly")));
+    lease.dropWhenSlow(dropConnection);
     return pieces
-        .via(abort.flow())
         .map(
             piece -> {
               lease.sent(piece.size());

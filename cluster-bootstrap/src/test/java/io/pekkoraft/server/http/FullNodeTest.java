@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -45,6 +46,7 @@ class FullNodeTest {
 
   private final OneNode node = new OneNode();
   private final AtomicLong nanos = new AtomicLong();
+  private final AtomicInteger dropped = new AtomicInteger();
   private final HttpApi api;
 
   FullNodeTest() {
@@ -202,8 +204,7 @@ class FullNodeTest {
     }
     ask("PUT /kv/small", "value");
     for (String path : List.of("/map/m", "/watch/m?after=0", "/kv/0", "/kv-local/0", "/kv-local")) {
-      HttpResponse first = answer("GET " + path, "", "");
-      int served = 1;
+      int served = 0;
       while (served < 20 && answer("GET " + path, "", "").status().isSuccess()) {
         served++;
       }
@@ -212,12 +213,13 @@ class FullNodeTest {
       assertThat(usage(Resource.BUFFERS).isFull()).isTrue();
       assertThat(ask("GET /kv/small", "")).isEqualTo("200 value");
 
+      assertThat(dropped.get()).isZero();
       nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
       assertThat(answer("GET " + path, "", "").status().isSuccess()).isTrue();
-      assertThatThrownBy(() -> text(first))
-          .hasRootCauseInstanceOf(ConnectionDroppedException.class);
+      assertThat(dropped.get()).isPositive();
       nanos.addAndGet(Duration.ofMinutes(2).toNanos());
       assertThat(usage(Resource.BUFFERS).used()).isZero();
+      dropped.set(0);
     }
   }
 
@@ -295,6 +297,7 @@ class FullNodeTest {
             .withMethod(HttpMethods.lookup(words[0]).orElseThrow())
             .withEntity(body.getBytes(UTF_8))
             .addHeader(RawRequestURI.create(words[1]))
+            .addAttribute(RequestMemory.DROP_CONNECTION, dropped::incrementAndGet)
             .addAttribute(
                 AttributeKeys.remoteAddress,
                 RemoteAddress.create(InetAddress.getLoopbackAddress()));
