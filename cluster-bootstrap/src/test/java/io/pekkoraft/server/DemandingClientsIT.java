@@ -1,0 +1,144 @@
+package io.pekkoraft.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.bootstrap.Main;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three node processes serve a {@link Crowd} for {@code -Draft.clients.seconds} (30). No node may
+ * end, and afterwards each must have every confirmed key. A failure keeps the nodes' logs. On
+ * a small machine {@code -Draft.clients.nodes=1} puts more load on one node.
+ */
+@Tag("extended")
+@Timeout(value = 2, unit = TimeUnit.HOURS)
+class DemandingClientsIT {
+  private static final Duration TIME = Duration.ofSeconds(Long.getLong("raft.clients.seconds", 30));
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final List<String> IDS =
+      List.of("a", "b", "c").subList(0, Integer.getInteger("raft.clients.nodes", 3));
+
+  private final List<Process> nodes = new ArrayList<>();
+
+  @Test
+  void with_128_mib_of_heap(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+      throws Exception {
+    serveCrowd("-Xmx128m", directory);
+  }
+
+  @Test
+  void with_512_mib_of_heap(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+      throws Exception {
+    serveCrowd("-Xmx512m", directory);
+  }
+
+  private void serveCrowd(String heap, Path directory) throws Exception {
+    List<Integer> ports = freePorts(2 * IDS.size());
+    List<Integer> httpPorts = ports.subList(IDS.size(), ports.size());
+    String members =
+        IntStream.range(0, IDS.size())
+            .mapToObj(i -> IDS.get(i) + "@127.0.0.1:" + ports.get(i) + "/" + httpPorts.get(i))
+            .collect(Collectors.joining(","));
+    try {
+      for (String id : IDS) {
+        nodes.add(start(id, members, heap, directory));
+      }
+      httpPorts.forEach(port -> await(port, "PUT /kv/first", 204, directory));
+      Crowd crowd = new Crowd(httpPorts);
+      crowd.run(
+          TIME,
+          CompletableFuture.anyOf(
+              nodes.stream().map(Process::onExit).toArray(CompletableFuture[]::new)));
+      System.out.println(heap + ": answers " + crowd.statuses + ", keys " + crowd.confirmed.size());
+
+      for (int port : httpPorts) {
+        crowd.confirmed.forEach(
+            (path, size) -> {
+              String value = await(port, "GET " + path, 200, directory);
+              assertThat(value.equals(Crowd.value(path, size))).as(path).isTrue();
+            });
+      }
+      await(httpPorts.get(0), "DELETE /kv?all=true", 200, directory);
+      await(httpPorts.get(0), "DELETE /map/m?all=true", 200, directory);
+      httpPorts.forEach(port -> await(port, "PUT /kv/last", 204, directory));
+      assertThat(crowd.confirmed).isNotEmpty();
+      assertThat(crowd.statuses).containsKeys(400, 413, 503).doesNotContainKey(500);
+    } finally {
+      for (Process node : nodes) {
+        node.destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  /** Repeats a request while the node is busy, and returns the body of the expected answer. */
+  private String await(int port, String line, int status, Path directory) {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (true) {
+      assertThat(nodes).as("the nodes, whose logs are in %s", directory).allMatch(Process::isAlive);
+      Crowd.Reply reply = Crowd.ask(port, line, "", "");
+      if (reply.status() == status) {
+        return reply.body();
+      }
+      boolean isBusy = reply.status() == 0 || reply.status() == 503 || reply.status() == 504;
+      assertThat(isBusy && System.nanoTime() < deadline).as("%s: %s", line, reply).isTrue();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+    }
+  }
+
+  private static Process start(String id, String members, String heap, Path directory)
+      throws IOException {
+    ProcessBuilder node =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            heap,
+            "-XX:+UseG1GC",
+            "-XX:+ExitOnOutOfMemoryError",
+            "-XX:TieredStopAtLevel=1",
+            "-Xlog:gc:" + directory.resolve(id + "-gc.log"),
+            "-cp",
+            System.getProperty("java.class.path"),
+            Main.class.getName());
+    node.environment()
+        .putAll(
+            Map.of(
+                "PEKKO_RAFT_NODE_ID", id,
+                "PEKKO_RAFT_MEMBERS", members,
+                "PEKKO_RAFT_DATA_DIR", directory.resolve(id).toString(),
+                "PEKKO_RAFT_HTTP_CHANGE_MEMBERS", "true",
+                "PEKKO_RAFT_STOP_WHEN_STDIN_ENDS", "true"));
+    return node.redirectErrorStream(true)
+        .redirectOutput(directory.resolve(id + ".log").toFile())
+        .start();
+  }
+
+  private static List<Integer> freePorts(int count) throws IOException {
+    List<ServerSocket> sockets = new ArrayList<>();
+    try {
+      while (sockets.size() < count) {
+        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+      }
+      return sockets.stream().map(ServerSocket::getLocalPort).toList();
+    } finally {
+      for (ServerSocket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+}
