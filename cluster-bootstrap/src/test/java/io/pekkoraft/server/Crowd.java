@@ -31,7 +31,9 @@ final class Crowd {
   private static final int HELD_SOCKETS = 100;
   private static final int MAX_EXTRA_SECONDS = 120;
 
-  /** The paths whose writes were confirmed and that nobody has tried to delete, with their sizes. */
+  /**
+   * The paths whose writes were confirmed and that nobody has tried to delete, with their sizes.
+   */
   final Map<String, Integer> confirmed = new ConcurrentSkipListMap<>();
 
   /** How often each status was seen; 0 stands for no answer. */
@@ -54,8 +56,12 @@ final class Crowd {
     this.ports = ports;
   }
 
-  /** Runs all clients for the time, or longer until {@link #hasMetLimits}. The stage ends them early. */
-  void run(Duration time, CompletableFuture<?> stop) throws InterruptedException, ExecutionException {
+  /**
+   * Runs all clients for the time, or longer until {@link #hasMetLimits}. The stage ends them
+   * early.
+   */
+  void run(Duration time, CompletableFuture<?> stop)
+      throws InterruptedException, ExecutionException {
     List<Step> steps =
         List.of(
             client -> client.write("/kv/"),
@@ -104,9 +110,17 @@ final class Crowd {
   static Reply ask(int port, String line, String headers, String body) {
     try (Socket socket = connect(port, 1 << 20)) {
       byte[] bytes = body.getBytes(UTF_8);
-      send(socket, line + " HTTP/1.0\r\nHost: localhost\r\n" + headers + "Content-Length: " + bytes.length + "\r\n\r\n");
+      send(
+          socket,
+          line
+              + " HTTP/1.0\r\nHost: localhost\r\n"
+              + headers
+              + "Content-Length: "
+              + bytes.length
+              + "\r\n\r\n");
       socket.getOutputStream().write(bytes);
-      String[] answer = new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
+      String[] answer =
+          new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
       return answer.length < 2
           ? new Reply(0, "")
           : new Reply(Integer.parseInt(answer[0], 9, 12, 10), answer[1]);
@@ -171,7 +185,10 @@ final class Crowd {
 
     /** Keeps the log, the snapshots and the history of the watches busy. */
     void overwrite() {
-      ask("PUT " + any(List.of("/kv/", "/map/m/")) + "big/" + random.nextInt(4), "", "\1".repeat(1_000_000));
+      ask(
+          "PUT " + any(List.of("/kv/", "/map/m/")) + "big/" + random.nextInt(4),
+          "",
+          "\1".repeat(1_000_000));
     }
 
     void writeMany() {
@@ -187,7 +204,10 @@ final class Crowd {
 
     void writeSmallThings() {
       String name = "n".repeat(1000) + round;
-      ask("POST /locks/" + name + "?ttl=1m&owner=" + name, "Idempotency-Key: " + round + "\r\n", "");
+      ask(
+          "POST /locks/" + name + "?ttl=1m&owner=" + name,
+          "Idempotency-Key: " + round + "\r\n",
+          "");
     }
 
     void sendNonsense() {
@@ -205,7 +225,16 @@ final class Crowd {
 
     void readSlowly() throws IOException {
       String path =
-          any(List.of("/map/m", "/watch/m", "/watch/m?after=0", "/kv-local", "/kv/big/0", "/map/m/big/0", "/kv-local/big/1", "/backup"));
+          any(
+              List.of(
+                  "/map/m",
+                  "/watch/m",
+                  "/watch/m?after=0",
+                  "/kv-local",
+                  "/kv/big/0",
+                  "/map/m/big/0",
+                  "/kv-local/big/1",
+                  "/backup"));
       // Several requests in a row, so that the answers overflow the buffers of the system.
       send(hold(), ("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n").repeat(8));
       closeAllBut(HELD_SOCKETS / 2);
@@ -265,7 +294,8 @@ final class Crowd {
     private Socket hold() throws IOException {
       Socket socket = connect(port(), 4096);
       held.add(socket);
-      // Waits until it is accepted, so that these clients do not crowd out all others in the backlog.
+      // Waits until it is accepted, so that these clients do not crowd out all others in the
+      // backlog.
       send(socket, "GET /alive HTTP/1.1\r\nHost: localhost\r\n\r\n");
       if (socket.getInputStream().read() < 0) {
         throw new IOException("closed at once");

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three node processes serve a {@link Crowd} for {@code -Draft.clients.seconds} (30). No node may
- * end, and afterwards each must have every confirmed key. A failure keeps the nodes' logs. On
- * a small machine {@code -Draft.clients.nodes=1} puts more load on one node.
+ * end, and afterwards each must have every confirmed key. A failure keeps the nodes' logs. On a
+ * small machine {@code -Draft.clients.nodes=1} puts more load on one node.
  */
 @Tag("extended")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
@@ -118,11 +118,16 @@ class DemandingClientsIT {
     node.environment()
         .putAll(
             Map.of(
-                "PEKKO_RAFT_NODE_ID", id,
-                "PEKKO_RAFT_MEMBERS", members,
-                "PEKKO_RAFT_DATA_DIR", directory.resolve(id).toString(),
-                "PEKKO_RAFT_HTTP_CHANGE_MEMBERS", "true",
-                "PEKKO_RAFT_STOP_WHEN_STDIN_ENDS", "true"));
+                "PEKKO_RAFT_NODE_ID",
+                id,
+                "PEKKO_RAFT_MEMBERS",
+                members,
+                "PEKKO_RAFT_DATA_DIR",
+                directory.resolve(id).toString(),
+                "PEKKO_RAFT_HTTP_CHANGE_MEMBERS",
+                "true",
+                "PEKKO_RAFT_STOP_WHEN_STDIN_ENDS",
+                "true"));
     return node.redirectErrorStream(true)
         .redirectOutput(directory.resolve(id + ".log").toFile())
         .start();

@@ -127,8 +127,7 @@ final class Listener {
                         .addAttribute(RequestMemory.DROP_CONNECTION, close))
             .via(noMoreRequests.flow())
             .via(connections.each());
-    Flow<SslTlsInbound, SslTlsOutbound, ?> http =
-        Flow.fromGraph(unparsed).via(layer.join(answers));
+    Flow<SslTlsInbound, SslTlsOutbound, ?> http = Flow.fromGraph(unparsed).via(layer.join(answers));
     CompletableFuture<Void> input = new CompletableFuture<>();
     CompletableFuture<Void> output = new CompletableFuture<>();
     Object ticket = new Object();

@@ -64,7 +64,8 @@ final class RequestMemory {
       NodeLimits limits,
       HttpRequest request,
       Function<HttpRequest, CompletionStage<HttpResponse>> route) {
-    RequestMemory memory = new RequestMemory(limits, request.getAttribute(DROP_CONNECTION).orElse(() -> {}));
+    RequestMemory memory =
+        new RequestMemory(limits, request.getAttribute(DROP_CONNECTION).orElse(() -> {}));
     boolean isRead = request.method().equals(HttpMethods.GET);
     return route
         .apply(request.addAttribute(KEY, memory))
