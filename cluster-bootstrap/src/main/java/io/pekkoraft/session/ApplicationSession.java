@@ -1,7 +1,6 @@
 package io.pekkoraft.session;
 
 import io.pekkoraft.callback.Completions;
-import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.coordination.SessionId;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,12 +37,16 @@ public final class ApplicationSession implements Session {
     return session instanceof ApplicationSession wrapped ? wrapped.direct : session;
   }
 
-  /** Runs a callback after all earlier ones. */
+  /** Runs a callback after all earlier ones, even if one of them ran out of memory. */
   private synchronized void call(Runnable callback) {
     lastCall =
-        lastCall.thenRunAsync(
-            () -> UserCode.run(callback, e -> LOG.error("a callback of the session threw", e)),
-            completions.executor());
+        lastCall
+            .thenRunAsync(callback, completions.executor())
+            .exceptionally(
+                thrown -> {
+                  LOG.error("a callback of the session threw", thrown);
+                  return null;
+                });
   }
 
   @Override

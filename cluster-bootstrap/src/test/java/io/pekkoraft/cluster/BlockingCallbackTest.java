@@ -166,6 +166,20 @@ final class BlockingCallbackTest {
     assertThat(await(lease.acquire())).isTrue();
   }
 
+  @Test
+  void a_callback_of_the_session_that_runs_out_of_memory_drops_no_later_one() throws Exception {
+    Session session = PekkoRaft.get(start("")).session();
+    session.watch(
+        "one",
+        location -> {
+          throw new OutOfMemoryError("as for an array that is too large");
+        });
+    CompletableFuture<Boolean> called = new CompletableFuture<>();
+    session.watch("another", location -> called.complete(true));
+
+    assertThat(await(called)).isTrue();
+  }
+
   private static void request(Map<String, CompletionStage<?>> to, String name, RaftClient client) {
     RaftSession session = client.session(TIMEOUT);
     to.put(name + " propose", client.propose(COMMAND, TIMEOUT));
