@@ -67,6 +67,10 @@ final class LocalMember extends MemberRequests {
       " If another process runs under this name, stop this one. Otherwise put back what is missing,"
           + " or remove this member and let it join with an empty data directory.";
 
+  private static final String RECOVER_OR_RESTORE =
+      " No other member votes, so keep this data directory. Put back what is missing, or stop this"
+          + " process and run bin/raft recover; if too little is left for that, restore a backup.";
+
   /** In one life of the process, without voting in between. */
   private static final int MOST_RETURNS = 3;
 
@@ -377,7 +381,8 @@ final class LocalMember extends MemberRequests {
     public void lost(Identity member, String reason) {
       // The member's log may report the same damage, before or after this.
       if (!takesNoPart && member.equals(identity()) && beginsAnew.compareAndSet(false, true)) {
-        end(reason, Runnable::run, () -> comeBackOrGiveUp(reason, REMOVE_AND_JOIN));
+        String whatHelps = isAlone ? RECOVER_OR_RESTORE : REMOVE_AND_JOIN;
+        end(reason, Runnable::run, () -> comeBackOrGiveUp(reason, whatHelps));
       }
     }
 

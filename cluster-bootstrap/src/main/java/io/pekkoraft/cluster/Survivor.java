@@ -244,11 +244,17 @@ final class Survivor implements AutoCloseable {
               stored.whole()
                   && !former
                   && !stored.log().needsReadmission()
+                  && !hasLostFormation(stored)
                   && ownerIs != UNKNOWN
                   && (owner.witness() || defect.isEmpty()),
               defect));
     }
     return parts;
+  }
+
+  /** Such a member refuses to start, though its log is intact. */
+  private static boolean hasLostFormation(StoredLog stored) {
+    return stored.hasLostFirstOf(FormationActor.persistenceIdsBeside(stored.persistenceId()));
   }
 
   private static List<LogEntry> entries(RecoveredLog log) {

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The log of one member, as the data directory of a stopped process holds it.
@@ -15,8 +16,25 @@ import java.util.List;
  * @param persistenceId whose it is
  * @param log as a start would find it; of a damaged one whatever can be read, with gaps
  * @param whole false if it is damaged
+ * @param neighbours the persistence ids of the shared log that holds it; empty if it is damaged
+ * @param lostNeighbours those that may have lost events; the empty id stands for all unknown ones
  */
-public record StoredLog(String persistenceId, RecoveredLog log, boolean whole) {
+public record StoredLog(
+    String persistenceId,
+    RecoveredLog log,
+    boolean whole,
+    Set<String> neighbours,
+    Set<String> lostNeighbours) {
+
+  /** Whether the first of these ids that the shared log knows may have lost events. */
+  public boolean hasLostFirstOf(List<String> ids) {
+    String known =
+        ids.stream()
+            .filter(id -> neighbours.contains(id) || lostNeighbours.contains(id))
+            .findFirst()
+            .orElse("");
+    return lostNeighbours.contains(known);
+  }
 
   /** Says whose a log is that has lost both its first event and its descriptor. */
   public interface Founder {

@@ -34,6 +34,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,7 +159,7 @@ final class StoredMembers {
   /** Reads what a log holds of members. What is wrong with the log itself is not said here. */
   private void read(LogInspection log) throws IOException {
     List<PersistenceId> ids;
-    Collection<String> lost;
+    Set<String> lost;
     try {
       LogInspection.Contents contents = log.verify();
       ids = contents.ids();
@@ -172,6 +173,7 @@ final class StoredMembers {
       lost = salvage.lost();
     }
     knowsGroups = !lost.contains("");
+    Set<String> all = ids.stream().map(PersistenceId::id).collect(Collectors.toSet());
     for (PersistenceId id : ids) {
       Descriptor descriptor = descriptors.get(id.id());
       if (JournalSettings.isPersistenceId(id.id())) {
@@ -179,7 +181,7 @@ final class StoredMembers {
         if (lost.contains(id.id())) {
           tellPieces(log, id, descriptor);
         } else {
-          read(log, id, descriptor);
+          read(log, id, descriptor, all, lost);
         }
       }
     }
@@ -205,7 +207,12 @@ final class StoredMembers {
     return found == null && event instanceof LogBatch batch ? batch.unloaded() : event;
   }
 
-  private void read(LogInspection log, PersistenceId id, @Nullable Descriptor descriptor)
+  private void read(
+      LogInspection log,
+      PersistenceId id,
+      @Nullable Descriptor descriptor,
+      Set<String> all,
+      Set<String> lost)
       throws IOException {
     RecoveryCheck check = RecoveryCheck.ofAnyOwner(id.id());
     try {
@@ -219,7 +226,7 @@ final class StoredMembers {
         return;
       }
       if (found != null) {
-        found.add(new StoredLog(id.id(), recovered, opens));
+        found.add(new StoredLog(id.id(), recovered, opens, all, lost));
       }
       if (recovered.needsReadmission()) {
         throw Readmission.ofLostLog();
@@ -279,7 +286,8 @@ final class StoredMembers {
 
   private static StoredLog pieces(
       String id, Founded owner, @Nullable SnapshotDescriptor snapshot, List<LogBatch> batches) {
-    return new StoredLog(id, new RecoveredLog(owner, snapshot, batches, false), false);
+    return new StoredLog(
+        id, new RecoveredLog(owner, snapshot, batches, false), false, Set.of(), Set.of());
   }
 
   private static JournalEvent decoded(LogInspection.Entry event) {
