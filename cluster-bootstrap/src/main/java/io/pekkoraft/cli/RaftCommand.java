@@ -1,11 +1,93 @@
 package io.pekkoraft.cli;
 
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Launcher;
+import io.pekkoraft.cli.group.BackupCommand;
+import io.pekkoraft.cli.group.HealthCommand;
+import io.pekkoraft.cli.group.IncidentCommand;
+import io.pekkoraft.cli.group.MemberChanges;
+import io.pekkoraft.cli.group.MembersCommand;
+import io.pekkoraft.cli.group.SnapshotCommand;
+import io.pekkoraft.cli.group.StatusCommand;
+import io.pekkoraft.cli.group.WhyCommand;
+import io.pekkoraft.cli.load.LoadCommand;
+import io.pekkoraft.cli.offline.LogCommand;
+import io.pekkoraft.cli.offline.RecoverCommand;
+import io.pekkoraft.cli.offline.RestoreCommand;
+import io.pekkoraft.cli.store.DeleteCommand;
+import io.pekkoraft.cli.store.GetCommand;
+import io.pekkoraft.cli.store.ListCommand;
+import io.pekkoraft.cli.store.LockCommand;
+import io.pekkoraft.cli.store.PutCommand;
+import io.pekkoraft.cli.store.WatchCommand;
+import io.pekkoraft.server.Server;
+import io.pekkoraft.server.ServerCommand;
+import java.util.Arrays;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.HelpCommand;
 
 /** The command {@code raft}. */
-@Command(name = "raft", mixinStandardHelpOptions = true)
+@Command(
+    name = "raft",
+    versionProvider = ServerCommand.Version.class,
+    mixinStandardHelpOptions = true,
+    customSynopsis = "raft COMMAND [OPTIONS]",
+    description = {
+      "Run, use and administer a group of pekko-raft. See raft COMMAND --help.",
+      "",
+      "Commands ask the nodes that --node names, the application that --member names, or else the"
+          + " cluster that run-cluster has started. Exit codes: 0 done, 1 not done, 2 wrong use.",
+      "",
+      "  PEKKO_RAFT_TOOL_NODES         the default for --node",
+      "  PEKKO_RAFT_HTTP_TOKEN_FILE    a file with the token",
+      "  PEKKO_RAFT_TOOL_AUTHORITIES   for HTTPS: a PEM file with the authorities to trust",
+      "  PEKKO_RAFT_TOOL_CERTIFICATE   for HTTPS: a PEM file with a client certificate",
+      "  PEKKO_RAFT_TOOL_KEY           a PEM file with its key"
+    },
+    commandListHeading = "%nCommands:%n",
+    footer = {
+      "  raft health --node 10.0.0.1:8080,10.0.0.2:8080",
+      "  raft put greeting hello",
+      "  raft lock nightly-report -- ./report.sh"
+    },
+    subcommands = {
+      GetCommand.class,
+      PutCommand.class,
+      DeleteCommand.class,
+      ListCommand.class,
+      WatchCommand.class,
+      LockCommand.class,
+      LoadCommand.class,
+      HealthCommand.class,
+      StatusCommand.class,
+      MembersCommand.class,
+      WhyCommand.class,
+      IncidentCommand.class,
+      MemberChanges.Add.class,
+      MemberChanges.Remove.class,
+      MemberChanges.Replace.class,
+      MemberChanges.Transfer.class,
+      SnapshotCommand.class,
+      BackupCommand.class,
+      RestoreCommand.class,
+      RecoverCommand.class,
+      LogCommand.class,
+      ServerCommand.class,
+      HelpCommand.class
+    })
 public final class RaftCommand {
+
   public static void main(String[] arguments) {
-    RaftTool.main(arguments);
+    if (arguments.length > 0 && arguments[0].equals("server")) {
+      // The node has its own logging and exit codes.
+      Server.main(Arrays.copyOfRange(arguments, 1, arguments.length));
+    } else {
+      Launcher.exit(new RaftCommand(), arguments);
+    }
+  }
+
+  /** Runs any command but {@code server}, and returns the exit code. */
+  public static int run(Console console, String... arguments) {
+    return Launcher.run(new RaftCommand(), console, arguments);
   }
 }

@@ -44,13 +44,15 @@ final class Environment {
           Map.entry("PEKKO_RAFT_HTTP_KEY", "http.tls.key"),
           Map.entry("PEKKO_RAFT_HTTP_CLIENT_AUTHORITIES", "http.tls.client-authorities"));
 
-  /** Read elsewhere, the last three by the tools, which may have the environment of a node. */
+  /** Read elsewhere, most of them by the tools, which may have the environment of a node. */
   private static final Set<String> OTHERS =
       Set.of(
           FILE,
           MEMBERS,
           "PEKKO_RAFT_LOG_LEVEL",
           "PEKKO_RAFT_PEKKO_LOG_LEVEL",
+          "PEKKO_RAFT_LOCK_TOKEN",
+          "PEKKO_RAFT_TOOL_NODES",
           "PEKKO_RAFT_TOOL_AUTHORITIES",
           "PEKKO_RAFT_TOOL_CERTIFICATE",
           "PEKKO_RAFT_TOOL_KEY");

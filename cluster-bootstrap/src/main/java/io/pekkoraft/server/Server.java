@@ -22,30 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class Server {
   private static final String LOGGING = "logback.configurationFile";
   private static final int UNEXPECTED = 1;
-  private static final String USAGE =
-      """
-      Runs one node of a Raft group, with keys and values over HTTP.
-
-        --config FILE   configuration, in HOCON; see pekko-raft.node in reference.conf
-        --version       the version of pekko-raft
-        --help          this text
-
-      Variables, each over its key of the file: PEKKO_RAFT_CONFIG (the file), PEKKO_RAFT_NODE_ID,
-      PEKKO_RAFT_DATA_DIR, PEKKO_RAFT_CLUSTER, PEKKO_RAFT_GROUP, PEKKO_RAFT_MEMBERS
-      (a@host:2551/8081,b@host:2552/8082,...; a witness ends in /witness), PEKKO_RAFT_BIND_HOST,
-      PEKKO_RAFT_HTTP_HOST, PEKKO_RAFT_HTTP_PORT; PEKKO_RAFT_JOIN=true: join a group that exists;
-      PEKKO_RAFT_LEARNER=true: as one that does not vote;
-      PEKKO_RAFT_WITNESS=true: as one that votes, and keeps no data;
-      PEKKO_RAFT_READMISSION=by-operator: a member that lost its disk does not come back by itself;
-      PEKKO_RAFT_HTTP_CHANGE_MEMBERS=true: let this machine change the members;
-      PEKKO_RAFT_HTTP_TOKEN_FILE, PEKKO_RAFT_HTTP_CERTIFICATE, PEKKO_RAFT_HTTP_KEY and
-      PEKKO_RAFT_HTTP_CLIENT_AUTHORITIES: the files that protect HTTP;
-      PEKKO_RAFT_HTTP_PROTECT_READS=true: reads need the token or a certificate too.
-      PEKKO_RAFT_LOG_LEVEL: INFO, or DEBUG for single messages.
-
-      Exit codes: 0 stopped when told to, 2 configuration, 3 this node must not take part as it is,
-      4 its storage failed while it ran.
-      """;
 
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
 
@@ -55,14 +31,6 @@ public final class Server {
     if (System.getProperty(LOGGING) == null) {
       System.setProperty(LOGGING, "pekko-raft-node-logback.xml");
     }
-    if (arguments.length == 1 && arguments[0].equals("--help")) {
-      print(System.out, USAGE);
-      return;
-    }
-    if (arguments.length == 1 && arguments[0].equals("--version")) {
-      print(System.out, "pekko-raft " + ProductVersion.get() + "\n");
-      return;
-    }
     System.exit(new Server().run(arguments));
   }
 
@@ -70,9 +38,13 @@ public final class Server {
   private int run(String[] arguments) {
     try {
       RequiredLibraries.check();
+      ServerCommand options = ServerCommand.parse(arguments);
+      if (options == null) {
+        return 0;
+      }
       logVersion();
       ServerConfiguration configuration =
-          ConfigurationLoader.load(file(arguments, System.getenv()), System.getenv());
+          ConfigurationLoader.load(file(options, System.getenv()), System.getenv());
       RunningNode node = RunningNode.start(configuration, this::complain);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
       if (configuration.stopWhenStdinEnds()) {
@@ -99,18 +71,12 @@ public final class Server {
             Runtime.getRuntime().maxMemory() >> 20);
   }
 
-  private static @Nullable Path file(String[] arguments, Map<String, String> environment) {
-    if (arguments.length == 0) {
-      String file = Environment.value(environment, Environment.FILE);
-      return file == null || file.isEmpty() ? null : path(file);
+  private static @Nullable Path file(ServerCommand options, Map<String, String> environment) {
+    if (options.config != null) {
+      return path(options.config);
     }
-    if (arguments.length == 2 && arguments[0].equals("--config")) {
-      return path(arguments[1]);
-    }
-    throw OperatorException.configuration(
-        "unknown arguments: "
-            + String.join(" ", arguments)
-            + ". There is --config FILE, --version and --help.");
+    String file = Environment.value(environment, Environment.FILE);
+    return file == null || file.isEmpty() ? null : path(file);
   }
 
   private static Path path(String file) {

@@ -2,6 +2,7 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cli.demo.ChildNode;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.persistence.file.Storage;

@@ -3,6 +3,8 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.pekkoraft.bootstrap.local.LoadFile;
+import io.pekkoraft.cli.demo.ClusterFile;
 import io.pekkoraft.cluster.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,6 +3,10 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.bootstrap.Main;
+import io.pekkoraft.bootstrap.local.LoadFile;
+import io.pekkoraft.bootstrap.local.LocalCluster;
+import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.demo.ClusterFile;
 import io.pekkoraft.cluster.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,6 +2,7 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.bootstrap.local.LocalCluster;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.pekkoraft.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +61,8 @@ final class Manual implements AutoCloseable {
     #!/usr/bin/env bash
     case "$*" in
       *.LocalCluster*) set -- "$@" --port %d --http-port %d ;;
-      *.RaftTool*) set -- "$@" --wait 300 ;;
+      *.RaftCommand\\ lo[gc]* | *.RaftCommand\\ re[cs]* | *.RaftCommand\\ server* | *.RaftCommand\\ load*) ;;
+      *.RaftCommand*) set -- "$@" --wait 300 --timeout 30 ;;
     esac
     exec '%s' -XX:+UseSerialGC -cp '%s' "$@"
     """

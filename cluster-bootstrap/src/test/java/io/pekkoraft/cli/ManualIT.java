@@ -2,6 +2,7 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cli.command.Subcommand;
 import io.pekkoraft.server.Page;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -274,7 +275,7 @@ class ManualIT {
           .containsPattern("a  has a snapshot up to entry \\d+")
           .containsPattern("c  has a snapshot up to entry \\d+");
       assertThat(manual.type("Back up", "bin/raft backup kv.backup"))
-          .containsPattern("^kv.backup has all up to entry \\d+, \\d+ bytes$");
+          .containsPattern("(?m)^kv.backup has all up to entry \\d+, \\d+ bytes$");
       assertThat(refused(manual, WRONG_USE, "bin/raft backup none/kv.backup"))
           .contains("there is no directory");
       manual.write("after");
@@ -302,9 +303,9 @@ class ManualIT {
       Tool b = manual.begin(restore, "bin/run-node b --join");
       assertThat(manual.type(restore, "bin/raft add b")).endsWith("b votes");
       end(b);
-      assertThat(refused(manual, RaftTool.REFUSED, "bin/raft snapshot"))
+      assertThat(refused(manual, Subcommand.NOT_DONE, "bin/raft snapshot"))
           .contains("a  has a snapshot", "b  does not answer\n");
-      assertThat(refused(manual, RaftTool.REFUSED, "bin/raft backup stale.backup"))
+      assertThat(refused(manual, Subcommand.NOT_DONE, "bin/raft backup stale.backup"))
           .contains("--stale");
       assertThat(manual.type("Back up without a majority", "bin/raft backup stale.backup --stale"))
           .contains("possibly stale");
@@ -318,7 +319,7 @@ class ManualIT {
       assertThat(read(manual, "before")).isEqualTo(200);
       assertThat(read(manual, "anew")).isEqualTo(200);
       Await.until("the standby makes backups too", () -> backups(there) > 0, there::said);
-      assertThat(refused(manual, RaftTool.REFUSED, "bin/run-node a --restore backups standby"))
+      assertThat(refused(manual, Subcommand.NOT_DONE, "bin/run-node a --restore backups standby"))
           .contains("omit --restore");
       assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
     }

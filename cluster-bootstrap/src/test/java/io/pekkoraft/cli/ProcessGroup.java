@@ -1,5 +1,8 @@
 package io.pekkoraft.cli;
 
+import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.admin.NodeStatus;
+import io.pekkoraft.cli.demo.ChildNode;
 import io.pekkoraft.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

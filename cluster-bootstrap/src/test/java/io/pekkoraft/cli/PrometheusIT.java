@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cluster.FreePorts;
 import java.io.IOException;
 import java.net.URI;

@@ -2,6 +2,11 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.bootstrap.local.JoiningNode;
+import io.pekkoraft.bootstrap.local.LocalCluster;
+import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.demo.ClusterFile;
 import io.pekkoraft.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;

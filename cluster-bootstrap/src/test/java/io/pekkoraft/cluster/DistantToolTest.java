@@ -41,7 +41,7 @@ class DistantToolTest {
   private record Said(int code, String text) {}
 
   private static Said raft(String member, String... words) {
-    List<String> arguments = new ArrayList<>(List.of("--member", member));
+    List<String> arguments = new ArrayList<>(List.of("--member", member, "--timeout", "5"));
     arguments.addAll(List.of(words));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     int code = RaftTool.run(out, arguments.toArray(String[]::new));

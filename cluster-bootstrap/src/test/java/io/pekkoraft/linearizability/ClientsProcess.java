@@ -2,8 +2,8 @@ package io.pekkoraft.linearizability;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pekkoraft.cli.NodeClient;
-import io.pekkoraft.cli.NodeStatus;
+import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.admin.NodeStatus;
 import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;

@@ -4,19 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.cli.RaftCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
 
 /** Settings, variables, classes and commands in the documentation are those of this build. */
 class DocumentedNamesTest {
+  private static final CommandLine RAFT = new CommandLine(new RaftCommand());
   private static final Config PACKAGED = ConfigFactory.defaultReference();
 
   /** Whoever uses these sections chooses the names in them. */
@@ -68,18 +72,29 @@ class DocumentedNamesTest {
   void each_command_has_the_options_that_its_script_explains(Page page) throws IOException {
     for (String command : page.find("(?:\\bbin/| -- (?=raft ))(\\w[-\\w]*(?: [^`#|\\n]*)?)")) {
       List<String> words = List.of(command.strip().split(" "));
-      String script = Files.readString(Path.of("../bin", words.get(0)));
-      String help = script.substring(0, script.indexOf("--help)"));
+      String help = words.get(0).equals("raft") ? helpOfRaft(words) : helpOfScript(words.get(0));
       assertThat(words)
           .filteredOn(word -> word.startsWith("--") && !word.equals("--help"))
           .allSatisfy(option -> assertThat(help).containsPattern(option + "\\b"));
-      int first = 1;
-      while (first < words.size() && words.get(first).startsWith("--")) {
-        first += 2; // with its value
-      }
-      if (words.get(0).equals("raft") && first < words.size()) {
-        assertThat(help).containsPattern("(?m)^#   " + words.get(first) + " ");
-      }
     }
+  }
+
+  private static String helpOfScript(String name) throws IOException {
+    String script = Files.readString(Path.of("../bin", name));
+    return script.substring(0, script.indexOf("--help)"));
+  }
+
+  /** Returns the help of the subcommand that a command line names, which has to exist. */
+  private static String helpOfRaft(List<String> words) {
+    int first = 1;
+    while (first < words.size() && words.get(first).startsWith("--")) {
+      first += 2; // with its value
+    }
+    Map<String, CommandLine> commands = RAFT.getSubcommands();
+    if (first >= words.size()) {
+      return RAFT.getUsageMessage();
+    }
+    assertThat(commands).containsKey(words.get(first));
+    return Objects.requireNonNull(commands.get(words.get(first))).getUsageMessage();
   }
 }

@@ -155,7 +155,8 @@ class OfferedSettingsTest {
       for (Path command : commands.toList()) {
         ProcessBuilder help = new ProcessBuilder("bash", command.toString(), "--help");
         String name = command.getFileName().toString();
-        String said = output(help.redirectErrorStream(true));
+        // The help of raft comes from the program, which the script would have to build.
+        String said = name.equals("raft") ? raft("--help") : output(help.redirectErrorStream(true));
         assertThat(said).startsWith("usage: " + name);
         String offered = "commands." + name;
         assertThat((OFFERED.hasPath(offered) ? OFFERED.getString(offered) : "").split(" "))

@@ -1,10 +1,13 @@
 package io.pekkoraft.bootstrap.local;
 
+import io.pekkoraft.cli.command.Launcher;
+import io.pekkoraft.cli.demo.RunClusterCommand;
+
 /** The released main class of {@code bin/run-cluster}. */
 public final class LocalCluster {
   private LocalCluster() {}
 
   public static void main(String[] arguments) {
-    io.pekkoraft.cli.LocalCluster.main(arguments);
+    Launcher.exit(new RunClusterCommand(), arguments);
   }
 }

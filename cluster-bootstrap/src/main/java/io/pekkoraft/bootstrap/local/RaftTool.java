@@ -1,5 +1,8 @@
 package io.pekkoraft.bootstrap.local;
 
+import io.pekkoraft.cli.RaftCommand;
+import io.pekkoraft.cli.command.Console;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
 
@@ -8,16 +11,17 @@ public final class RaftTool {
   private RaftTool() {}
 
   public static void main(String[] arguments) {
-    io.pekkoraft.cli.RaftTool.main(arguments);
+    RaftCommand.main(arguments);
   }
 
-  /** Returns the exit code. */
+  /** Returns the exit code. The stream also gets what would go to standard error. */
   public static int run(OutputStream out, String... arguments) {
     return run(System.getenv(), out, arguments);
   }
 
   /** The same in another environment. */
   public static int run(Map<String, String> variables, OutputStream out, String... arguments) {
-    return io.pekkoraft.cli.RaftTool.run(variables, out, arguments);
+    return RaftCommand.run(
+        new Console(variables, InputStream.nullInputStream(), out, out), arguments);
   }
 }

@@ -1,5 +1,8 @@
 package io.pekkoraft.bootstrap.local;
 
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Launcher;
+import io.pekkoraft.cli.offline.RecoverCommand;
 import java.io.InputStream;
 import java.io.OutputStream;
 
@@ -8,11 +11,12 @@ public final class RecoverTool {
   private RecoverTool() {}
 
   public static void main(String[] arguments) {
-    io.pekkoraft.cli.RecoverTool.main(arguments);
+    Launcher.exit(new RecoverCommand(), arguments);
   }
 
   /** Returns the exit code. */
   public static int run(InputStream in, OutputStream out, String... arguments) {
-    return io.pekkoraft.cli.RecoverTool.run(in, out, arguments);
+    return Launcher.run(
+        new RecoverCommand(), new Console(System.getenv(), in, out, out), arguments);
   }
 }

@@ -1,5 +1,9 @@
 package io.pekkoraft.bootstrap.local;
 
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Launcher;
+import io.pekkoraft.cli.offline.RestoreCommand;
+import java.io.InputStream;
 import java.io.OutputStream;
 
 /** The released main class of {@code bin/raft restore}. */
@@ -7,11 +11,14 @@ public final class RestoreTool {
   private RestoreTool() {}
 
   public static void main(String[] arguments) {
-    io.pekkoraft.cli.RestoreTool.main(arguments);
+    Launcher.exit(new RestoreCommand(), arguments);
   }
 
   /** Returns the exit code. */
   public static int run(OutputStream out, String... arguments) {
-    return io.pekkoraft.cli.RestoreTool.run(out, arguments);
+    return Launcher.run(
+        new RestoreCommand(),
+        new Console(System.getenv(), InputStream.nullInputStream(), out, out),
+        arguments);
   }
 }

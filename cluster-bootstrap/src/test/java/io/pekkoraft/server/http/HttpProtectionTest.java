@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pekkoraft.cli.NodeClient;
+import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cluster.Certificates;
 import io.pekkoraft.structures.Command.Condition;
 import java.io.IOException;

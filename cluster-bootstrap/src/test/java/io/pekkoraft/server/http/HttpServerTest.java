@@ -9,8 +9,10 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.bootstrap.local.LoadFile;
-import io.pekkoraft.cli.Loader;
-import io.pekkoraft.cli.NodeClient;
+import io.pekkoraft.cli.admin.Admin;
+import io.pekkoraft.cli.admin.HttpAdmin;
+import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.load.Loader;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.persistence.snapshot.BackupFile;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -116,10 +119,11 @@ class HttpServerTest {
   @Test
   void a_backup_that_is_fetched_is_a_file_only_if_it_is_whole(@TempDir Path directory)
       throws IOException {
-    NodeClient client = new NodeClient("127.0.0.1:" + port);
+    Admin admin = new HttpAdmin(new NodeClient("127.0.0.1:" + port));
+    AtomicLong received = new AtomicLong();
     Path file = directory.resolve("kv.backup");
-    assertThat(client.backup(file).orElseThrow().detail())
-        .isEqualTo("no snapshot: the disk is full");
+    assertThatThrownBy(() -> admin.backup(file, false, received))
+        .hasMessage("no snapshot: the disk is full");
 
     byte[] state = new byte[200_000];
     GroupIdentity group = new GroupIdentity("demo", "kv", 1);
@@ -128,11 +132,12 @@ class HttpServerTest {
         new BackupHeader(group, new LogPosition(1, 7), 1, Instant.EPOCH, state.length, hash);
     byte[] whole = BackupFile.of(header, new ByteArrayInputStream(state)).readAllBytes();
     node.backup = Arrays.copyOf(whole, whole.length - 1);
-    assertThatThrownBy(() -> client.backup(file)).hasMessageContaining("is cut off");
+    assertThatThrownBy(() -> admin.backup(file, false, received))
+        .hasMessageContaining("is cut off");
     assertThat(file).doesNotExist();
 
     node.backup = whole;
-    assertThat(client.backup(file).orElseThrow().body().get("index")).isEqualTo(7L);
+    assertThat(admin.backup(file, false, received).last().index()).isEqualTo(7L);
     assertThat(Files.readAllBytes(file)).isEqualTo(whole);
   }
 

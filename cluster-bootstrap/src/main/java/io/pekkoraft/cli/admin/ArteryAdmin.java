@@ -1,0 +1,184 @@
+package io.pekkoraft.cli.admin;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.cluster.DistantMember;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.snapshot.BackupHeader;
+import io.pekkoraft.server.health.MemberReport;
+import io.pekkoraft.server.members.Members;
+import io.pekkoraft.server.members.Reply;
+import io.pekkoraft.server.members.Whereabouts;
+import io.pekkoraft.server.members.WhyBody;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/** Administers a member in an application over Artery, so the application needs no HTTP. */
+final class ArteryAdmin implements Admin {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final ActorSystem<?> system;
+  private final String process;
+  private final String group;
+  private final Duration timeout;
+  private final DistantMember member;
+  private final Members members;
+
+  /**
+   * @param process the Artery address of the member's actor system
+   * @param patience no request takes longer
+   */
+  ArteryAdmin(ActorSystem<?> system, String process, String group, Duration patience) {
+    this.system = system;
+    this.process = process;
+    this.group = group;
+    this.timeout = patience.compareTo(TIMEOUT) < 0 ? patience : TIMEOUT;
+    this.member = DistantMember.at(system, process);
+    Remote remote = new Remote();
+    this.members = new Members(remote, remote, timeout);
+  }
+
+  /** Lets the code behind the HTTP routes work on this member, so both bindings behave alike. */
+  private final class Remote implements Members.Group, Whereabouts {
+    @Override
+    public CompletionStage<RaftStatus> status() {
+      return member.status(group, timeout);
+    }
+
+    @Override
+    public CompletionStage<MembershipOutcome> changeMembers(
+        Configuration expected, Configuration wanted, Duration within) {
+      return member.changeMembers(group, expected, wanted, within);
+    }
+
+    @Override
+    public CompletionStage<TransferOutcome> transferLeadership(
+        @Nullable NodeId to, Duration within) {
+      return member.transferLeadership(group, to, within);
+    }
+
+    @Override
+    public @Nullable String httpAddress(NodeId id) {
+      return null;
+    }
+
+    @Override
+    public @Nullable String transport(String address) {
+      return null;
+    }
+  }
+
+  @Override
+  public String address() {
+    return process;
+  }
+
+  @Override
+  public Optional<Admin> at(NodeStatus.Peer peer) {
+    return peer.address().isEmpty()
+        ? Optional.empty()
+        : Optional.of(new ArteryAdmin(system, peer.address(), group, timeout));
+  }
+
+  @Override
+  public NodeStatus status() {
+    return NodeStatus.of(await(member.status(group, timeout)));
+  }
+
+  @Override
+  public Why why() {
+    return Why.of(new Fields(WhyBody.of(await(member.why(group, timeout)))));
+  }
+
+  @Override
+  public Membership members() {
+    return Membership.of(body(members.show()));
+  }
+
+  @Override
+  public Optional<Health> health() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Report report() {
+    Explanation why = await(member.why(group, timeout));
+    if (why.status().group().incarnation() == 0) {
+      throw RequestFailedException.refused("NoGroup", why.status().reason());
+    }
+    return new Report(why.status().configuration(), MemberReport.of(why));
+  }
+
+  @Override
+  public Membership add(String id, boolean votes) {
+    return Membership.of(body(members.change(Map.of("id", id, "votes", votes))));
+  }
+
+  @Override
+  public Membership remove(String id) {
+    return Membership.of(body(members.remove(id)));
+  }
+
+  @Override
+  public String transfer(String to) {
+    return body(members.transfer(to)).object("leader").text("id");
+  }
+
+  @Override
+  public String record() {
+    throw new IllegalArgumentException(
+        "records are fetched over HTTP; an application writes RaftGroup.record() into files, and"
+            + " raft incident FILE... draws them");
+  }
+
+  @Override
+  public long snapshot() {
+    throw onlyOverHttp();
+  }
+
+  @Override
+  public BackupHeader backup(Path file, boolean stale, AtomicLong received) {
+    throw onlyOverHttp();
+  }
+
+  private static RequestFailedException onlyOverHttp() {
+    return RequestFailedException.refused(
+        "Impossible",
+        "an application does that itself: RaftGroup.snapshot and backup, or pekko-raft.backup in"
+            + " its configuration; a runnable node is asked by --node");
+  }
+
+  private static Fields body(CompletionStage<Reply> asked) {
+    Reply reply = await(asked);
+    if (!reply.isDone()) {
+      throw new RequestFailedException(reply.outcome(), reply.done(), reply.detail());
+    }
+    return new Fields(reply.body());
+  }
+
+  /** Only reads time out with an exception. A change that does is reported in its outcome. */
+  private static <T> T await(CompletionStage<T> answer) {
+    try {
+      return answer.toCompletableFuture().get();
+    } catch (InterruptedException interrupted) {
+      throw RequestFailedException.interrupted();
+    } catch (ExecutionException failed) {
+      Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+      throw cause instanceof TimeoutException
+          ? RequestFailedException.noAnswer(false, "")
+          : RequestFailedException.refused("Refused", String.valueOf(cause.getMessage()));
+    }
+  }
+}

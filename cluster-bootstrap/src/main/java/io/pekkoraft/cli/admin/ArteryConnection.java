@@ -1,0 +1,266 @@
+package io.pekkoraft.cli.admin;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
+import io.pekkoraft.cluster.distant.Answer;
+import io.pekkoraft.cluster.distant.Question;
+import io.pekkoraft.cluster.distant.Questions;
+import io.pekkoraft.server.ConfigurationFile;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.Patterns;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of a group in an application, found by the Artery address of one of them. Runs a
+ * small actor system until it is closed.
+ */
+public final class ArteryConnection implements AutoCloseable {
+  private static final Duration CONNECTS_WITHIN = Duration.ofSeconds(3);
+  private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(10);
+  private static final Duration ENDS_WITHIN = Duration.ofSeconds(3);
+
+  /** What {@code run-cluster} and the runnable node call theirs. */
+  private static final String USUAL_SYSTEM = "pekko-raft";
+
+  private static final Pattern MEMBER =
+      Pattern.compile(
+          "(?:pekko://)?(?:(?<system>[^@/:]+)@)?(?<host>[^@/\\[\\]:]+|\\[[^]]+]):(?<port>\\d{1,5})");
+
+  private static final String ARTERY = "pekko.remote.artery";
+
+  private final ActorSystem<Void> system;
+  private final String hostAndPort;
+  private final Duration patience;
+
+  private ArteryConnection(ActorSystem<Void> system, String hostAndPort, Duration patience) {
+    this.patience = patience;
+    this.system = system;
+    this.hostAndPort = hostAndPort;
+  }
+
+  // --- an actor system for a moment
+
+  /**
+   * @param member {@code HOST:PORT} or {@code SYSTEM@HOST:PORT}
+   * @param file the configuration of the application, for TLS; null if it uses none
+   * @param wait how long an answer is worth waiting for
+   */
+  public static ArteryConnection open(String member, @Nullable Path file, Duration wait) {
+    Matcher parts = parts(member);
+    String hostAndPort = parts.group("host") + ':' + parts.group("port");
+    Config settings = transport(file).withFallback(settings(hostSeenFrom(parts)));
+    return new ArteryConnection(
+        ActorSystem.create(Behaviors.empty(), Questions.SEEKER, settings),
+        hostAndPort,
+        wait.compareTo(ANSWERS_WITHIN) < 0 ? wait.plusNanos(1) : ANSWERS_WITHIN);
+  }
+
+  private static Matcher parts(String member) {
+    Matcher parts = MEMBER.matcher(member);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(
+          "--member takes HOST:PORT, the member's pekko.remote.artery.canonical.hostname and port,"
+              + " not "
+              + member);
+    }
+    return parts;
+  }
+
+  /** This machine's address on the way to the member, at which that can answer. */
+  private static String hostSeenFrom(Matcher member) {
+    String host = member.group("host");
+    String place = host + ':' + member.group("port");
+    try (Socket socket = new Socket()) {
+      InetAddress there = InetAddress.getByName(host);
+      socket.connect(
+          new InetSocketAddress(there, Integer.parseInt(member.group("port"))),
+          (int) CONNECTS_WITHIN.toMillis());
+      String here = socket.getLocalAddress().getHostAddress().replaceFirst("%.*", "");
+      return here.contains(":") ? '[' + here + ']' : here;
+    } catch (UnknownHostException unknown) {
+      throw notFound("there is no host " + host);
+    } catch (IOException | IllegalArgumentException refused) {
+      throw notFound(
+          "nobody can be reached at "
+              + place
+              + " ("
+              + refused.getMessage()
+              + "): is the application up, and is that its pekko.remote.artery.canonical.hostname"
+              + " and port?");
+    }
+  }
+
+  private static Config settings(String host) {
+    return ConfigFactory.parseString(
+            """
+            include classpath("pekko-raft-application.conf")
+            pekko {
+              loglevel = OFF
+              stdout-loglevel = OFF
+              loggers = []
+              actor.provider = remote
+              remote.artery.canonical { hostname = "%s", port = 0 }
+              coordinated-shutdown { run-by-jvm-shutdown-hook = off, exit-jvm = off }
+            }
+            # Found over Artery in any case, and gone in a moment: nobody need remember this process.
+            pekko-raft.lane.enabled = off
+            """
+                .formatted(host))
+        .withFallback(ConfigFactory.load());
+  }
+
+  /** Of an application's configuration: how its processes speak to each other. */
+  private static Config transport(@Nullable Path file) {
+    if (file == null) {
+      return ConfigFactory.empty();
+    }
+    try {
+      Config all =
+          ConfigurationFile.read(file)
+              .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+      return all.withOnlyPath(ARTERY + ".transport")
+          .withFallback(all.withOnlyPath(ARTERY + ".ssl"))
+          .resolve();
+    } catch (ConfigException wrong) {
+      throw new IllegalArgumentException(file + ": " + wrong.getMessage(), wrong);
+    }
+  }
+
+  @Override
+  public void close() {
+    system.terminate();
+    try {
+      system
+          .getWhenTerminated()
+          .toCompletableFuture()
+          .get(ENDS_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException slow) {
+      // It ends with the process.
+    }
+  }
+
+  // --- who is there
+
+  /**
+   * Returns the group's member in the process.
+   *
+   * @param member as for {@link #open}
+   * @param group empty for the only one of the application
+   */
+  public Admin find(String member, String group) {
+    String name = Optional.ofNullable(parts(member).group("system")).orElse(USUAL_SYSTEM);
+    String process = "pekko://" + name + '@' + hostAndPort;
+    Object found = await(first(process));
+    if (found instanceof String presented) {
+      process = presented;
+      found =
+          await(
+              Questions.of(system)
+                  .ask(process, new Question.Groups(), patience)
+                  .toCompletableFuture());
+    }
+    return new ArteryAdmin(system, process, choose((Answer.Groups) found, group), patience);
+  }
+
+  /** The groups there; or, if the process has another name, its address; or why there are none. */
+  private CompletableFuture<Object> first(String process) {
+    Questions questions = Questions.of(system);
+    CompletableFuture<Object> first = new CompletableFuture<>();
+    var unusedAnswer =
+        questions
+            .ask(process, new Question.Groups(), patience)
+            .whenComplete(
+                (groups, failure) -> {
+                  if (failure == null) {
+                    first.complete(groups);
+                  } else {
+                    first.completeExceptionally(failure);
+                  }
+                });
+    var unusedName = questions.presented().thenAccept(first::complete);
+    var unusedIdentity =
+        Patterns.ask(
+                Adapter.toClassic(system).actorSelection(process + "/system/" + Questions.NAME),
+                new Identify(process),
+                patience)
+            .thenAccept(
+                answer -> {
+                  if (answer instanceof ActorIdentity identity
+                      && identity.getActorRef().isEmpty()) {
+                    first.completeExceptionally(
+                        notFound(
+                            process
+                                + " runs no pekko-raft: it has not called PekkoRaft.get(system), or"
+                                + " has a version that cannot be asked"));
+                  }
+                });
+    return first;
+  }
+
+  private <T> T await(CompletableFuture<T> answer) {
+    try {
+      return answer.get();
+    } catch (InterruptedException interrupted) {
+      throw RequestFailedException.interrupted();
+    } catch (ExecutionException failed) {
+      Throwable cause = failed.getCause();
+      if (cause instanceof TimeoutException) {
+        throw notFound(silence());
+      }
+      throw notFound(String.valueOf(cause == null ? failed : cause.getMessage()));
+    }
+  }
+
+  private String silence() {
+    return "no member of pekko-raft answers at "
+        + hostAndPort
+        + ". It has to be the port of its Artery, and it has to reach this machine. If it uses TLS,"
+        + " give its configuration: --config FILE. If it does not tell the name of its actor"
+        + " system, give that too: --member NAME@"
+        + hostAndPort;
+  }
+
+  private String choose(Answer.Groups there, String wanted) {
+    List<String> names = there.names().isEmpty() ? there.all() : there.names();
+    if (wanted.isEmpty() && names.size() == 1) {
+      return names.get(0);
+    }
+    if (there.all().contains(wanted)) {
+      return wanted;
+    }
+    if (there.all().isEmpty()) {
+      throw notFound("the process at " + hostAndPort + " is a member of no group");
+    }
+    throw new IllegalArgumentException(
+        wanted.isEmpty()
+            ? "say which group, by --group NAME; there are " + String.join(", ", there.all())
+            : "there is no group " + wanted + ", but " + String.join(", ", there.all()));
+  }
+
+  private static RequestFailedException notFound(String detail) {
+    return RequestFailedException.refused("NoNode", detail);
+  }
+}

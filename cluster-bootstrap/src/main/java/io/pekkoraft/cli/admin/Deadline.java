@@ -1,0 +1,47 @@
+package io.pekkoraft.cli.admin;
+
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A moment on the monotonic clock. */
+public record Deadline(long nanos) {
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  public static Deadline in(Duration duration) {
+    return new Deadline(System.nanoTime()).plus(duration);
+  }
+
+  public Deadline plus(Duration duration) {
+    return new Deadline(nanos + duration.toNanos());
+  }
+
+  /** Returns the time until then, which is zero once it has passed. */
+  public Duration left() {
+    return Duration.ofNanos(Math.max(0, nanos - System.nanoTime()));
+  }
+
+  public boolean hasPassed() {
+    return left().isZero();
+  }
+
+  /** Waits a moment before another attempt, and returns whether there is time for one. */
+  public boolean pause() {
+    try {
+      TimeUnit.NANOSECONDS.sleep(Math.min(PAUSE.toNanos(), left().toNanos()));
+      return !hasPassed();
+    } catch (InterruptedException interrupted) {
+      throw RequestFailedException.interrupted();
+    }
+  }
+
+  /** Takes the next element, or returns null if none has come by then. */
+  public <T> @Nullable T poll(BlockingQueue<T> queue) {
+    try {
+      return queue.poll(left().toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupted) {
+      throw RequestFailedException.interrupted();
+    }
+  }
+}

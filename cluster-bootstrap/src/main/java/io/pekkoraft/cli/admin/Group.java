@@ -1,0 +1,97 @@
+package io.pekkoraft.cli.admin;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Predicate;
+
+/**
+ * The nodes that a command can ask: those that the user named, and the members that they name in
+ * turn. It remembers them, so a long command can go on when the named nodes are gone.
+ */
+public final class Group {
+  private final Duration grace;
+  private volatile List<Node> known;
+
+  /**
+   * @param grace how long a survey waits for the others after the first node has answered
+   */
+  public Group(List<Node> named, Duration grace) {
+    this.known = List.copyOf(named);
+    this.grace = grace;
+  }
+
+  /** Returns the group of nodes that serve HTTP, given by id. */
+  public static Group of(Map<String, NodeClient> clients, Duration grace) {
+    List<Node> nodes = new ArrayList<>();
+    clients.forEach((id, client) -> nodes.add(new Node(id, new HttpAdmin(client), true)));
+    return new Group(nodes, grace);
+  }
+
+  /** Asks all nodes at once for their status. A frozen node delays this by the grace only. */
+  public Survey survey() {
+    return surveyUntil(node -> false);
+  }
+
+  /** The same, but returns as soon as a node that answers is good enough. */
+  public Survey surveyUntil(Predicate<Node> enough) {
+    Map<String, Node> byAddress = new LinkedHashMap<>();
+    known.forEach(
+        node ->
+            byAddress.put(node.admin().address(), new Node(node.id(), node.admin(), node.named())));
+    BlockingQueue<CompletableFuture<Answer<NodeStatus>>> answers = new LinkedBlockingQueue<>();
+    Set<String> asked = new HashSet<>();
+    Deadline deadline = Deadline.in(NodeClient.TIMEOUT.plus(grace));
+    boolean anyAnswered = false;
+    for (int received = 0; received < byAddress.size(); received++) {
+      for (Node node : byAddress.values()) {
+        if (asked.add(node.admin().address())) {
+          CompletableFuture<Answer<NodeStatus>> answer = Answer.later(node, Admin::status);
+          var unused = answer.whenComplete((any, failure) -> answers.add(answer));
+        }
+      }
+      CompletableFuture<Answer<NodeStatus>> next = deadline.poll(answers);
+      if (next == null) {
+        break;
+      }
+      Answer<NodeStatus> answer = next.join();
+      Node node =
+          byAddress.merge(
+              answer.node().admin().address(), answer.node(), (now, before) -> now.with(answer));
+      if (node.answers()) {
+        deadline = anyAnswered ? deadline : Deadline.in(grace);
+        anyAnswered = true;
+        addPeers(node, byAddress);
+        if (enough.test(node)) {
+          break;
+        }
+      }
+    }
+    known = List.copyOf(byAddress.values());
+    return Survey.of(byAddress.values());
+  }
+
+  /** A node keeps the address at which it answered: its own may be unreachable from here. */
+  private static void addPeers(Node node, Map<String, Node> byAddress) {
+    for (NodeStatus.Peer peer : node.status().orElseThrow().peers()) {
+      if (byAddress.values().stream()
+          .noneMatch(other -> other.answers() && other.id().equals(peer.id()))) {
+        node.admin()
+            .at(peer)
+            .ifPresent(
+                admin ->
+                    byAddress.merge(
+                        admin.address(),
+                        new Node(peer.id(), admin, false),
+                        (present, found) -> present.knownAs(peer.id())));
+      }
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.pekkoraft.cli.admin;
+
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.server.http.PemFiles;
+import io.pekkoraft.server.http.TokenFile;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpTimeoutException;
+import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a tool shows to nodes, and which of them it trusts: files that variables name. Safe to use
+ * from any thread.
+ */
+public final class HttpAccess {
+  /** As the node itself has it: with both on one machine, one variable does for both. */
+  static final String TOKEN_FILE = "PEKKO_RAFT_HTTP_TOKEN_FILE";
+
+  private static final String AUTHORITIES = "PEKKO_RAFT_TOOL_AUTHORITIES";
+  private static final String CERTIFICATE = "PEKKO_RAFT_TOOL_CERTIFICATE";
+  private static final String KEY = "PEKKO_RAFT_TOOL_KEY";
+  private static final String HTTPS = "https";
+
+  /** Loading the JDK's trusted certificates would take longer than the rest of a short command. */
+  private static final HttpClient PLAIN =
+      builder()
+          .sslContext(new SSLContext(null, null, "none") {})
+          .sslParameters(new SSLParameters())
+          .build();
+
+  private final Map<String, String> variables;
+  private @Nullable HttpClient secure;
+
+  public HttpAccess(Map<String, String> variables) {
+    this.variables = variables;
+  }
+
+  /** Returns a client for a node, named as {@code host:port} with or without a scheme. */
+  public NodeClient node(String address) {
+    return new NodeClient(address, this);
+  }
+
+  private static HttpClient.Builder builder() {
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .connectTimeout(Duration.ofSeconds(5));
+  }
+
+  /** Null if the variable names none. */
+  public @Nullable Path file(String variable) {
+    String file = variables.get(variable);
+    return file == null || file.isBlank() ? null : Path.of(file.strip());
+  }
+
+  /**
+   * Over HTTPS it takes only a certificate that names the host.
+   *
+   * @throws OperatorException if the files for HTTPS are needed, and cannot be used
+   */
+  synchronized HttpClient client(String scheme) {
+    if (!scheme.equals(HTTPS)) {
+      return PLAIN;
+    }
+    if (secure == null) {
+      try {
+        secure =
+            builder()
+                .sslContext(PemFiles.context(file(CERTIFICATE), file(KEY), file(AUTHORITIES)).get())
+                .build();
+      } catch (IllegalArgumentException unfit) {
+        throw OperatorException.configuration(
+            "%s, %s and %s name files in PEM; %s"
+                .formatted(CERTIFICATE, KEY, AUTHORITIES, unfit.getMessage()));
+      }
+    }
+    return secure;
+  }
+
+  /** With the token, if there is one. */
+  HttpRequest.Builder request(URI uri) {
+    HttpRequest.Builder request = HttpRequest.newBuilder(uri);
+    Path file = file(TOKEN_FILE);
+    return file == null ? request : request.header("Authorization", "Bearer " + token(file));
+  }
+
+  private static String token(Path file) {
+    try {
+      return TokenFile.read(file);
+    } catch (IllegalArgumentException unusable) {
+      throw OperatorException.configuration(TOKEN_FILE + ": " + unusable.getMessage());
+    }
+  }
+
+  /** What to do about a request that has failed; empty if the node is just down, or slow. */
+  String advice(URI uri, IOException failure) {
+    List<Throwable> causes =
+        Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+    String node = uri.getRawAuthority();
+    String cause = causes.get(causes.size() - 1).getMessage();
+    if (failure instanceof ConnectException || failure instanceof HttpTimeoutException) {
+      return "";
+    }
+    if (!uri.getScheme().equals(HTTPS)) {
+      return "%s has hung up; if it speaks HTTPS, say --node https://%s".formatted(node, node);
+    }
+    if (has(causes, CertificateExpiredException.class)
+        || has(causes, CertificateNotYetValidException.class)) {
+      return "the certificate of %s is not valid now (%s): renew it, or set the clock"
+          .formatted(node, cause);
+    }
+    if (has(causes, CertPathBuilderException.class)
+        || has(causes, CertPathValidatorException.class)) {
+      return "the certificate of %s is not trusted: let %s name a file with that of its authority"
+          .formatted(node, AUTHORITIES);
+    }
+    if (has(causes, CertificateException.class)) {
+      return "the certificate of %s is refused (%s): ask the node by a name that it has, or give it another"
+          .formatted(node, cause);
+    }
+    return "no HTTPS with %s (%s): if it speaks HTTP, say --node http://%s%s"
+        .formatted(
+            node,
+            cause,
+            node,
+            file(CERTIFICATE) == null ? "" : "; else it may refuse " + file(CERTIFICATE));
+  }
+
+  private static boolean has(List<Throwable> causes, Class<? extends Throwable> kind) {
+    return causes.stream().anyMatch(kind::isInstance);
+  }
+}

@@ -1,0 +1,156 @@
+package io.pekkoraft.cli.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.snapshot.BackupFile;
+import io.pekkoraft.persistence.snapshot.BackupHeader;
+import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
+import io.pekkoraft.server.health.MemberReport;
+import io.pekkoraft.server.json.Json;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/** Administers a runnable node through its HTTP routes. */
+public record HttpAdmin(NodeClient client) implements Admin {
+  /** For requests that take longer the larger the state is. */
+  private static final Duration LONG_TIMEOUT = Duration.ofSeconds(70);
+
+  @Override
+  public String address() {
+    return client.address();
+  }
+
+  @Override
+  public Optional<Admin> at(NodeStatus.Peer peer) {
+    try {
+      return Optional.of(new HttpAdmin(client.at(peer.http())));
+    } catch (IllegalArgumentException noAddress) {
+      return Optional.empty();
+    }
+  }
+
+  private Fields get(String path) {
+    return client.send(client.request(path)).json();
+  }
+
+  private Fields post(HttpRequest.Builder request, String body) {
+    return client.send(request.POST(BodyPublishers.ofString(body))).json();
+  }
+
+  @Override
+  public NodeStatus status() {
+    return NodeStatus.of(get("/status"));
+  }
+
+  @Override
+  public Why why() {
+    return Why.of(get("/why"));
+  }
+
+  @Override
+  public Membership members() {
+    return Membership.of(get("/members"));
+  }
+
+  /** The verdict also comes with the status 503. An older node has no such route. */
+  @Override
+  public Optional<Health> health() {
+    Fields answer = client.exchange(client.request("/health").build()).json();
+    return answer.has("writable") ? Optional.of(Health.of(answer)) : Optional.empty();
+  }
+
+  @Override
+  public Report report() {
+    Membership members = members();
+    NodeStatus status = status();
+    List<Member> voters = new ArrayList<>();
+    List<Member> learners = new ArrayList<>();
+    Set<NodeId> hears = new HashSet<>();
+    for (Membership.Entry entry : members.members()) {
+      NodeId id = NodeId.of(entry.id());
+      switch (entry.part()) {
+        case LEADS, VOTES -> voters.add(new Member(id, 1, entry.address()));
+        case WITNESS -> voters.add(new Member(id, 1, entry.address(), true));
+        case LEARNS, LEAVES -> learners.add(new Member(id, 1, entry.address()));
+      }
+      if (entry.progress() != null && entry.progress().answers()) {
+        hears.add(id);
+      }
+    }
+    RaftStatus.Role role =
+        Stream.of(RaftStatus.Role.values())
+            .filter(known -> NodeStatus.role(known.name()).equals(status.role()))
+            .findFirst()
+            .orElse(RaftStatus.Role.RECOVERING);
+    return new Report(
+        new Configuration(voters, learners),
+        new MemberReport(
+            NodeId.of(status.node()),
+            role,
+            status.term(),
+            status.leader().isEmpty() ? null : NodeId.of(status.leader()),
+            hears,
+            status.stopped(),
+            false,
+            status.reason()));
+  }
+
+  @Override
+  public String record() {
+    return new String(client.send(client.request("/record")).bytes(), UTF_8);
+  }
+
+  @Override
+  public Membership add(String id, boolean votes) {
+    return Membership.of(
+        post(client.request("/members"), Json.render(Map.of("id", id, "votes", votes))));
+  }
+
+  @Override
+  public Membership remove(String id) {
+    return Membership.of(
+        client.send(client.request("/members/" + NodeClient.encoded(id)).DELETE()).json());
+  }
+
+  @Override
+  public String transfer(String to) {
+    String query = to.isEmpty() ? "" : "?to=" + NodeClient.encoded(to);
+    return post(client.request("/transfer" + query), "")
+        .require("leader")
+        .object("leader")
+        .text("id");
+  }
+
+  @Override
+  public long snapshot() {
+    return post(client.request("/snapshot").timeout(LONG_TIMEOUT), "")
+        .require("index")
+        .number("index");
+  }
+
+  @Override
+  public BackupHeader backup(Path file, boolean stale, AtomicLong received) throws IOException {
+    String target = stale ? "/backup?consistency=local" : "/backup";
+    try (Download body = client.send(client.request(target).timeout(LONG_TIMEOUT))) {
+      return BackupFile.save(body.counting(received), file);
+    } catch (SnapshotDamagedException damaged) {
+      throw RequestFailedException.refused(
+          "Damaged", "the backup broke off: " + damaged.getMessage());
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.pekkoraft.cli.admin;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of a group, as one of them knows them.
+ *
+ * @param changing true during a change of the voters
+ * @param autopilot what it does or waits for; empty if there is nothing to say
+ */
+public record Membership(List<Entry> members, boolean changing, String autopilot) {
+
+  /** What a member does in the group. */
+  public enum Part {
+    LEADS,
+    VOTES,
+    WITNESS,
+    LEARNS,
+    LEAVES
+  }
+
+  /**
+   * @param address for Artery; empty if the member has not joined yet
+   * @param progress null unless the leader was asked
+   */
+  public record Entry(String id, Part part, String address, @Nullable Progress progress) {}
+
+  /**
+   * How far a member is, as the leader sees it.
+   *
+   * @param lacks the number of log entries that it is not known to have
+   * @param snapshotBytes the rest of a snapshot that is on its way to it
+   */
+  public record Progress(boolean answers, long lacks, long snapshotBytes) {
+    public String inWords() {
+      if (!answers) {
+        return "no answer";
+      }
+      if (snapshotBytes > 0) {
+        return "lacks " + ((snapshotBytes + (1 << 20) - 1) >> 20) + " MiB";
+      }
+      return lacks == 0 ? "has all" : "lacks " + lacks + (lacks == 1 ? " entry" : " entries");
+    }
+  }
+
+  static Membership of(Fields json) {
+    return new Membership(
+        json.require("members").objects("members", Membership::entry),
+        json.flag("changing"),
+        json.text("autopilot"));
+  }
+
+  private static Entry entry(Fields json) {
+    return new Entry(
+        json.text("id"),
+        part(json),
+        json.text("address"),
+        json.has("answers")
+            ? new Progress(json.flag("answers"), json.number("lacks"), json.number("snapshotBytes"))
+            : null);
+  }
+
+  private static Part part(Fields json) {
+    if (json.flag("leads")) {
+      return Part.LEADS;
+    }
+    if (json.flag("leaves")) {
+      return Part.LEAVES;
+    }
+    if (!json.flag("votes")) {
+      return Part.LEARNS;
+    }
+    return json.flag("witness") ? Part.WITNESS : Part.VOTES;
+  }
+
+  public Optional<Entry> member(String id) {
+    return members.stream().filter(member -> member.id().equals(id)).findFirst();
+  }
+}

@@ -1,0 +1,100 @@
+package io.pekkoraft.cli.admin;
+
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What a node says of itself.
+ *
+ * @param version of the product; empty if the node does not say
+ * @param pid its process id; 0 if it does not say
+ * @param role in lower case
+ * @param witness true if it votes and keeps no data
+ * @param leader the leader's id; empty if it knows of none
+ * @param reason what is wrong, such as why there is no leader; empty if nothing is
+ * @param stopped true if it has stopped applying commands
+ * @param removed true if it knows that it was removed from the group
+ * @param peers the members and the leader, as far as it knows them
+ */
+public record NodeStatus(
+    String node,
+    String version,
+    long pid,
+    String role,
+    boolean witness,
+    long term,
+    String leader,
+    long appliedIndex,
+    String reason,
+    boolean stopped,
+    boolean removed,
+    List<Peer> peers) {
+
+  /**
+   * Where a member is. Either address is empty if it is unknown.
+   *
+   * @param address for Artery
+   */
+  public record Peer(String id, String address, String http) {
+    static Peer of(Fields json) {
+      return new Peer(json.text("id"), json.text("address"), json.text("http"));
+    }
+  }
+
+  static NodeStatus of(Fields json) {
+    List<Peer> peers = new ArrayList<>(json.objects("members", Peer::of));
+    Peer leader = Peer.of(json.object("leader"));
+    if (json.has("leader") && peers.stream().noneMatch(peer -> peer.id().equals(leader.id()))) {
+      peers.add(leader);
+    }
+    return new NodeStatus(
+        json.require("node").text("node"),
+        json.text("version"),
+        json.number("pid"),
+        role(json.text("role")),
+        json.flag("witness"),
+        json.number("term"),
+        leader.id(),
+        json.number("appliedIndex"),
+        json.text("reason"),
+        json.has("stopped"),
+        json.flag("removed"),
+        peers);
+  }
+
+  static NodeStatus of(RaftStatus status) {
+    NodeId leader = status.leader();
+    boolean formed = status.group().incarnation() != 0;
+    return new NodeStatus(
+        status.node().value(),
+        "",
+        0,
+        formed ? role(status.role().name()) : "forming",
+        status.configuration().isWitness(status.node()),
+        status.term(),
+        leader == null ? "" : leader.value(),
+        status.appliedIndex(),
+        status.reason(),
+        status.stopped() != null,
+        status.removed(),
+        status.configuration().members().stream()
+            .map(member -> new Peer(member.id().value(), member.address(), ""))
+            .toList());
+  }
+
+  static String role(String name) {
+    return name.toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  public boolean leads() {
+    return role.equals("leader");
+  }
+
+  /** Returns the ids of the members, as far as the node knows them. */
+  public List<String> members() {
+    return peers.stream().map(Peer::id).toList();
+  }
+}

@@ -1,0 +1,104 @@
+package io.pekkoraft.cli.admin;
+
+import io.pekkoraft.server.members.Reply;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A request was refused, or got no answer. The message is for people. */
+public final class RequestFailedException extends RuntimeException {
+  public static final String NO_ANSWER = "NoAnswer";
+
+  private static final long serialVersionUID = 1;
+
+  private static final Set<String> TEMPORARY =
+      Set.of(
+          NO_ANSWER,
+          "Aborted",
+          "ChangeUnderWay",
+          "Indeterminate",
+          "MemberFailed",
+          "NewLeader",
+          "NoGroup",
+          "NoLeader",
+          "NotCaughtUp",
+          "NotLeader",
+          "OtherMembers",
+          "Overloaded",
+          "Stopping",
+          "TimedOut",
+          "UnknownMember");
+
+  private final String outcome;
+  private final String done;
+
+  /** The arguments are those of a {@link Reply}. */
+  public RequestFailedException(String outcome, String done, String detail) {
+    super(detail, null, false, false);
+    this.outcome = outcome;
+    this.done = done;
+  }
+
+  /** Returns a failure that certainly had no effect. */
+  public static RequestFailedException refused(String outcome, String detail) {
+    return new RequestFailedException(outcome, Reply.NOT_DONE, detail);
+  }
+
+  /**
+   * @param advice what to do about it; empty if the node is just down or slow
+   */
+  static RequestFailedException noAnswer(boolean wasSent, String advice) {
+    return new RequestFailedException(
+        NO_ANSWER,
+        wasSent ? Reply.MAY_BE_DONE : Reply.NOT_DONE,
+        "does not answer" + (advice.isEmpty() ? "" : "; " + advice));
+  }
+
+  /** Returns the failure of a wait that was interrupted, and keeps the thread's flag set. */
+  public static RequestFailedException interrupted() {
+    Thread.currentThread().interrupt();
+    return new RequestFailedException("Interrupted", Reply.MAY_BE_DONE, "interrupted");
+  }
+
+  /** Returns a fixed word for programs. */
+  public String outcome() {
+    return outcome;
+  }
+
+  /** Returns {@link Reply#done}. */
+  public String done() {
+    return done;
+  }
+
+  public String detail() {
+    return String.valueOf(getMessage());
+  }
+
+  public boolean is(String expected) {
+    return outcome.equals(expected);
+  }
+
+  public boolean mayBeDone() {
+    return done.equals(Reply.MAY_BE_DONE);
+  }
+
+  /** Returns whether the request may succeed later, or at another node. */
+  public boolean isTemporary() {
+    return TEMPORARY.contains(outcome) || done.equals(Reply.PARTLY_DONE);
+  }
+
+  /** Returns this failure as the last of several attempts, of which any may have had an effect. */
+  public RequestFailedException after(@Nullable RequestFailedException earlier) {
+    return earlier != null && (earlier.mayBeDone() || done.equals(Reply.NOT_DONE))
+        ? new RequestFailedException(outcome, earlier.done, detail())
+        : this;
+  }
+
+  /** Names the node if it was silent. A refusal speaks for itself. */
+  public RequestFailedException at(Node node) {
+    return is(NO_ANSWER) ? withDetail(node.name() + " " + detail()) : this;
+  }
+
+  public RequestFailedException withDetail(String detail) {
+    return new RequestFailedException(outcome, done, detail);
+  }
+}

@@ -1,0 +1,124 @@
+package io.pekkoraft.cli.admin;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What the nodes of a group said of themselves at one time. */
+public record Survey(List<Node> nodes) {
+
+  /** Keeps one node for each id, and drops former members that the user did not name. */
+  static Survey of(Collection<Node> asked) {
+    Map<String, Node> byName = new LinkedHashMap<>();
+    asked.forEach(
+        node ->
+            byName.merge(
+                node.name(),
+                node,
+                (first, later) -> !first.answers() && later.answers() ? later : first));
+    Survey all = new Survey(List.copyOf(byName.values()));
+    return new Survey(
+        all.nodes.stream().filter(node -> node.named() || !all.isNoMember(node.id())).toList());
+  }
+
+  public Optional<Node> node(String id) {
+    return nodes.stream().filter(node -> node.name().equals(id)).findFirst();
+  }
+
+  public Optional<NodeStatus> status(String id) {
+    return node(id).flatMap(Node::status);
+  }
+
+  public List<Node> named() {
+    return nodes.stream().filter(Node::named).toList();
+  }
+
+  public List<Node> answering() {
+    return nodes.stream().filter(Node::answers).toList();
+  }
+
+  public List<NodeStatus> statuses() {
+    return nodes.stream().flatMap(node -> node.status().stream()).toList();
+  }
+
+  /** Returns the id of the node that says it leads, in the highest term; empty if none does. */
+  public String leader() {
+    return statuses().stream()
+        .filter(NodeStatus::leads)
+        .max(Comparator.comparingLong(NodeStatus::term))
+        .map(NodeStatus::node)
+        .orElse("");
+  }
+
+  /** Returns the nodes that answer: the leader, then those that the user named, then the rest. */
+  public List<Node> leaderFirst() {
+    String leader = leader().isEmpty() ? followed() : leader();
+    return answering().stream()
+        .sorted(
+            Comparator.comparing((Node node) -> !node.id().equals(leader))
+                .thenComparing(node -> !node.named()))
+        .toList();
+  }
+
+  private String followed() {
+    return statuses().stream()
+        .map(NodeStatus::leader)
+        .filter(id -> !id.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Returns the members, as the leader knows them, or else the first member that answers. */
+  public Optional<Membership> members() {
+    for (Node node : leaderFirst()) {
+      List<Membership> answer = Answer.values(Answer.ofAll(List.of(node), Admin::members));
+      if (!answer.isEmpty()) {
+        return Optional.of(answer.get(0));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns whether the leader says so. A removed node need not know it. */
+  public boolean isNoMember(String id) {
+    List<String> members = status(leader()).map(NodeStatus::members).orElse(List.of());
+    return !id.isEmpty() && !members.isEmpty() && !members.contains(id);
+  }
+
+  /** Returns what to say of a node that gave no status. */
+  public String silence(Node node) {
+    return node.failure().detail() + (isNoMember(node.id()) ? ", and is no member" : "");
+  }
+
+  /** Returns the failure of a command to which no node has answered. */
+  public RequestFailedException noAnswer() {
+    RequestFailedException worst =
+        nodes.stream()
+            .map(Node::failure)
+            .min(Comparator.comparing(RequestFailedException::isTemporary))
+            .orElseThrow();
+    return RequestFailedException.refused(
+        worst.outcome(),
+        nodes.stream()
+            .map(
+                node ->
+                    node.name()
+                        + (node.failure().is(RequestFailedException.NO_ANSWER) ? " " : ": ")
+                        + node.failure().detail())
+            .collect(Collectors.joining("; ", "no node answers (", ")")));
+  }
+
+  /** Returns why there is no leader, in the words of a node that was not removed. */
+  public String reason() {
+    return statuses().stream()
+        .filter(status -> !status.removed())
+        .map(NodeStatus::reason)
+        .filter(reason -> !reason.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+}

@@ -1,0 +1,181 @@
+package io.pekkoraft.cli.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.server.json.Json;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Timer;
+import java.util.TimerTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The streams and the variables of a command. Safe to use from any thread. */
+public final class Console {
+  /** The scripts know it. {@code System.console()} tells only on some versions of Java. */
+  private final boolean terminal = Boolean.getBoolean("terminal");
+
+  private final Map<String, String> variables;
+  private final InputStream in;
+  private final PrintStream out;
+  private final PrintStream err;
+  private boolean json;
+  private boolean printsData;
+  private String progress = "";
+
+  public Console(
+      Map<String, String> variables, InputStream in, OutputStream out, OutputStream err) {
+    this.variables = variables;
+    this.in = in;
+    this.out = new PrintStream(out, true, UTF_8);
+    this.err = new PrintStream(err, true, UTF_8);
+  }
+
+  synchronized Console forCommand(boolean asJson, boolean withData) {
+    json = asJson;
+    printsData = withData;
+    return this;
+  }
+
+  public Map<String, String> variables() {
+    return variables;
+  }
+
+  public InputStream in() {
+    return in;
+  }
+
+  public PrintStream out() {
+    return out;
+  }
+
+  public PrintStream err() {
+    return err;
+  }
+
+  public synchronized boolean isJson() {
+    return json;
+  }
+
+  /** Returns whether standard output is a terminal. */
+  public boolean isTerminal() {
+    return terminal;
+  }
+
+  /** Prints a result: the value, of records, maps and lists, as JSON, or else the lines. */
+  public synchronized void result(Object value, List<String> lines) {
+    clearProgress();
+    (json ? List.of(Json.render(plain(value))) : lines).forEach(out::println);
+  }
+
+  public void result(Object value, String line) {
+    result(value, List.of(line));
+  }
+
+  /** Prints a line for people. It goes to standard error if standard output is for programs. */
+  public synchronized void say(String line) {
+    clearProgress();
+    (json || printsData ? err : out).println(line);
+  }
+
+  /** Reports a failure after a few words of introduction, and returns the usual exit code. */
+  public synchronized int fail(String verdict, RequestFailedException failure) {
+    if (json) {
+      result(
+          Map.of("outcome", failure.outcome(), "done", failure.done(), "detail", failure.detail()),
+          List.of());
+    } else {
+      say(verdict + ": " + failure.detail());
+    }
+    return Subcommand.NOT_DONE;
+  }
+
+  /** Shows on standard error how far the work is. On a terminal it replaces the last such line. */
+  public synchronized void progress(String line) {
+    if (line.equals(progress)) {
+      return;
+    }
+    clearProgress();
+    err.print(terminal ? line : line + System.lineSeparator());
+    err.flush();
+    progress = line;
+  }
+
+  /** Work that takes a while. */
+  public interface Work<T, E extends Exception> {
+    T run() throws E;
+  }
+
+  /** Does work, and shows its progress from time to time. Short work shows none. */
+  public <T, E extends Exception> T during(Supplier<String> line, Work<T, E> work) throws E {
+    AtomicBoolean working = new AtomicBoolean(true);
+    Timer timer = new Timer("progress", true);
+    long interval = terminal ? 250 : 2000;
+    TimerTask report =
+        new TimerTask() {
+          @Override
+          public void run() {
+            synchronized (Console.this) {
+              if (working.get()) {
+                progress(line.get());
+              }
+            }
+          }
+        };
+    timer.schedule(report, interval, interval);
+    try {
+      return work.run();
+    } finally {
+      working.set(false);
+      timer.cancel();
+      clearProgress();
+    }
+  }
+
+  /** Removes the line of progress from a terminal. */
+  public synchronized void clearProgress() {
+    if (terminal && !progress.isEmpty()) {
+      err.print("\r" + " ".repeat(progress.length()) + "\r");
+      err.flush();
+    }
+    progress = "";
+  }
+
+  private static @Nullable Object plain(@Nullable Object value) {
+    Map<Object, @Nullable Object> fields = new LinkedHashMap<>();
+    if (value instanceof Record record) {
+      for (RecordComponent component : record.getClass().getRecordComponents()) {
+        fields.put(component.getName(), plain(valueOf(component, record)));
+      }
+    } else if (value instanceof Map<?, ?> map) {
+      map.forEach((name, field) -> fields.put(name, plain(field)));
+    } else if (value instanceof List<?> list) {
+      List<@Nullable Object> elements = new ArrayList<>();
+      list.forEach(element -> elements.add(plain(element)));
+      return elements;
+    } else {
+      return value instanceof Enum<?> constant ? constant.name().toLowerCase(Locale.ROOT) : value;
+    }
+    return fields;
+  }
+
+  private static @Nullable Object valueOf(RecordComponent component, Record record) {
+    try {
+      Method accessor = component.getAccessor();
+      accessor.setAccessible(true);
+      return accessor.invoke(record);
+    } catch (ReflectiveOperationException impossible) {
+      throw new LinkageError(component.toString(), impossible);
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.pekkoraft.cli.command;
+
+import io.pekkoraft.cli.admin.RequestFailedException;
+import java.io.IOException;
+import picocli.CommandLine.Option;
+
+/** A command that {@link Launcher} can run. Picocli fills its fields from the command line. */
+public abstract class Subcommand {
+  public static final int DONE = 0;
+  public static final int NOT_DONE = 1;
+  public static final int WRONG_USE = 2;
+
+  @Option(
+      names = "--json",
+      order = 98,
+      description = "Print the result as JSON, one object a line.")
+  boolean json;
+
+  @Option(
+      names = {"-h", "--help"},
+      order = 99,
+      usageHelp = true,
+      description = "Show this help.")
+  boolean help;
+
+  /**
+   * Does the work, and returns the exit code.
+   *
+   * @throws RequestFailedException for the exit code {@link #NOT_DONE}
+   * @throws IllegalArgumentException for {@link #WRONG_USE}
+   * @throws IOException for {@link #WRONG_USE}, if a file that the user named cannot be used
+   */
+  protected abstract int run(Console console) throws IOException, InterruptedException;
+
+  /**
+   * Returns whether standard output carries the user's data, so that a failure has to go to
+   * standard error. Otherwise the failure is the command's result, which scripts may read.
+   */
+  protected boolean printsData() {
+    return false;
+  }
+}

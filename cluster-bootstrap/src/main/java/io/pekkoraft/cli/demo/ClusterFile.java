@@ -1,0 +1,218 @@
+package io.pekkoraft.cli.demo;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
+import io.pekkoraft.cli.admin.HttpAccess;
+import io.pekkoraft.cli.admin.NodeClient;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** The configuration file that the nodes of a local cluster share. */
+public final class ClusterFile {
+  public static final String NAME = "cluster.conf";
+  private static final String MEMBERS = "pekko-raft.node.members";
+  private static final String CERTIFICATE = "pekko-raft.node.http.tls.certificate";
+  static final String HOST = "127.0.0.1";
+  private static final Pattern LIST =
+      Pattern.compile("(?m)^  members = \\[\n(?:    \\{.*\n)*  ]\n");
+  private static final String ALLOWS_CHANGES = "  http.change-members = true\n";
+  private static final String FIRST_TEXT =
+      """
+      # Written by bin/run-cluster; the same for all nodes. reference.conf explains each key.
+      # Settings that you add stay; the list of members is written anew.
+      pekko-raft.node {
+        cluster = local
+        members = [
+        ]
+      }
+      """;
+
+  private ClusterFile() {}
+
+  private record Entry(String id, String host, int port, int httpPort, boolean witness) {}
+
+  /** The names of that many nodes: a, b, c and so on. */
+  static List<String> names(int nodes) {
+    return IntStream.range(0, nodes).mapToObj(i -> String.valueOf((char) ('a' + i))).toList();
+  }
+
+  /** The name for one more. */
+  static String unused(Set<String> taken) {
+    return names(taken.size() + 1).stream()
+        .filter(name -> !taken.contains(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Those that a start of the cluster concerns: that many, and all that have joined them. */
+  static List<String> nodes(Path file, int nodes) throws IOException {
+    Set<String> ids = new LinkedHashSet<>(names(nodes));
+    present(file).forEach(entry -> ids.add(entry.id()));
+    return List.copyOf(ids);
+  }
+
+  /** None while no node has data: a group that is yet to form would wait for all of them. */
+  private static List<Entry> present(Path file) throws IOException {
+    return Files.isReadable(file) && DataFiles.exist(directory(file)) ? entries(file) : List.of();
+  }
+
+  /**
+   * Writes the file. Nodes that have joined stay in it, and witnesses stay what they are, as long
+   * as any node has data.
+   *
+   * @param basePort the nodes talk to each other at this port and those after it
+   * @param baseHttpPort they serve HTTP at this port and those after it
+   */
+  static void write(Path file, int nodes, int basePort, int baseHttpPort) throws IOException {
+    List<Entry> before = present(file);
+    List<Entry> entries = new ArrayList<>();
+    for (String id : nodes(file, nodes)) {
+      int i = entries.size();
+      boolean witness = before.stream().anyMatch(one -> one.id().equals(id) && one.witness());
+      entries.add(new Entry(id, HOST, basePort + i, baseHttpPort + i, witness));
+    }
+    write(file, entries);
+  }
+
+  /**
+   * Adds a node, at the ports after those of the others; one that is there keeps its own. Waits for
+   * other processes that add one.
+   */
+  static void add(Path file, String id, boolean witness) throws IOException {
+    List<Entry> unusedYet = entries(file); // says what is wrong with it, and leaves no lock then
+    try (FileChannel lock = FileChannel.open(file.resolveSibling(NAME + ".lock"), CREATE, WRITE)) {
+      FileLock unused = lock.lock(); // until the channel is closed
+      addAlone(file, id, witness);
+    }
+  }
+
+  private static void addAlone(Path file, String id, boolean witness) throws IOException {
+    List<Entry> entries = new ArrayList<>(entries(file));
+    for (int i = 0; i < entries.size(); i++) {
+      Entry present = entries.get(i);
+      if (present.id().equals(id)) {
+        entries.set(i, new Entry(id, present.host(), present.port(), present.httpPort(), witness));
+        write(file, entries);
+        return;
+      }
+    }
+    int port = entries.stream().mapToInt(Entry::port).max().orElseThrow();
+    int httpPort = entries.stream().mapToInt(Entry::httpPort).max().orElseThrow();
+    entries.add(new Entry(id, HOST, port + 1, httpPort + 1, witness));
+    write(file, entries);
+  }
+
+  /** Replaces the list of members. All else in the file is the user's, and stays. */
+  private static void write(Path file, List<Entry> entries) throws IOException {
+    String text = Files.isReadable(file) ? Files.readString(file) : FIRST_TEXT;
+    String list = (text.contains("change-members") ? "" : ALLOWS_CHANGES) + list(entries);
+    Matcher old = LIST.matcher(text);
+    String changed =
+        old.find()
+            ? old.replaceAll(Matcher.quoteReplacement(list))
+            : text + "\npekko-raft.node {\n" + list + "}\n"; // the later list counts
+    Path fresh = file.resolveSibling(NAME + ".new"); // somebody may be reading it
+    Files.writeString(fresh, changed);
+    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  private static String list(List<Entry> entries) {
+    List<String> lines = new ArrayList<>();
+    lines.add("  members = [");
+    for (Entry entry : entries) {
+      lines.add(
+          "    { id = %s, host = %s, port = %d, http-port = %d%s }"
+              .formatted(
+                  entry.id(),
+                  entry.host(),
+                  entry.port(),
+                  entry.httpPort(),
+                  entry.witness() ? ", witness = true" : ""));
+    }
+    lines.add("  ]");
+    return String.join("\n", lines) + "\n";
+  }
+
+  private static Path directory(Path file) {
+    return Objects.requireNonNullElse(file.getParent(), Path.of("."));
+  }
+
+  /**
+   * Where the nodes serve HTTP, by id.
+   *
+   * @throws IOException if there is no such file, or something else is in it
+   */
+  static Map<String, NodeClient> read(Path file) throws IOException {
+    return read(file, new HttpAccess(System.getenv()));
+  }
+
+  /** They speak HTTPS if the file or the environment gives them a certificate. */
+  public static Map<String, NodeClient> read(Path file, HttpAccess access) throws IOException {
+    List<Entry> entries = entries(file);
+    boolean secure = access.file("PEKKO_RAFT_HTTP_CERTIFICATE") != null || namesCertificate(file);
+    Map<String, NodeClient> nodes = new LinkedHashMap<>();
+    for (Entry entry : entries) {
+      String address = entry.host() + ":" + entry.httpPort();
+      nodes.put(entry.id(), access.node((secure ? "https://" : "") + address));
+    }
+    return nodes;
+  }
+
+  private static boolean namesCertificate(Path file) throws IOException {
+    try {
+      Config config =
+          ConfigFactory.parseFile(file.toFile())
+              .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+      return config.hasPath(CERTIFICATE) && !config.getString(CERTIFICATE).isEmpty();
+    } catch (ConfigException.NotResolved ofEachNode) {
+      return true;
+    } catch (ConfigException malformed) {
+      throw new IOException(malformed.getMessage(), malformed);
+    }
+  }
+
+  private static List<Entry> entries(Path file) throws IOException {
+    if (!Files.isReadable(file)) {
+      throw new IOException(
+          "there is no "
+              + file
+              + ": start the cluster first, with "
+              + new Commands(directory(file)).runCluster()
+              + ", or name the directory of its data (see --help)");
+    }
+    try {
+      List<Entry> entries = new ArrayList<>();
+      for (Config member : ConfigFactory.parseFile(file.toFile()).getConfigList(MEMBERS)) {
+        entries.add(
+            new Entry(
+                member.getString("id"),
+                member.getString("host"),
+                member.getInt("port"),
+                member.getInt("http-port"),
+                member.hasPath("witness") && member.getBoolean("witness")));
+      }
+      return entries;
+    } catch (ConfigException malformed) {
+      throw new IOException(malformed.getMessage(), malformed);
+    }
+  }
+}

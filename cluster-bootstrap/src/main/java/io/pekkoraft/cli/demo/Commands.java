@@ -1,0 +1,41 @@
+package io.pekkoraft.cli.demo;
+
+import java.nio.file.Path;
+
+/**
+ * What people type next, as it works for their cluster.
+ *
+ * @param data the cluster's directory
+ */
+public record Commands(Path data) {
+  public static final Path DEFAULT_DATA = Path.of("data");
+
+  public String runCluster() {
+    return "bin/run-cluster" + option("--data ");
+  }
+
+  public String runNode(String id) {
+    return "bin/run-node " + id + option("");
+  }
+
+  String joinNode(String id) {
+    return "bin/run-node " + id + " --join" + option("");
+  }
+
+  String raft(String command) {
+    return "bin/raft " + command + option("--data ");
+  }
+
+  String load() {
+    return "bin/load" + option("--data ");
+  }
+
+  private String option(String name) {
+    if (data.equals(DEFAULT_DATA)) {
+      return "";
+    }
+    String text = data.toString();
+    boolean plain = text.matches("[\\w./+:,@-]+");
+    return " " + name + (plain ? text : "'" + text.replace("'", "'\\''") + "'");
+  }
+}

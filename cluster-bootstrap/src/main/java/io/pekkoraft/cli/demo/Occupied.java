@@ -1,0 +1,85 @@
+package io.pekkoraft.cli.demo;
+
+import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.admin.NodeStatus;
+import io.pekkoraft.server.PortCheck;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * What of a cluster's data and ports somebody has.
+ *
+ * @param what for people
+ * @param nodes those that have it, as far as they answer
+ */
+record Occupied(List<String> what, List<NodeStatus> nodes) {
+
+  /** The data directories that are in use. */
+  static Occupied data(Path data) throws IOException {
+    List<Path> used = DataFiles.inUse(data);
+    if (used.isEmpty()) {
+      return new Occupied(List.of(), List.of());
+    }
+    return new Occupied(
+        used.stream().map(Path::toString).toList(),
+        answering(listed(data)).stream()
+            .filter(node -> used.contains(data.resolve(node.node())))
+            .toList());
+  }
+
+  /**
+   * All that a cluster needs for itself.
+   *
+   * @param count how many nodes it has
+   */
+  static Occupied any(RunClusterCommand options, int count) throws IOException {
+    Occupied data = data(options.data);
+    List<String> what = new ArrayList<>(data.what());
+    List<NodeClient> servers = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      int port = options.port + i;
+      int httpPort = options.httpPort + i;
+      if (PortCheck.isTaken(ClusterFile.HOST, port)) {
+        what.add("port " + port);
+      }
+      if (PortCheck.isTaken(ClusterFile.HOST, httpPort)) {
+        what.add("port " + httpPort);
+        servers.add(new NodeClient(ClusterFile.HOST + ":" + httpPort));
+      }
+    }
+    List<NodeStatus> nodes = new ArrayList<>(data.nodes());
+    for (NodeStatus node : answering(servers)) {
+      if (nodes.stream().noneMatch(known -> known.pid() == node.pid())) {
+        nodes.add(node);
+      }
+    }
+    return new Occupied(what, nodes);
+  }
+
+  /** How to end whoever has it. */
+  String remedy() {
+    String pids =
+        nodes.stream()
+            .filter(node -> node.pid() > 0)
+            .map(node -> " " + node.pid())
+            .collect(Collectors.joining());
+    return "Ctrl-C where they run" + (pids.isEmpty() ? "" : ", or: kill" + pids);
+  }
+
+  private static Collection<NodeClient> listed(Path data) {
+    try {
+      return ClusterFile.read(data.resolve(ClusterFile.NAME)).values();
+    } catch (IOException unknown) {
+      return List.of();
+    }
+  }
+
+  private static List<NodeStatus> answering(Collection<NodeClient> clients) {
+    return clients.stream().map(NodeClient::status).flatMap(Optional::stream).toList();
+  }
+}

@@ -1,0 +1,85 @@
+package io.pekkoraft.cli.group;
+
+import io.pekkoraft.cli.admin.ArteryConnection;
+import io.pekkoraft.cli.admin.Group;
+import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.cli.admin.Survey;
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Subcommand;
+import io.pekkoraft.cli.target.NodeOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** A command for a running group, which is reached over HTTP or over Artery. */
+abstract class GroupCommand extends Subcommand {
+  private static final Duration ARTERY_TIMEOUT = Duration.ofSeconds(2);
+
+  @Mixin NodeOptions nodes = new NodeOptions();
+
+  @Option(
+      names = "--member",
+      order = 52,
+      paramLabel = "HOST:PORT",
+      description =
+          "Ask an application that embeds groups, at the Artery address of any member"
+              + " (pekko.remote.artery.canonical). It needs no HTTP.")
+  String member = "";
+
+  @Option(
+      names = "--group",
+      order = 53,
+      paramLabel = "NAME",
+      description =
+          "With --member: the group, if there are several. The group behind singletons and leases"
+              + " is \"coordination\".")
+  String groupName = "";
+
+  @Option(
+      names = "--config",
+      order = 54,
+      paramLabel = "FILE",
+      description = "With --member: the application's configuration, if its Artery uses TLS.")
+  @Nullable Path config;
+
+  @Option(
+      names = "--wait",
+      order = 61,
+      paramLabel = "SECONDS",
+      description = "How long to keep trying a change. Default: 60.")
+  Duration wait = Duration.ofSeconds(60);
+
+  abstract int run(Console console, Group group) throws IOException;
+
+  @Override
+  protected int run(Console console) throws IOException {
+    if (member.isEmpty()) {
+      if (!groupName.isEmpty() || config != null) {
+        throw new IllegalArgumentException("--group and --config go with --member HOST:PORT");
+      }
+      return run(console, nodes.group(console));
+    }
+    try (ArteryConnection connection = ArteryConnection.open(member, config, wait)) {
+      Node named = new Node("", connection.find(member, groupName), true);
+      return run(console, new Group(List.of(named), nodes.timeout(ARTERY_TIMEOUT)));
+    }
+  }
+
+  /**
+   * Asks all members for their status.
+   *
+   * @throws RequestFailedException if none answers
+   */
+  static Survey survey(Group group) {
+    Survey survey = group.survey();
+    if (survey.answering().isEmpty()) {
+      throw survey.noAnswer();
+    }
+    return survey;
+  }
+}

@@ -1,0 +1,81 @@
+package io.pekkoraft.cli.group;
+
+import io.pekkoraft.cli.admin.Group;
+import io.pekkoraft.cli.admin.Membership;
+import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.admin.NodeStatus;
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.cli.admin.Survey;
+import io.pekkoraft.cli.command.Console;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+
+/** {@code raft members}. */
+@Command(
+    name = "members",
+    description = "List the members: who leads, votes or learns, and how far each is.",
+    footer = {"  raft members", "  raft members --member 10.0.0.1:2551 --group orders"})
+public final class MembersCommand extends GroupCommand {
+
+  /**
+   * @param http empty if it is unknown
+   * @param appliedIndex null if the member did not answer
+   */
+  private record Row(
+      String id,
+      Membership.Part part,
+      String address,
+      String http,
+      Membership.@Nullable Progress progress,
+      @Nullable Long appliedIndex) {}
+
+  @Override
+  int run(Console console, Group group) {
+    Survey survey = survey(group);
+    Membership members =
+        survey
+            .members()
+            .orElseThrow(
+                () ->
+                    RequestFailedException.refused(
+                        "NoGroup", "no node that answers is a member: see raft status"));
+    boolean overHttp = member.isEmpty();
+    List<Row> rows = new ArrayList<>();
+    List<String> lines = new ArrayList<>();
+    lines.add(line("id", "part", "log", "has applied", "at", overHttp ? "HTTP" : ""));
+    for (Membership.Entry entry : members.members()) {
+      Optional<Node> node = survey.node(entry.id());
+      Long applied = node.flatMap(Node::status).map(NodeStatus::appliedIndex).orElse(null);
+      String http = overHttp ? node.map(known -> known.admin().address()).orElse("") : "";
+      rows.add(new Row(entry.id(), entry.part(), entry.address(), http, entry.progress(), applied));
+      lines.add(
+          line(
+              entry.id(),
+              entry.part().name().toLowerCase(Locale.ROOT),
+              entry.progress() == null ? "?" : entry.progress().inWords(),
+              node.isEmpty() ? "?" : Objects.toString(applied, "no answer"),
+              entry.address().substring(entry.address().indexOf('@') + 1),
+              node.isEmpty() ? "?" : http));
+    }
+    if (members.changing()) {
+      lines.add("The members are changing.");
+    }
+    if (!members.autopilot().isEmpty()) {
+      lines.add("autopilot: " + members.autopilot());
+    }
+    console.result(
+        Map.of("members", rows, "changing", members.changing(), "autopilot", members.autopilot()),
+        lines);
+    return DONE;
+  }
+
+  private static String line(Object... columns) {
+    return String.format(Locale.ROOT, "%-8s %-8s %-20s %-12s %-22s %s", columns).stripTrailing();
+  }
+}

@@ -1,0 +1,84 @@
+package io.pekkoraft.cli.group;
+
+import io.pekkoraft.cli.admin.Group;
+import io.pekkoraft.cli.admin.Health;
+import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.admin.NodeStatus;
+import io.pekkoraft.cli.admin.Survey;
+import io.pekkoraft.cli.command.Console;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code raft status}. */
+@Command(
+    name = "status",
+    description = {
+      "Show the role, the term and the leader of each member.",
+      "The exit code is 0 if any node answers. With --check it is 0 only if a write can succeed."
+    },
+    footer = {"  raft status --node 10.0.0.1:8080", "  raft status --check --json"})
+public final class StatusCommand extends GroupCommand {
+  @Option(
+      names = "--check",
+      description = "Add the verdict of raft health, and exit with 1 if no write can succeed.")
+  boolean check;
+
+  /**
+   * @param status null if the member gave none
+   * @param error why it gave none, or empty
+   */
+  private record Row(String id, String address, @Nullable NodeStatus status, String error) {
+    String inWords() {
+      if (status == null) {
+        return id + "  " + error;
+      }
+      return "%s  %s  term %d  leader %s%s%s"
+          .formatted(
+              status.node(),
+              status.role(),
+              status.term(),
+              status.leader().isEmpty() ? "none" : status.leader(),
+              status.version().isEmpty() ? "" : "  version " + status.version(),
+              status.reason().isEmpty() ? "" : "  (" + status.reason() + ")");
+    }
+  }
+
+  @Override
+  int run(Console console, Group group) {
+    Survey survey = group.survey();
+    Map<String, Row> rows = new TreeMap<>();
+    for (Node node : survey.nodes()) {
+      String error = node.answers() ? "" : survey.silence(node);
+      rows.put(
+          node.name(),
+          new Row(node.name(), node.admin().address(), node.status().orElse(null), error));
+    }
+    survey.leaderFirst().stream()
+        .limit(1)
+        .flatMap(node -> node.status().orElseThrow().members().stream())
+        .forEach(
+            id ->
+                rows.putIfAbsent(
+                    id, new Row(id, "", null, "is not asked: its address is unknown")));
+
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("leader", survey.leader());
+    json.put("members", List.copyOf(rows.values()));
+    List<String> lines = new ArrayList<>(rows.values().stream().map(Row::inWords).toList());
+    boolean good = !survey.answering().isEmpty();
+    if (check) {
+      Health health = Health.of(survey);
+      json.put("health", HealthCommand.json(health));
+      lines.add(health.verdict().sentence());
+      good = health.verdict().writable();
+    }
+    console.result(json, lines);
+    return good ? DONE : NOT_DONE;
+  }
+}

@@ -1,0 +1,122 @@
+package io.pekkoraft.cli.group;
+
+import io.pekkoraft.cli.admin.Admin;
+import io.pekkoraft.cli.admin.Answer;
+import io.pekkoraft.cli.admin.Group;
+import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.admin.Survey;
+import io.pekkoraft.cli.admin.Why;
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.node.InWords;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code raft why}. */
+@Command(
+    name = "why",
+    description = {
+      "Explain what members and clients wait for, and what has changed.",
+      "It asks the leader, or all members if there is none. If a single --node is given, it asks"
+          + " that node."
+    },
+    footer = {"  raft why", "  raft why b"})
+public final class WhyCommand extends GroupCommand {
+  private static final int EVENTS_SHOWN = 20;
+
+  @Parameters(arity = "0..1", paramLabel = "ID", description = "Ask this member instead.")
+  String id = "";
+
+  @Override
+  int run(Console console, Group group) {
+    Survey survey = survey(group);
+    List<Node> asked = asked(console, survey);
+    List<Answer<Why>> answers = Answer.ofAll(asked, Admin::why);
+    List<Why> explanations = Answer.values(answers);
+    if (explanations.isEmpty()) {
+      throw answers.get(0).failure().orElseThrow().at(asked.get(0));
+    }
+    List<String> silent =
+        survey.nodes().stream()
+            .filter(node -> !node.answers() && isMember(node, survey))
+            .map(Node::name)
+            .toList();
+    // The leader sees only the others' logs, and not a state machine that has stopped.
+    Map<String, String> complaints = new TreeMap<>();
+    survey.answering().stream()
+        .filter(node -> id.isEmpty() && !asked.contains(node))
+        .flatMap(node -> node.status().stream())
+        .filter(status -> !status.removed() && !status.reason().isEmpty())
+        .forEach(status -> complaints.put(status.node(), status.reason()));
+
+    List<String> lines = new ArrayList<>();
+    if (!silent.isEmpty()
+        && survey.statuses().stream().allMatch(status -> status.leader().isEmpty())) {
+      lines.add(
+          "no answer from "
+              + silent
+              + "; nobody leads unless a majority runs. If most are gone for good: bin/raft"
+              + " recover");
+    }
+    explanations.forEach(why -> explain(why, lines));
+    complaints.forEach((node, reason) -> lines.add(node + " says: " + reason));
+    console.result(
+        Map.of("explanations", explanations, "complaints", complaints, "silent", silent), lines);
+    return DONE;
+  }
+
+  private List<Node> asked(Console console, Survey survey) {
+    if (!id.isEmpty()) {
+      Node node =
+          survey
+              .node(id)
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          "there is no "
+                              + id
+                              + " among "
+                              + survey.nodes().stream().map(Node::name).toList()));
+      if (!node.answers()) {
+        throw node.failure().at(node);
+      }
+      return List.of(node);
+    }
+    if (member.isEmpty() && nodes.addresses(console).size() == 1) {
+      return survey.named();
+    }
+    return survey.leader().isEmpty() ? survey.answering() : survey.leaderFirst().subList(0, 1);
+  }
+
+  private static boolean isMember(Node node, Survey survey) {
+    return survey.statuses().stream()
+        .anyMatch(status -> !status.removed() && status.members().contains(node.id()));
+  }
+
+  private static void explain(Why why, List<String> lines) {
+    lines.add(why.summary());
+    why.members().forEach(line -> lines.add("  " + line));
+    why.requests().forEach(line -> lines.add("  " + line));
+    explain("refused votes:", why.refusedVotes(), lines);
+    explain("what has changed:", why.changes(), lines);
+  }
+
+  private static void explain(String title, List<Why.Event> events, List<String> lines) {
+    if (!events.isEmpty()) {
+      lines.add(title);
+    }
+    for (Why.Event event :
+        events.subList(Math.max(0, events.size() - EVENTS_SHOWN), events.size())) {
+      lines.add(
+          "  %s ago%s: %s"
+              .formatted(
+                  InWords.duration(Duration.ofMillis((long) (event.secondsAgo() * 1000))),
+                  event.times() == 1 ? "" : ", " + event.times() + " times",
+                  event.what()));
+    }
+  }
+}

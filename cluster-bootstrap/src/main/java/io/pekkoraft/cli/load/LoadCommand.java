@@ -1,0 +1,219 @@
+package io.pekkoraft.cli.load;
+
+import io.pekkoraft.cli.admin.Deadline;
+import io.pekkoraft.cli.admin.Group;
+import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.admin.NodeStatus;
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.cli.admin.Survey;
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Subcommand;
+import io.pekkoraft.cli.demo.Commands;
+import io.pekkoraft.cli.target.NodeOptions;
+import io.pekkoraft.server.members.Reply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raft load}, which is also {@code bin/load}. */
+@Command(
+    name = "load",
+    description = {
+      "Write each line of a file as a key, and check that every node has them all.",
+      "It ends with the exit code 2 if no node answers within 10 seconds."
+    },
+    footer = {"  raft load", "  raft load --file keys.txt --node 10.0.0.1:8080"})
+public final class LoadCommand extends Subcommand {
+  private static final int BAR = 30;
+  private static final Duration FIRST_ANSWER = Duration.ofSeconds(10);
+  private static final Duration CATCHING_UP = Duration.ofSeconds(60);
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "The keys, one a line. Default: the names of all classes of the running JDK.")
+  @Nullable Path file;
+
+  @Option(
+      names = "--in-flight",
+      paramLabel = "N",
+      description = "How many writes may be unanswered. Default: 4096.")
+  int inFlight = 4096;
+
+  @Mixin NodeOptions nodes = new NodeOptions();
+
+  @Override
+  protected int run(Console console) throws IOException, InterruptedException {
+    Group group = nodes.group(console, NodeClient.TIMEOUT);
+    Survey survey = awaitAnswer(console, group);
+    Path keys = file == null ? classNames(console) : file;
+    Map<String, byte[]> pairs = KeyFile.read(keys, console);
+    console.say(
+        String.format(
+            Locale.ROOT, "loading %,d keys from %s, %d at a time", pairs.size(), keys, inFlight));
+    Loader loader =
+        new Loader(survey.nodes().stream().map(Node::client).toList(), Math.max(1, inFlight));
+    long start = System.nanoTime();
+    try {
+      console.during(
+          () -> progress(loader, pairs.size(), start),
+          () -> {
+            loader.load(pairs);
+            return loader;
+          });
+    } catch (Loader.LoadFailedException failed) {
+      return console.fail(
+          "FAILED after " + loader.acknowledged() + " keys",
+          new RequestFailedException(
+              "NotWritten", Reply.MAY_BE_DONE, String.valueOf(failed.getMessage())));
+    }
+    double seconds = secondsSince(start);
+    console.say(
+        String.format(
+            Locale.ROOT,
+            "%,d keys acknowledged in %.1f s: %,.0f writes/s; %,d sent again; last index %,d",
+            loader.acknowledged(),
+            seconds,
+            loader.acknowledged() / seconds,
+            loader.retries(),
+            loader.lastIndex()));
+    console.say("the longest write took " + longest(loader));
+    return verify(console, group.survey(), pairs, loader.lastIndex());
+  }
+
+  private Survey awaitAnswer(Console console, Group group) throws IOException {
+    String runCluster = new Commands(nodes.data()).runCluster();
+    Deadline deadline = Deadline.in(FIRST_ANSWER);
+    while (true) {
+      Survey survey = group.survey();
+      if (!survey.answering().isEmpty()) {
+        return survey;
+      }
+      String nobody =
+          "nobody answers at "
+              + survey.nodes().stream()
+                  .map(node -> node.admin().address())
+                  .collect(Collectors.joining(", "));
+      console.progress(nobody + ": is " + runCluster + " running? Asking again ...");
+      if (!deadline.pause()) {
+        throw new IOException(
+            nobody
+                + " ("
+                + survey.nodes().get(0).failure().detail()
+                + "). Start the cluster with: "
+                + runCluster);
+      }
+    }
+  }
+
+  private Path classNames(Console console) throws IOException {
+    Path names = Files.createDirectories(nodes.data()).resolve("class-names.txt");
+    console.say("writing the names of this JDK's classes to " + names + " ...");
+    ClassNames.writeTo(names);
+    return names;
+  }
+
+  private static double secondsSince(long startNanos) {
+    return Math.max((System.nanoTime() - startNanos) / 1e9, 0.001);
+  }
+
+  private static String progress(Loader loader, int total, long start) {
+    int done = loader.acknowledged();
+    int filled = total == 0 ? BAR : (int) ((long) BAR * done / total);
+    return String.format(
+        Locale.ROOT,
+        "[%s%s] %,d of %,d  %,.0f/s%s",
+        "#".repeat(filled),
+        ".".repeat(BAR - filled),
+        done,
+        total,
+        done / secondsSince(start),
+        loader.retries() == 0
+            ? ""
+            : String.format(Locale.ROOT, "  %,d sent again", loader.retries()));
+  }
+
+  private static String longest(Loader loader) {
+    String answered = String.format(Locale.ROOT, "%.2f s", loader.longest().toMillis() / 1e3);
+    return loader.longestOfLost().isZero()
+        ? answered
+        : String.format(
+            Locale.ROOT,
+            "%s; of those in flight at a node that died, %.2f s",
+            answered,
+            loader.longestOfLost().toMillis() / 1e3);
+  }
+
+  private int verify(Console console, Survey survey, Map<String, byte[]> pairs, long lastIndex) {
+    console.say("looking for them on every node ...");
+    List<String> good = new ArrayList<>();
+    List<String> bad = new ArrayList<>();
+    for (Node node : survey.nodes()) {
+      String name = "  " + node.name();
+      if (survey.isNoMember(node.id())) {
+        console.say(name + ": is no member of the group");
+      } else if (node.says(NodeStatus::witness)) {
+        console.say(name + ": is a witness, and keeps no data");
+      } else {
+        if (!node.answers()) {
+          console.say(
+              "%s %s; waiting %d s for it. Start it with: %s"
+                  .formatted(
+                      name,
+                      node.failure().detail(),
+                      CATCHING_UP.toSeconds(),
+                      new Commands(nodes.data()).runNode(node.name())));
+        }
+        String problem = problem(node.client(), pairs, lastIndex);
+        console.say(
+            name
+                + ": "
+                + (problem.isEmpty()
+                    ? String.format(Locale.ROOT, "%,d of %<,d", pairs.size())
+                    : problem));
+        (problem.isEmpty() ? good : bad).add(node.name());
+      }
+    }
+    console.result(
+        Map.of("keys", pairs.size(), "lastIndex", lastIndex, "verified", good, "notVerified", bad),
+        bad.isEmpty()
+            ? String.format(
+                Locale.ROOT,
+                "OK: all %,d keys are on each of the %d nodes",
+                pairs.size(),
+                good.size())
+            : "FAILED: not verified on " + String.join(", ", bad));
+    return bad.isEmpty() ? DONE : NOT_DONE;
+  }
+
+  /** Returns why a node does not have all keys; empty if it has them. */
+  private static String problem(NodeClient client, Map<String, byte[]> pairs, long lastIndex) {
+    if (!Verification.awaitApplied(client, lastIndex, CATCHING_UP)) {
+      return "has not applied index " + lastIndex + " within " + CATCHING_UP.toSeconds() + " s";
+    }
+    try {
+      Verification.Result result = Verification.compare(client, pairs);
+      return result.found() == pairs.size()
+          ? ""
+          : String.format(
+              Locale.ROOT,
+              "%,d of %,d; missing or different, for one: %s",
+              result.found(),
+              pairs.size(),
+              result.missing());
+    } catch (IOException lost) {
+      return String.valueOf(lost.getMessage());
+    }
+  }
+}

@@ -1,0 +1,250 @@
+package io.pekkoraft.cli.load;
+
+import io.pekkoraft.cli.admin.Fields;
+import io.pekkoraft.cli.admin.NodeClient;
+import java.net.HttpURLConnection;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes keys, many at a time, until each is acknowledged: at least once. Goes on over changes of
+ * leader and nodes that die, by asking another node.
+ *
+ * <p>All nodes get their share: when one dies, few writes have to connect anew, and to nodes that
+ * have served some before.
+ */
+public final class Loader {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** The writes in flight travel in so many requests, so that each node has some at any time. */
+  private static final int REQUESTS = 8;
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration AVOIDED = Duration.ofSeconds(1);
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(
+          PAUSE.toMillis(),
+          TimeUnit.MILLISECONDS,
+          // Not the common pool: whoever waits for a load may hold its only thread.
+          Executors.newCachedThreadPool(Loader::daemon));
+
+  private final List<NodeClient> nodes;
+  private final Semaphore free;
+  private final int perRequest;
+  private final AtomicInteger turn = new AtomicInteger();
+
+  /** Per node that has failed to take a write: when one may try it again. 0 for all others. */
+  private final AtomicLongArray triedAgainAtNanos;
+
+  private final AtomicInteger acknowledged = new AtomicInteger();
+  private final AtomicInteger retries = new AtomicInteger();
+  private final AtomicLong lastIndex = new AtomicLong();
+  private final AtomicLong longestNanos = new AtomicLong();
+  private final AtomicLong longestOfLostNanos = new AtomicLong();
+  private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
+
+  /** The keys of one request, from when they are sent first until all are acknowledged. */
+  private static final class Writes {
+    final Map<String, byte[]> pairs;
+    final long since = System.nanoTime();
+    final CountDownLatch open;
+
+    /** A node that had it did not answer. */
+    volatile boolean lost;
+
+    Writes(Map<String, byte[]> pairs, CountDownLatch open) {
+      this.pairs = pairs;
+      this.open = open;
+    }
+  }
+
+  /**
+   * @param inFlight how many writes may be unanswered
+   */
+  public Loader(List<NodeClient> nodes, int inFlight) {
+    this.nodes = List.copyOf(nodes);
+    this.free = new Semaphore(inFlight);
+    this.perRequest = Math.max(1, inFlight / REQUESTS);
+    this.triedAgainAtNanos = new AtomicLongArray(this.nodes.size());
+  }
+
+  /**
+   * Writes them all; returns when each is acknowledged.
+   *
+   * @throws LoadFailedException if one was refused for good, or not acknowledged for two minutes
+   */
+  public void load(Map<String, byte[]> pairs) throws InterruptedException {
+    CountDownLatch open = new CountDownLatch(pairs.size());
+    Iterator<Map.Entry<String, byte[]>> rest = pairs.entrySet().iterator();
+    while (rest.hasNext()) {
+      Map<String, byte[]> next = new LinkedHashMap<>();
+      while (rest.hasNext() && next.size() < perRequest) {
+        Map.Entry<String, byte[]> pair = rest.next();
+        next.put(pair.getKey(), pair.getValue());
+      }
+      free.acquire(next.size());
+      String failed = failure.get();
+      if (failed != null) {
+        throw new LoadFailedException(failed);
+      }
+      attempt(new Writes(next, open));
+    }
+    while (!open.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+      String failed = failure.get();
+      if (failed != null) {
+        throw new LoadFailedException(failed);
+      }
+    }
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "load-again");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  public int acknowledged() {
+    return acknowledged.get();
+  }
+
+  /** How often a write had to be sent again. */
+  public int retries() {
+    return retries.get();
+  }
+
+  /** The highest place in the log that was acknowledged. */
+  public long lastIndex() {
+    return lastIndex.get();
+  }
+
+  /**
+   * How long a write took at most until it was acknowledged, with all its repetitions; not counting
+   * those of {@link #longestOfLost}.
+   */
+  public Duration longest() {
+    return Duration.ofNanos(longestNanos.get());
+  }
+
+  /** The same of writes that were in flight at a node which died, or never answered. */
+  public Duration longestOfLost() {
+    return Duration.ofNanos(longestOfLostNanos.get());
+  }
+
+  private void attempt(Writes writes) {
+    int node = nextNode();
+    CompletableFuture<HttpResponse<String>> unused =
+        nodes
+            .get(node)
+            .putAll(writes.pairs)
+            .whenComplete((response, lost) -> onAnswer(writes, node, response, lost));
+  }
+
+  /** In turn; one that has failed gets a single write now and then, until it takes one. */
+  private int nextNode() {
+    for (int tried = 0; tried < nodes.size(); tried++) {
+      int node = inTurn();
+      long again = triedAgainAtNanos.get(node);
+      if (again == 0
+          || (System.nanoTime() - again >= 0
+              && triedAgainAtNanos.compareAndSet(node, again, later()))) {
+        return node;
+      }
+    }
+    return inTurn();
+  }
+
+  private int inTurn() {
+    return Math.floorMod(turn.getAndIncrement(), nodes.size());
+  }
+
+  private static long later() {
+    return (System.nanoTime() + AVOIDED.toNanos()) | 1;
+  }
+
+  private void onAnswer(
+      Writes writes, int node, @Nullable HttpResponse<String> response, @Nullable Throwable lost) {
+    long tookNanos = System.nanoTime() - writes.since;
+    int sent = writes.pairs.size();
+    if (response != null) {
+      lastIndex.accumulateAndGet(
+          response.headers().firstValueAsLong("Raft-Index").orElse(0), Math::max);
+      writes.pairs.keySet().retainAll(notDone(writes.pairs.keySet(), response));
+    }
+    int left = writes.pairs.size();
+    if (left < sent) {
+      (writes.lost ? longestOfLostNanos : longestNanos).accumulateAndGet(tookNanos, Math::max);
+      acknowledged.addAndGet(sent - left);
+      free.release(sent - left);
+      for (int i = left; i < sent; i++) {
+        writes.open.countDown();
+      }
+    }
+    if (left == 0) {
+      triedAgainAtNanos.set(node, 0);
+      return;
+    }
+    boolean forGood =
+        response != null
+            && response.statusCode() / 100 == 4
+            && response.statusCode() != HttpURLConnection.HTTP_CLIENT_TIMEOUT; // a busy node's
+    if (forGood || tookNanos > PATIENCE.toNanos()) {
+      failure.compareAndSet(null, describe(writes, node, response, lost));
+      free.release(left);
+      return;
+    }
+    retries.addAndGet(left);
+    if (response == null) {
+      writes.lost = true;
+    }
+    triedAgainAtNanos.set(node, later());
+    LATER.execute(() -> attempt(writes));
+  }
+
+  /** Returns the keys of a request that are not known to be written. */
+  private static Set<String> notDone(Set<String> keys, HttpResponse<String> answer) {
+    if (answer.statusCode() / 100 == 2) {
+      return Set.of();
+    }
+    Fields problem = Fields.parse(answer.body());
+    if (!problem.has("notWritten") || !problem.has("unknown")) {
+      return keys;
+    }
+    Set<String> notDone = new HashSet<>(problem.texts("notWritten"));
+    notDone.addAll(problem.texts("unknown"));
+    return notDone;
+  }
+
+  private String describe(
+      Writes writes, int node, @Nullable HttpResponse<String> response, @Nullable Throwable lost) {
+    String answer =
+        response == null ? String.valueOf(lost) : response.statusCode() + " " + response.body();
+    return "'%s' could not be written; %s said: %s"
+        .formatted(writes.pairs.keySet().iterator().next(), nodes.get(node).address(), answer);
+  }
+
+  /** A write was refused for good, or for too long. */
+  public static final class LoadFailedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    LoadFailedException(String message) {
+      super(message);
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.pekkoraft.cli.offline;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Subcommand;
+import io.pekkoraft.persistence.tool.LogTool;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raft log}: the commands of {@link LogTool}. */
+@Command(
+    name = "log",
+    description = {
+      "Check, print or repair the log and the snapshots of a stopped node.",
+      "Exit codes: 0 all is well, 1 a torn last write (never acknowledged; the next start cuts it"
+          + " off), 2 wrong use, 3 damage, 4 in use, 5 written by a later version, 6 cannot be read"
+          + " or written."
+    },
+    footer = {"  raft log verify data/a", "  raft log repair --torn-tail data/a"})
+public final class LogCommand extends Subcommand {
+  enum Action {
+    VERIFY,
+    DUMP,
+    STATS,
+    REPAIR
+  }
+
+  @Parameters(
+      index = "0",
+      paramLabel = "ACTION",
+      description = {
+        "verify: check everything as a start would.",
+        "dump: print each batch and record as JSON.",
+        "stats: print sizes and numbers as JSON.",
+        "repair: cut off a torn last write. Only this action writes."
+      })
+  Action action = Action.VERIFY;
+
+  @Parameters(
+      index = "1",
+      paramLabel = "DIR",
+      description = "A data directory, one of its subdirectories, or a copy.")
+  Path directory = Path.of("");
+
+  @Option(names = "--torn-tail", description = "Required by repair, which can repair nothing else.")
+  boolean tornTail;
+
+  @Override
+  protected int run(Console console) {
+    if (tornTail != (action == Action.REPAIR)) {
+      throw new IllegalArgumentException("repair and --torn-tail go together");
+    }
+    List<String> words =
+        new ArrayList<>(List.of(action.name().toLowerCase(Locale.ROOT), directory.toString()));
+    if (tornTail) {
+      words.add("--torn-tail");
+    }
+    String[] arguments = words.toArray(String[]::new);
+    if (!console.isJson() || action == Action.DUMP || action == Action.STATS) {
+      return LogTool.run(arguments, console.out(), console.err());
+    }
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    PrintStream report = new PrintStream(said, true, UTF_8);
+    int code = LogTool.run(arguments, report, report);
+    console.result(
+        Map.of("exitCode", code, "report", said.toString(UTF_8).lines().toList()), List.of());
+    return code;
+  }
+}

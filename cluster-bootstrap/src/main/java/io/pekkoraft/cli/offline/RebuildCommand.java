@@ -1,0 +1,32 @@
+package io.pekkoraft.cli.offline;
+
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Subcommand;
+import io.pekkoraft.cluster.OperatorException;
+import java.io.IOException;
+
+/** A command that prepares a data directory from which groups start again. */
+abstract class RebuildCommand extends Subcommand {
+  static final String OLD_HOLDERS =
+      "Clients may still rely on locks and leases that the new group does not know. Start it no"
+          + " sooner than their longest time to live after the old group has stopped.";
+
+  abstract int rebuild(Console console) throws IOException;
+
+  @Override
+  protected final int run(Console console) {
+    try {
+      return rebuild(console);
+    } catch (OperatorException refused) {
+      console.fail(
+          "nothing was changed", RequestFailedException.refused("Refused", refused.getMessage()));
+      return refused.exitCode() == OperatorException.CONFIGURATION ? WRONG_USE : NOT_DONE;
+    } catch (IOException failed) {
+      // The message of a subclass may be a bare path.
+      boolean isSentence = failed.getClass() == IOException.class;
+      throw RequestFailedException.refused(
+          "NotWritten", String.valueOf(isSentence ? failed.getMessage() : failed));
+    }
+  }
+}

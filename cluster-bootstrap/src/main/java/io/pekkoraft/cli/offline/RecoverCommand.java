@@ -1,0 +1,105 @@
+package io.pekkoraft.cli.offline;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cluster.LostMajority;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raft recover}. */
+@Command(
+    name = "recover",
+    description = {
+      "Start groups again that have lost their majority for good.",
+      "It says what is left and what may be lost, and asks before it changes anything. The present"
+          + " data directory is kept beside the new one. Read docs/operations/lost-majority.md"
+          + " first."
+    },
+    footer = {"  raft recover data/a", "  raft recover /var/lib/raft /mnt/copy-of-c"})
+public final class RecoverCommand extends RebuildCommand {
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "DIR",
+      description =
+          "The data directory of the stopped node that is to go on, then those of other survivors,"
+              + " or copies of them.")
+  List<Path> directories = new ArrayList<>();
+
+  @Option(
+      names = "--into",
+      paramLabel = "NEW",
+      description = "Write the new data directory here, and leave the present one in place.")
+  @Nullable Path into;
+
+  @Option(names = "--yes", description = "Do not ask.")
+  boolean yes;
+
+  @Override
+  int rebuild(Console console) throws IOException {
+    Path target = into == null ? null : into.toAbsolutePath();
+    if (target != null) {
+      LostMajority.requireEmpty(target);
+    }
+    try (LostMajority lost =
+        console.during(
+            () -> "reading the logs", () -> LostMajority.of(directories, console.err()))) {
+      if (target == null) {
+        lost.requireMovable();
+      }
+      lost.describe().forEach(console::say);
+      console.say("");
+      console.say("plan: '" + lost.node() + "' starts these groups anew, as their only member");
+      console.say(
+          target == null
+              ? "  its present data directory is kept as " + lost.kept()
+              : "  its new data directory is " + target + "; nothing else changes");
+      console.say(
+          "  no other process can take part any more with the data directory that it has: stop all"
+              + " that still run");
+      if (!yes && !isConfirmed(console)) {
+        return console.fail(
+            "nothing was changed",
+            RequestFailedException.refused("NotConfirmed", "the answer was not yes"));
+      }
+      console.progress("writing the new data directory");
+      SecureRandom random = new SecureRandom();
+      if (target == null) {
+        lost.startAnewInPlace(random::nextLong);
+      } else {
+        lost.startAnew(target, random::nextLong);
+      }
+      console.say("");
+      console.say(OLD_HOLDERS);
+      console.result(
+          Map.of(
+              "node",
+              lost.node().toString(),
+              "directory",
+              (target == null ? directories.get(0) : target).toString()),
+          "done: start '"
+              + lost.node()
+              + "', which leads at once"
+              + (target == null ? "" : ", with " + target + " as its data directory")
+              + ". Then let the others join, each with an empty data directory"
+              + " (bin/run-node ID --join), and with an empty store if its state is in a database");
+      return DONE;
+    }
+  }
+
+  private static boolean isConfirmed(Console console) throws IOException {
+    console.say("Say yes to go on (--yes says it beforehand):");
+    return "yes".equals(new BufferedReader(new InputStreamReader(console.in(), UTF_8)).readLine());
+  }
+}

@@ -1,0 +1,88 @@
+package io.pekkoraft.cli.offline;
+
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cluster.BackedUpGroups;
+import io.pekkoraft.log.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raft restore}. */
+@Command(
+    name = "restore",
+    description = {
+      "Write a data directory from backups.",
+      "The node that starts with it leads alone, and the others join it. See"
+          + " docs/operations/backup.md."
+    },
+    footer = {
+      "  raft restore kv.backup --into /var/lib/raft --id a",
+      "  raft restore /mnt/backups --into data/a --id a --replace"
+    })
+public final class RestoreCommand extends RebuildCommand {
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "FILE",
+      description = "One backup for each group, or a directory, of which the newest are taken.")
+  List<Path> backups = new ArrayList<>();
+
+  @Option(
+      names = "--into",
+      required = true,
+      paramLabel = "DIR",
+      description = "The data directory to write.")
+  Path into = Path.of("");
+
+  @Option(
+      names = "--id",
+      required = true,
+      paramLabel = "ID",
+      description = "The id of the node that will use it.")
+  String id = "";
+
+  @Option(
+      names = "--replace",
+      description = "Go on if DIR is not empty. It is kept beside the new one.")
+  boolean replace;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description = "Give the groups to another cluster, which is independent of the present one.")
+  String cluster = "";
+
+  @Override
+  int rebuild(Console console) throws IOException {
+    NodeId node = NodeId.of(id);
+    BackedUpGroups groups =
+        console.during(
+            () -> "checking the backups",
+            () -> BackedUpGroups.of(backups, why -> console.say("passed over: " + why)));
+    groups.describe().forEach(console::say);
+    Optional<Path> kept = BackedUpGroups.kept(into);
+    console.during(
+        () -> "writing " + into,
+        () -> {
+          groups.restore(node, cluster, into, replace, new SecureRandom()::nextLong);
+          return into;
+        });
+    kept.ifPresent(before -> console.say("the data directory before is kept as " + before));
+    console.say(OLD_HOLDERS);
+    console.result(
+        Map.of("node", id, "directory", into.toString()),
+        "done: start '%s' with %s as its data directory. It leads at once, alone; the others join"
+                .formatted(node, into)
+            + " it, each with an empty data directory (bin/run-node ID --join)");
+    if (!cluster.isEmpty()) {
+      console.say("All of them need PEKKO_RAFT_CLUSTER=" + cluster);
+    }
+    return DONE;
+  }
+}

@@ -1,0 +1,85 @@
+package io.pekkoraft.cli.store;
+
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Subcommand;
+import io.pekkoraft.cli.target.NodeOptions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** A command for keys. */
+abstract class KeyCommand extends Subcommand {
+  @Option(
+      names = "--map",
+      order = 40,
+      paramLabel = "NAME",
+      description =
+          "Use the keys of this map instead of those under /kv. Only maps have watches, conditions"
+              + " and expiry.")
+  @Nullable String map;
+
+  @Mixin NodeOptions nodes = new NodeOptions();
+
+  @Option(
+      names = "--wait",
+      order = 61,
+      paramLabel = "SECONDS",
+      description =
+          "How long to keep trying while no node can serve. Default: 10; for watch and delete"
+              + " --prefix, 60.")
+  @Nullable Duration wait;
+
+  @Override
+  protected boolean printsData() {
+    return true;
+  }
+
+  Keys keys(Console console) throws IOException {
+    return keys(console, Duration.ofSeconds(10));
+  }
+
+  Keys keys(Console console, Duration usualWait) throws IOException {
+    if (map != null && (map.isEmpty() || map.contains("/"))) {
+      throw new IllegalArgumentException(
+          "the name of a map has at least one character, and no slash");
+    }
+    return new Keys(
+        new Store(nodes.group(console)), map == null ? "" : map, wait == null ? usualWait : wait);
+  }
+
+  static String key(String key) {
+    if (key.isEmpty()) {
+      throw new IllegalArgumentException("a key has at least one character");
+    }
+    return key;
+  }
+
+  /** Returns a query of options that only maps have; empty if none of them is given. */
+  String conditions(@Nullable Long revision, @Nullable Duration timeToLive) {
+    List<String> parameters = new ArrayList<>();
+    if (revision != null) {
+      parameters.add("if=" + revision);
+    }
+    if (timeToLive != null) {
+      parameters.add("ttl=" + Lock.parameter(timeToLive));
+    }
+    if (!parameters.isEmpty() && map == null) {
+      throw new IllegalArgumentException(
+          "only the keys of a map have conditions and expiry: add --map NAME");
+    }
+    return parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
+  }
+
+  /** Prints one of many results, and ends the command if nobody reads them any more. */
+  static void print(Console console, Object json, String line) {
+    console.result(json, line);
+    if (console.out().checkError()) {
+      throw RequestFailedException.refused("OutputClosed", "standard output is closed or full");
+    }
+  }
+}

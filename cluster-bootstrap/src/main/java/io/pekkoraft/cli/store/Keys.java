@@ -1,0 +1,154 @@
+package io.pekkoraft.cli.store;
+
+import io.pekkoraft.cli.admin.Deadline;
+import io.pekkoraft.cli.admin.Download;
+import io.pekkoraft.cli.admin.Fields;
+import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.server.members.Reply;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/**
+ * The keys of one map, or those under {@code /kv}.
+ *
+ * @param map empty for {@code /kv}
+ * @param patience how long each request is repeated
+ */
+record Keys(Store store, String map, Duration patience) {
+
+  private String all() {
+    return map.isEmpty() ? "/kv" : "/map/" + NodeClient.encoded(map);
+  }
+
+  private String one(String key) {
+    return all() + "/" + NodeClient.encoded(key);
+  }
+
+  private Deadline deadline() {
+    return Deadline.in(patience);
+  }
+
+  /**
+   * @param query empty, or with its question mark
+   */
+  Entry get(String key, String query) {
+    return store.call(
+        deadline(),
+        client -> {
+          Download answer = client.send(client.request(one(key) + query));
+          return new Entry(key, answer.bytes(), answer.number("Raft-Revision"));
+        });
+  }
+
+  /** Returns the index of the write in the log, which is the key's revision in a map. */
+  long put(String key, byte[] value, String query) {
+    return store.write(
+        deadline(),
+        client -> client.request(one(key) + query).PUT(BodyPublishers.ofByteArray(value)),
+        Keys::index);
+  }
+
+  long delete(String key, String query) {
+    return store.write(
+        deadline(), client -> client.request(one(key) + query).DELETE(), Keys::index);
+  }
+
+  private static long index(Download answer) {
+    return answer.number("Raft-Index");
+  }
+
+  /** Deletes all keys with a prefix, and counts them. */
+  long deleteAll(String prefix, AtomicLong deleted) {
+    try {
+      String target =
+          all() + (prefix.isEmpty() ? "?all=true" : "?prefix=" + NodeClient.encoded(prefix));
+      return store.write(
+          deadline(),
+          client -> client.request(target).DELETE(),
+          answer -> answer.json().number("deleted"));
+    } catch (RequestFailedException failed) {
+      if (!failed.is("MethodNotAllowed") && !failed.is("Rejected")) {
+        throw failed;
+      }
+    }
+    // A group with an older member deletes one key at a time.
+    List<String> keys = new ArrayList<>();
+    list(prefix, entry -> keys.add(entry.key()));
+    for (String key : keys) {
+      try {
+        delete(key, "");
+        deleted.incrementAndGet();
+      } catch (RequestFailedException failed) {
+        throw deleted.get() == 0
+            ? failed
+            : new RequestFailedException(failed.outcome(), Reply.PARTLY_DONE, failed.detail());
+      }
+    }
+    return keys.size();
+  }
+
+  /**
+   * Passes on all keys with a prefix in their order, with all writes that were confirmed before.
+   *
+   * @return for a map, the cursor from which a watch misses no later change
+   */
+  String list(String prefix, Consumer<Entry> consumer) {
+    if (map.isEmpty()) {
+      listPlain(prefix, consumer);
+      return "";
+    }
+    String cursor = "";
+    String after = "";
+    Fields page;
+    do {
+      String target =
+          all() + "?prefix=" + NodeClient.encoded(prefix) + "&after=" + NodeClient.encoded(after);
+      page =
+          store.call(
+              deadline(), client -> client.send(client.request(target)).json().require("entries"));
+      cursor = cursor.isEmpty() ? page.text("cursor") : cursor;
+      for (Entry entry : page.objects("entries", Entry::of)) {
+        consumer.accept(entry);
+        after = entry.key();
+      }
+    } while (page.flag("more"));
+    return cursor;
+  }
+
+  private void listPlain(String prefix, Consumer<Entry> consumer) {
+    AtomicReference<String> last = new AtomicReference<>("");
+    store.call(
+        deadline(),
+        client -> {
+          catchUp(client);
+          String after = Objects.requireNonNull(last.get());
+          client.readLocal(
+              prefix,
+              (key, value) -> {
+                if (key.compareTo(after) > 0) {
+                  last.set(key);
+                  consumer.accept(new Entry(key, value, 0));
+                }
+              });
+          return client;
+        });
+  }
+
+  /** After a linearizable read of any key, a node has applied all confirmed writes. */
+  private static void catchUp(NodeClient client) {
+    try {
+      client.send(client.request("/kv/-")).close();
+    } catch (RequestFailedException failed) {
+      if (!failed.is("NotFound")) {
+        throw failed;
+      }
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.pekkoraft.cli.store;
+
+import io.pekkoraft.cli.admin.Deadline;
+import io.pekkoraft.cli.admin.Download;
+import io.pekkoraft.cli.admin.Fields;
+import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.cli.command.Console;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raft watch}. */
+@Command(
+    name = "watch",
+    description = {
+      "Print the changes of a map as they happen.",
+      "If a node fails, the watch goes on at another one, and no change is lost or repeated. It"
+          + " ends with the exit code 1 if the group has forgotten the changes that it needs."
+    },
+    footer = {"  raft watch --map services mail-", "  raft watch --map services --existing --json"})
+public final class WatchCommand extends KeyCommand {
+  /** A node sends a line at least every 15 seconds. */
+  private static final Duration SILENCE = Duration.ofSeconds(20);
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "PREFIX",
+      description = "Watch only the keys that begin with PREFIX.")
+  String prefix = "";
+
+  @Option(names = "--existing", description = "Print the present keys first.")
+  boolean existing;
+
+  @Option(
+      names = "--cursor",
+      paramLabel = "CURSOR",
+      description = "Go on after the line of an earlier watch --json that had this cursor.")
+  String cursor = "";
+
+  @Option(names = "--count", paramLabel = "N", description = "End after N changes.")
+  long remaining = Long.MAX_VALUE;
+
+  @Override
+  protected int run(Console console) throws IOException {
+    if (map == null) {
+      throw new IllegalArgumentException(
+          "only maps can be watched: add --map NAME, also to put and delete");
+    }
+    if (existing && !cursor.isEmpty()) {
+      throw new IllegalArgumentException("give either --existing or --cursor");
+    }
+    Keys keys = keys(console, Duration.ofSeconds(60));
+    if (existing) {
+      cursor = keys.list(prefix, entry -> print(console, entry.json(), line(entry)));
+    }
+    while (remaining > 0) {
+      String target =
+          "/watch/%s?prefix=%s%s"
+              .formatted(
+                  NodeClient.encoded(keys.map()),
+                  NodeClient.encoded(prefix),
+                  cursor.isEmpty() ? "" : "&cursor=" + NodeClient.encoded(cursor));
+      try (Download lines =
+          keys.store()
+              .call(
+                  Deadline.in(keys.patience()),
+                  client -> client.send(client.request(target).timeout(SILENCE)))) {
+        cursor = lines.header("Raft-Cursor");
+        String interruption = follow(console, lines);
+        if (remaining > 0) {
+          console.say("the watch goes on from " + cursor + ", as its node " + interruption);
+          keys.store().leaveNode();
+          Deadline.in(SILENCE).pause();
+        }
+      }
+    }
+    return DONE;
+  }
+
+  /** Prints changes, and returns why the node sends no more. */
+  private String follow(Console console, Download lines) {
+    try {
+      String line;
+      while (remaining > 0 && (line = lines.line()) != null) {
+        Fields change = Fields.parse(line).require("cursor");
+        if (change.text("outcome").equals("Forgotten")) {
+          throw RequestFailedException.refused(
+              "Forgotten",
+              "the changes after " + cursor + " are no longer known; start again with --existing");
+        }
+        cursor = change.text("cursor");
+        if (change.has("key")) {
+          Entry entry = Entry.of(change);
+          Map<String, @Nullable Object> json = entry.json();
+          json.put("cursor", cursor);
+          print(console, json, line(entry));
+          remaining--;
+        }
+      }
+      return "has ended it";
+    } catch (RequestFailedException failed) {
+      if (!failed.isTemporary()) {
+        throw failed;
+      }
+      return failed.detail();
+    }
+  }
+
+  private static String line(Entry entry) {
+    return entry.value() == null ? "delete\t" + entry.keyOnOneLine() : "put\t" + entry.onOneLine();
+  }
+}

@@ -1,0 +1,155 @@
+package io.pekkoraft.cli;
+
+import static io.pekkoraft.cli.MockNodes.FREEZE;
+import static io.pekkoraft.cli.MockNodes.HANG_UP;
+import static io.pekkoraft.cli.MockNodes.problem;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cli.admin.Fields;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The commands that inspect and change a group, given the address of the follower b. */
+class GroupCommandsTest {
+  private final MockNodes nodes = new MockNodes("a", "b", "c");
+
+  @AfterEach
+  void stop() {
+    nodes.close();
+  }
+
+  private Run raft(String line) {
+    return Run.raft(
+        (Object[]) ("--timeout 1m --node " + nodes.address("b") + " " + line).split(" "));
+  }
+
+  @Test
+  void one_address_shows_all_members() {
+    assertThat(raft("status").done().lines())
+        .containsExactly(
+            "a  leader  term 2  leader a",
+            "b  follower  term 2  leader a",
+            "c  follower  term 2  leader a");
+    assertThat(raft("why c").done()).isEqualTo("c explains\n");
+  }
+
+  @Test
+  void several_addresses_come_from_the_option_or_the_variable() {
+    nodes.on("a GET /status", HANG_UP);
+    String both = nodes.address("a") + "," + nodes.address("b");
+    String status = Run.raft("status", "--node=" + both, "--timeout=1m").done();
+    assertThat(status.lines()).hasSize(3);
+    assertThat(status).startsWith("a  does not answer").contains("c  follower");
+    assertThat(
+            Run.raft(Map.of("PEKKO_RAFT_TOOL_NODES", both), new byte[0], "status", "--timeout=1m")
+                .done())
+        .isEqualTo(status);
+  }
+
+  @Test
+  void frozen_members_are_asked_once_and_not_waited_for() {
+    nodes.on("a GET /status", FREEZE);
+    nodes.on("c GET /status", FREEZE);
+    nodes.leader = "";
+    assertThat(raft("why --json --timeout 50ms").done())
+        .contains("\"silent\":[\"a\",\"c\"]", "b explains");
+    assertThat(nodes.requests("GET /why")).extracting(MockNodes.Request::node).containsExactly("b");
+  }
+
+  @Test
+  void health_and_check_fail_without_a_leader_while_status_keeps_its_exit_code() {
+    assertThat(raft("health").done()).startsWith("Healthy. a leads.");
+    raft("status --check").endsWith(0);
+
+    nodes.leader = "";
+    assertThat(raft("health").endsWith(1).out()).startsWith("No leader: writes fail");
+    raft("status --check").endsWith(1);
+    raft("status").endsWith(0);
+
+    nodes.on("GET /status", HANG_UP);
+    assertThat(raft("health --json").endsWith(1).out())
+        .contains("No member answers", "\"writable\":false");
+  }
+
+  @Test
+  void health_fails_if_the_leader_has_stopped_applying() {
+    nodes.on("a GET /status", nodes.status("a", ",'stopped':{'index':7},'reason':'it threw'"));
+    assertThat(raft("health").endsWith(1).out()).contains("Stopped: writes fail", "a: it threw");
+  }
+
+  @Test
+  void health_prefers_the_verdict_of_the_leader() {
+    nodes.on(
+        "a GET /health",
+        "503 {'level':'failing','writable':false,'headline':'Full','detail':'Delete.','problems':[{'members':['a','b'],'text':'no"
+            + " room'}]}");
+    assertThat(raft("health").endsWith(1).out().lines())
+        .containsExactly("Full. Delete.", "  a, b: no room");
+  }
+
+  @Test
+  void transfer_to_the_leader_succeeds_without_a_request() {
+    assertThat(raft("transfer a").done()).isEqualTo("a leads\n");
+    assertThat(nodes.requests("POST")).isEmpty();
+  }
+
+  @Test
+  void a_transfer_whose_answer_is_lost_is_not_made_twice() {
+    nodes.on("a POST /transfer", HANG_UP);
+    nodes.on("POST /transfer", problem(503, "NotLeader", "no"));
+    String before = nodes.status("a", "");
+    String cBefore = nodes.status("c", "");
+    nodes.leader = "c";
+    nodes.on("a GET /status", before, nodes.status("a", ""));
+    nodes.on("c GET /status", cBefore, nodes.status("c", ""));
+    assertThat(raft("transfer --wait 5").done()).isEqualTo("c leads\n");
+  }
+
+  @Test
+  void a_refusal_is_not_done_unless_an_earlier_attempt_may_take_effect() {
+    nodes.on("DELETE /members/c", problem(503, "NoLiveMajority", "no"));
+    assertThat(raft("remove c").endsWith(1).out()).isEqualTo("not done: because\n");
+
+    nodes.on(
+        "DELETE /members/c",
+        problem(504, "Indeterminate", "unknown"),
+        problem(503, "NoLiveMajority", "no"));
+    Run run = raft("remove c").endsWith(1);
+    assertThat(run.out()).isEqualTo("outcome unknown (see raft members): because\n");
+    assertThat(run.err()).isEqualTo("waiting: because\n");
+
+    nodes.on(
+        "DELETE /members/c",
+        problem(504, "Indeterminate", "unknown"),
+        problem(404, "NotFound", "no"));
+    assertThat(raft("remove c").done()).isEqualTo("c is no member any more\n");
+  }
+
+  @Test
+  void a_change_that_the_leader_forbids_goes_through_the_named_node() {
+    nodes.on("a POST /members", problem(403, "Forbidden", "no"));
+    nodes.on("b POST /members", "200 {'members':[{'id':'d','address':'x'}]}");
+    assertThat(raft("--learner add d").done()).isEqualTo("d learns\n");
+    assertThat(nodes.requests("POST"))
+        .extracting(MockNodes.Request::node)
+        .containsExactly("a", "b");
+  }
+
+  @Test
+  void json_is_one_object_with_stable_names_and_so_is_a_failure() {
+    nodes.on("POST /snapshot", "200 {'index':9}");
+    assertThat(raft("snapshot --json").done())
+        .isEqualTo("{\"snapshots\":[{\"error\":\"\",\"id\":\"b\",\"index\":9}]}\n");
+    assertThat(raft("--json members").done())
+        .contains(
+            "\"appliedIndex\":9",
+            "\"id\":\"a\",\"part\":\"leads\",\"progress\":{\"answers\":true,\"lacks\":0");
+    Fields status = Fields.parse(raft("status --json").done());
+    assertThat(status.text("leader")).isEqualTo("a");
+    assertThat(status.objects("members", member -> member.text("id")))
+        .containsExactly("a", "b", "c");
+    assertThat(raft("remove x --json").endsWith(1).out())
+        .isEqualTo("{\"detail\":\"because\",\"done\":\"no\",\"outcome\":\"NotFound\"}\n");
+  }
+}

@@ -1,0 +1,131 @@
+package io.pekkoraft.cli;
+
+import static io.pekkoraft.cli.MockNodes.HANG_UP;
+import static io.pekkoraft.cli.MockNodes.problem;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cli.MockNodes.Request;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The commands for keys while nodes fail, given the address of one of them. */
+class StoreCommandsTest {
+  private final MockNodes nodes = new MockNodes("a", "b");
+
+  @AfterEach
+  void stop() {
+    nodes.close();
+  }
+
+  private Run raft(String line) {
+    return Run.raft(
+        (Object[])
+            ("--timeout 1m --wait 1m --node " + nodes.address("a") + " " + line).split(" ", -1));
+  }
+
+  @Test
+  void a_write_without_an_answer_is_repeated_at_another_node_with_the_same_key() {
+    nodes.on("a PUT /kv/k", HANG_UP);
+    nodes.on("b PUT /kv/k", "204 ");
+    raft("put k @v").done();
+    List<Request> puts = nodes.requests("PUT");
+    assertThat(puts).extracting(Request::node).containsExactly("a", "b");
+    assertThat(puts).extracting(Request::body).containsOnly("@v");
+    assertThat(puts.get(1).idempotencyKey()).isNotEmpty().isEqualTo(puts.get(0).idempotencyKey());
+  }
+
+  @Test
+  void a_write_says_that_its_outcome_is_unknown_after_any_attempt_without_an_answer() {
+    nodes.on("PUT /kv/k", "502 Bad Gateway", problem(401, "Unauthorized", "no"));
+    Run run = raft("put k v").endsWith(1);
+    assertThat(run.err()).startsWith("outcome unknown: ");
+    assertThat(run.out()).isEmpty();
+  }
+
+  @Test
+  void a_missing_token_is_not_waited_for() {
+    nodes.on("GET /status", problem(401, "Unauthorized", "no"));
+    assertThat(raft("get k").endsWith(1).err()).contains("because");
+    assertThat(nodes.requests).hasSize(1);
+  }
+
+  @Test
+  void an_older_node_lists_and_deletes_only_the_prefix() {
+    nodes.on("GET /kv-local", "200 a\tMQ==\np/%0A\t/w==\np/2\tMg==\nq\tMw==\n");
+    nodes.on("DELETE /kv", problem(405, "MethodNotAllowed", "no"));
+    nodes.on("DELETE /kv/p/\n", "204 ");
+    nodes.on("DELETE /kv/p/2", "204 ");
+    assertThat(raft("list p/ --values").done().lines())
+        .containsExactly("\"p/\\n\"\t(1 bytes)", "p/2\t2");
+    assertThat(raft("delete --prefix p/").done()).isEqualTo("2 deleted\n");
+    assertThat(nodes.requests("DELETE /kv/"))
+        .extracting(Request::line)
+        .containsExactly("DELETE /kv/p%2F%0A", "DELETE /kv/p%2F2");
+  }
+
+  @Test
+  void a_watch_starts_after_the_first_page_and_resumes_at_another_node_after_its_last_whole_line() {
+    nodes.on(
+        "GET /map/m",
+        "200 {'entries':[{'key':'j','value':'0'}],'cursor':'1-4','more':true}",
+        "200 {'entries':[{'key':'k','value':'0'}],'cursor':'1-5','more':false}");
+    nodes.on(
+        "a GET /watch/m",
+        "200 {'key':'k','value':'1','cursor':'1-5-1'}\n{'key':'l','val",
+        problem(503, "NoLeader", "no"));
+    nodes.on("b GET /watch/m", "200 {'key':'l','value':null,'cursor':'1-6'}\n");
+    nodes.on("b GET /status", HANG_UP, nodes.status("b", ""));
+    Run run =
+        Run.raft(
+            "watch",
+            "--map",
+            "m",
+            "--existing",
+            "--count",
+            2,
+            "--node",
+            nodes.address("a"),
+            "--timeout",
+            "1m");
+    assertThat(run.done().lines())
+        .containsExactly("put\tj\t0", "put\tk\t0", "put\tk\t1", "delete\tl");
+    assertThat(nodes.requests("GET /map/m"))
+        .last()
+        .extracting(Request::line)
+        .asString()
+        .endsWith("after=j");
+    List<Request> watches = nodes.requests("GET /watch");
+    assertThat(watches.get(0).line()).endsWith("cursor=1-4");
+    assertThat(watches.get(watches.size() - 1).line()).endsWith("cursor=1-5-1");
+  }
+
+  @Test
+  void a_watch_ends_when_its_changes_are_forgotten() {
+    nodes.on("GET /watch/m", "200 {'outcome':'Forgotten','cursor':'1-2'}\n");
+    assertThat(raft("watch --map m --cursor 1-2").endsWith(1).err())
+        .contains("after 1-2", "--existing");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'delete --prefix ', --all",
+    "delete, one of KEY",
+    "delete k --all, one of KEY",
+    "delete --all --if 3, single key",
+    "put k v --ttl 5s, --map NAME",
+    "put k v --map m --ttl soon, 30s",
+    "get k --map a/b, no slash",
+    "'get ', at least one character",
+    "watch, --map NAME",
+    "put k \uFFFD, LC_ALL",
+    "lock l, COMMAND",
+    "lock l --ttl 10ms -- true, at least 1s"
+  })
+  void wrong_use_sends_nothing(String line, String advice) {
+    assertThat(raft(line).endsWith(2).err()).contains(advice);
+    assertThat(nodes.requests).isEmpty();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.pekkoraft.cli.admin;
+
+import org.jspecify.annotations.NullMarked;
