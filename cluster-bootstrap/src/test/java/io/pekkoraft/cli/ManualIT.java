@@ -71,6 +71,19 @@ class ManualIT {
     }
   }
 
+  @Test
+  void the_examples_of_the_command_line_print_what_their_comments_say() throws Exception {
+    Page page = Page.of("docs/cli.md");
+    try (Manual manual = new Manual(page.name(), directory)) {
+      manual.begin("bin/run-cluster --nodes 1").awaitSaid("==> leader: ");
+      for (String line : String.join("", page.blocks("")).lines().toList()) {
+        String[] commandAndOutput = line.split(" +# ", 2);
+        assertThat(manual.type(commandAndOutput[0]))
+            .contains(commandAndOutput.length == 1 ? "OK" : commandAndOutput[1]);
+      }
+    }
+  }
+
   /** The log tool stands for the application. */
   private static void archiveClasses(Manual manual) throws Exception {
     manual.turnTo("docs/operations/tune.md");
@@ -216,9 +229,6 @@ class ManualIT {
     manual.begin(witness, "bin/run-node w --join --witness");
     assertThat(manual.type(witness, "bin/raft add w")).endsWith("w votes");
 
-    if (Pattern.compile("b +leads ").matcher(manual.type("bin/raft members")).find()) {
-      manual.type("bin/raft transfer c");
-    }
     assertThat(manual.type("Choose who leads", "bin/raft transfer b")).endsWith("b leads");
     assertThat(manual.type("bin/raft members"))
         .containsPattern("b +leads ")
