@@ -55,6 +55,9 @@ final class RecoveryOperation implements Operation {
       run.deployment.select(node -> node.kind == Node.Kind.CLIENT).forEach(run.deployment::restart);
     }
     RealFiles.install(recovered, first);
+    // Another survivor's log may begin after the last entry of this store. The manual then has the
+    // operator replace the store.
+    first.store.isForeign = survivors.size() > 1 && run.mix.has(Mix.Feature.DURABLE_STATE);
     NewGroup.begin(run, first, run.chance(0.3) ? run.deployment.anyMemberBut(first) : null);
   }
 
