@@ -43,8 +43,8 @@ class ProductSwarmTest {
 
   @Test
   @Tag("sweep")
-  void twenty_more_seeds_keep_all_promises() throws Exception {
-    Sweep.of(3, 20, THREADS, false).requirePassed();
+  void the_first_forty_seeds_keep_all_promises() throws Exception {
+    Sweep.of(3, 38, THREADS, false).requirePassed(); // the first tier runs 1 and 2
   }
 
   @Test
