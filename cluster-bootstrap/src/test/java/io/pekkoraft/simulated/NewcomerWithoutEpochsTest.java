@@ -81,7 +81,7 @@ class NewcomerWithoutEpochsTest {
       cluster.await("a leads", PATIENCE, () -> a.leadership() != null);
       var unused = cluster.on("a", system -> a.propose(new byte[1], PATIENCE));
       cluster.await("the effect", PATIENCE, () -> !effects.isEmpty());
-      assertThat(effects.get(0).epoch()).isEqualTo(a.epoch());
+      assertThat(effects.get(0).origin()).as("the log has named its epoch").isNotZero();
 
       cluster.start("c");
       cluster.elapse(Duration.ofSeconds(15));

@@ -34,21 +34,21 @@ final class EffectTable {
     return waiting.values();
   }
 
-  void add(long index, byte[] content, long epoch) {
+  void add(long index, byte[] content, long origin) {
     if (waiting.size() >= MAX_EFFECTS || bytes + content.length > MAX_BYTES) {
       throw new IllegalStateException(
           "%d effects with %d bytes wait to be carried out: there is no room for another of %d"
               .formatted(waiting.size(), bytes, content.length));
     }
-    put(new Effect(index, index == newestIndex ? numberThere + 1 : 0, content, epoch));
+    put(new Effect(index, index == newestIndex ? numberThere + 1 : 0, content, origin));
   }
 
-  /** Gives an epoch to the effects without one, from this entry on. */
-  void name(long fromIndex, long epoch) {
+  /** Gives an origin to the effects without one, from this entry on. */
+  void name(long fromIndex, long origin) {
     waiting.replaceAll(
         (place, effect) ->
-            effect.epoch() == 0 && effect.index() >= fromIndex
-                ? new Effect(effect.index(), effect.number(), effect.content(), epoch)
+            effect.origin() == 0 && effect.index() >= fromIndex
+                ? new Effect(effect.index(), effect.number(), effect.content(), origin)
                 : effect);
   }
 
@@ -73,20 +73,20 @@ final class EffectTable {
 
   // --- snapshots
 
-  void write(DataOutputStream out, boolean withEpochs) throws IOException {
+  void write(DataOutputStream out, boolean withOrigins) throws IOException {
     out.writeInt(waiting.size());
     for (Effect effect : waiting.values()) {
       out.writeLong(effect.index());
       out.writeInt(effect.number());
       out.writeInt(effect.content().length);
       out.write(effect.content());
-      if (withEpochs) {
-        out.writeLong(effect.epoch());
+      if (withOrigins) {
+        out.writeLong(effect.origin());
       }
     }
   }
 
-  static EffectTable read(DataInputStream in, boolean withEpochs) throws IOException {
+  static EffectTable read(DataInputStream in, boolean withOrigins) throws IOException {
     EffectTable table = new EffectTable();
     for (int count = in.readInt(); count > 0; count--) {
       table.put(
@@ -94,7 +94,7 @@ final class EffectTable {
               in.readLong(),
               in.readInt(),
               in.readNBytes(in.readInt()),
-              withEpochs ? in.readLong() : 0));
+              withOrigins ? in.readLong() : 0));
     }
     return table;
   }

@@ -17,13 +17,21 @@ record NamedEpoch(long epoch, long term) {
 
   static final NamedEpoch NONE = new NamedEpoch(0, 0);
 
+  /** Odd, so that no two terms of an epoch give the same origin. Part of the stored format. */
+  private static final long TERM_SPREAD = 0x9E3779B97F4A7C15L;
+
   boolean exists() {
     return epoch != 0;
   }
 
-  /** The epoch of an entry of this term; 0 if it belongs to a later one, which has no name yet. */
-  long at(long entryTerm) {
-    return entryTerm / GroupIdentity.TERMS == term / GroupIdentity.TERMS ? epoch : 0;
+  /**
+   * The origin of the effects of an entry of this term; 0 if it belongs to a later epoch, which has
+   * no name yet. The epoch alone would not do: a recovery may commit an entry that the lost group
+   * had replaced with one of a later term.
+   */
+  long origin(long entryTerm) {
+    boolean isNamed = exists() && entryTerm / GroupIdentity.TERMS == term / GroupIdentity.TERMS;
+    return isNamed ? epoch + entryTerm * TERM_SPREAD : 0;
   }
 
   void write(DataOutputStream out) throws IOException {

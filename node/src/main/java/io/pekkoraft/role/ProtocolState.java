@@ -168,7 +168,7 @@ public final class ProtocolState {
     }
     if (request instanceof SessionRequest.NameEpoch name) {
       named = new NamedEpoch(name.epoch(), call.term());
-      effects.name(name.fromIndex(), name.epoch());
+      effects.name(name.fromIndex(), named.origin(call.term()));
       return new Outcome.Committed(call.index(), new byte[0]);
     }
     return sessions.apply(call.index(), request, logTimeNanos, named.exists(), call);
@@ -287,7 +287,7 @@ public final class ProtocolState {
     @Override
     public void effect(byte[] content) {
       checkIsValid();
-      effects.add(entry.index(), content.clone(), named.at(entry.term()));
+      effects.add(entry.index(), content.clone(), named.origin(entry.term()));
     }
 
     private void checkIsValid() {

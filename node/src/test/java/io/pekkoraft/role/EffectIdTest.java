@@ -50,16 +50,36 @@ class EffectIdTest {
     return state.effects().waiting().stream().map(Effect::id).toList();
   }
 
+  private static String id(long epoch, long term, long index) {
+    return new Effect(index, 0, new byte[0], new NamedEpoch(epoch, term).origin(term)).id();
+  }
+
+  private String idOfSecondEntryIn(long entryTerm) {
+    state = new ProtocolState();
+    index = 0;
+    term = 1;
+    append(new SessionRequest.NameEpoch(1, 0xa));
+    term = entryTerm;
+    mail();
+    return ids().get(0);
+  }
+
+  /** A recovery commits the whole log of a survivor, also entries that a later leader replaced. */
+  @Test
+  void a_recovered_entry_does_not_reuse_the_id_of_the_entry_that_had_replaced_it() {
+    assertThat(idOfSecondEntryIn(1)).isNotEqualTo(idOfSecondEntryIn(2));
+  }
+
   @Test
   void an_effect_that_may_have_been_carried_out_keeps_its_id_when_the_epoch_is_named() {
     mail();
     mail();
     append(new SessionRequest.NameEpoch(2, 0xa));
     mail();
-    assertThat(ids()).containsExactly("1-0", "a-2-0", "a-4-0");
+    assertThat(ids()).containsExactly("1-0", id(0xa, 1, 2), id(0xa, 1, 4));
 
     append(new SessionRequest.EffectDone(2, 0));
-    assertThat(ids()).containsExactly("1-0", "a-4-0");
+    assertThat(ids()).containsExactly("1-0", id(0xa, 1, 4));
   }
 
   @Test
@@ -73,11 +93,11 @@ class EffectIdTest {
 
     term = GroupIdentity.TERMS + 1;
     mail();
-    assertThat(ids()).containsExactly("a-2-0", "3-0");
+    assertThat(ids()).containsExactly(id(0xa, 2, 2), "3-0");
     append(new SessionRequest.NameEpoch(3, 0xb));
     mail();
     restoreSnapshot();
 
-    assertThat(ids()).containsExactly("a-2-0", "b-3-0", "b-5-0");
+    assertThat(ids()).containsExactly(id(0xa, 2, 2), id(0xb, term, 3), id(0xb, term, 5));
   }
 }
