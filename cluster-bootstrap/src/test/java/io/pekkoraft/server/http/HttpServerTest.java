@@ -157,7 +157,7 @@ class HttpServerTest {
     ask("PUT /kv/%F0%9F%99%82", "v");
     ask("PUT /kv/%EF%BF%BD", "v");
     ask("PUT /kv/line%0Abreak%09tab%00", "v");
-    ask("PUT http://here/kv/whole%20address", "v");
+    ask("PUT http://localhost/kv/whole%20address", "v");
     assertThat(node.store.view().entries())
         .containsOnlyKeys(
             "two words+1", "50%", "Größe", "🙂", "\uFFFD", "line\nbreak\ttab\0", "whole address");
