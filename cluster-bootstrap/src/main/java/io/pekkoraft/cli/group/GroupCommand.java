@@ -7,7 +7,7 @@ import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
-import io.pekkoraft.cli.target.NodeOptions;
+import io.pekkoraft.cli.options.NodeOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

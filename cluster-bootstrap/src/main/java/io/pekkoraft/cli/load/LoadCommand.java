@@ -10,7 +10,7 @@ import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
 import io.pekkoraft.cli.demo.Commands;
-import io.pekkoraft.cli.target.NodeOptions;
+import io.pekkoraft.cli.options.NodeOptions;
 import io.pekkoraft.server.members.Reply;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.pekkoraft.cli.store;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
-import io.pekkoraft.cli.target.NodeOptions;
+import io.pekkoraft.cli.options.NodeOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

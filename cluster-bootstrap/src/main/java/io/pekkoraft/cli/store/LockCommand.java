@@ -4,7 +4,7 @@ import io.pekkoraft.cli.admin.Deadline;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
-import io.pekkoraft.cli.target.NodeOptions;
+import io.pekkoraft.cli.options.NodeOptions;
 import io.pekkoraft.server.members.Reply;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,0 +1,91 @@
+package io.pekkoraft.cli.options;
+
+import io.pekkoraft.cli.admin.Group;
+import io.pekkoraft.cli.admin.HttpAccess;
+import io.pekkoraft.cli.admin.HttpAdmin;
+import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.demo.ClusterFile;
+import io.pekkoraft.cli.demo.Commands;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Names runnable nodes, which are asked over HTTP. */
+public final class NodeOptions {
+  private static final String VARIABLE = "PEKKO_RAFT_TOOL_NODES";
+
+  @Option(
+      names = "--node",
+      order = 50,
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description =
+          "Where nodes serve HTTP; put https:// before each for HTTPS. One node is enough: it names"
+              + " the others. Default: "
+              + VARIABLE
+              + ".")
+  List<String> nodes = new ArrayList<>();
+
+  @Option(
+      names = "--data",
+      order = 51,
+      paramLabel = "DIR",
+      description =
+          "Ask the cluster that run-cluster has started in DIR. Without --node and the variable,"
+              + " DIR is \"data\".")
+  @Nullable Path data;
+
+  @Option(
+      names = "--timeout",
+      order = 60,
+      paramLabel = "TIME",
+      description =
+          "How long to wait for the other members once the first has answered. Default: 1s, with"
+              + " --member 2s.")
+  @Nullable Duration timeout;
+
+  /** Returns the directory of the local cluster. */
+  public Path data() {
+    return data == null ? Commands.DEFAULT_DATA : data;
+  }
+
+  public Duration timeout(Duration usual) {
+    return timeout == null ? usual : timeout;
+  }
+
+  public Group group(Console console) throws IOException {
+    return group(console, Duration.ofSeconds(1));
+  }
+
+  /**
+   * @param usualTimeout applies without {@code --timeout}
+   */
+  public Group group(Console console, Duration usualTimeout) throws IOException {
+    HttpAccess access = new HttpAccess(console.variables());
+    List<String> named = addresses(console);
+    if (named.isEmpty()) {
+      return Group.of(
+          ClusterFile.read(data().resolve(ClusterFile.NAME), access), timeout(usualTimeout));
+    }
+    return new Group(
+        named.stream()
+            .map(address -> new Node("", new HttpAdmin(access.node(address)), true))
+            .toList(),
+        timeout(usualTimeout));
+  }
+
+  /** Returns the addresses that the user gave; none if the local cluster is meant. */
+  public List<String> addresses(Console console) {
+    Stream<String> given =
+        nodes.isEmpty() && data == null
+            ? Stream.of(console.variables().getOrDefault(VARIABLE, "").split(",", -1))
+            : nodes.stream();
+    return given.map(String::strip).filter(address -> !address.isEmpty()).toList();
+  }
+}
