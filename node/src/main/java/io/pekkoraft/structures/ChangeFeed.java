@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
@@ -28,6 +29,9 @@ final class ChangeFeed {
 
   /** The epoch of {@link Changes#index} after the last poll. */
   private volatile long polledEpoch;
+
+  private volatile boolean wasPollRefused;
+  private volatile long lastPulseIndex;
 
   ChangeFeed(
       RaftStructures structures,
@@ -84,6 +88,32 @@ final class ChangeFeed {
             });
   }
 
+  /**
+   * Called after each committed pulse of a session. A follower that has stopped applying still
+   * forwards commands, so the session would last although its waiters and the holders of its keys
+   * see no change any more. The member is asked only if there is a sign of that.
+   */
+  void endIfMemberStopped(Life life, long pulseIndex) {
+    boolean isBehind = origin.isHere() ? changes.applied() < lastPulseIndex : wasPollRefused;
+    lastPulseIndex = pulseIndex;
+    if (isBehind && changes.isAwaited()) {
+      var unused =
+          structures
+              .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), LOOK)
+              .thenAccept(
+                  result -> {
+                    if (isMemberFailure(result)) {
+                      life.end();
+                    }
+                  });
+    }
+  }
+
+  private static boolean isMemberFailure(TypedOutcome<Answer> result) {
+    return result instanceof TypedOutcome.Unanswered<Answer> refused
+        && refused.why() instanceof Outcome.MemberFailed;
+  }
+
   private void keepPolling() {
     synchronized (this) {
       if (origin.isHere() || isPolling) {
@@ -107,6 +137,7 @@ final class ChangeFeed {
             .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), LOOK)
             .thenAccept(
                 result -> {
+                  wasPollRefused = isMemberFailure(result);
                   if (result instanceof TypedOutcome.Answered<Answer> done) {
                     polled(done.answer().numbers().get(0));
                   }

@@ -27,6 +27,7 @@ public final class Changes {
 
   private final AtomicLong tickets = new AtomicLong();
   private volatile long index;
+  private volatile long applied;
 
   public static String lock(String name) {
     return LOCK + name + LOCK;
@@ -58,6 +59,15 @@ public final class Changes {
   /** Up to where the log has to be applied for a read to show the last change. */
   long index() {
     return index;
+  }
+
+  /** The last entry that the structures were given, whether or not it changed anything. */
+  long applied() {
+    return applied;
+  }
+
+  void applied(long entry) {
+    applied = entry;
   }
 
   void tell(long changed, Set<String> touched) {

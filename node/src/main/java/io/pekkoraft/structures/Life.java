@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ObjLongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -30,6 +31,7 @@ final class Life {
   private final TimeAndChance time;
   private final Duration timeToLive;
   private final RaftSession session;
+  private final ObjLongConsumer<Life> onPulse;
 
   /** For how long a committed command proves the session, by the clock of this process. */
   private final long proofNanos;
@@ -44,7 +46,15 @@ final class Life {
   private boolean isWatched;
   private volatile boolean isOver;
 
-  Life(ActorSystem<?> system, RaftSession session, Duration timeToLive) {
+  /**
+   * @param onPulse is given the index of each pulse that was committed
+   */
+  Life(
+      ActorSystem<?> system,
+      RaftSession session,
+      Duration timeToLive,
+      ObjLongConsumer<Life> onPulse) {
+    this.onPulse = onPulse;
     this.system = system;
     this.time = TimeAndChance.of(system);
     this.session = session;
@@ -189,9 +199,15 @@ final class Life {
       return;
     }
     if (isDue) {
-      var unused = propose(NOTHING, Duration.ofNanos(pauseNanos));
+      var unused = propose(NOTHING, Duration.ofNanos(pauseNanos)).thenAccept(this::pulsed);
     }
     watchWithin(leftNanos);
+  }
+
+  private void pulsed(Outcome outcome) {
+    if (outcome instanceof Outcome.Committed committed) {
+      onPulse.accept(this, committed.index());
+    }
   }
 
   private void watchWithin(long leftNanos) {

@@ -157,7 +157,7 @@ public final class RaftStructures implements AutoCloseable {
   private synchronized Life life() {
     Life present = life;
     if (present == null || (present.isOver() && !isClosed)) {
-      present = new Life(system, client.session(timeToLive), timeToLive);
+      present = new Life(system, client.session(timeToLive), timeToLive, feed::endIfMemberStopped);
       life = present;
       if (isClosed) {
         present.end();

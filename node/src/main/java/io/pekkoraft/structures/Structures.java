@@ -186,6 +186,7 @@ public final class Structures implements StateMachine {
     claims.expire(context.index(), context.time().toNanos());
     Answer answer = change.get();
     publishUsage();
+    changes.applied(context.index());
     if (nextEnd() != dueBefore) {
       startTimer(context);
     }

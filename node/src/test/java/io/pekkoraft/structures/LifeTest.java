@@ -62,7 +62,7 @@ class LifeTest {
                     ConfigFactory.parseString(config).withFallback(ConfigFactory.load())),
                 new TimeAndChance(clock::get, new Random(1))));
     systems.add(system);
-    return new Life(system, session, TIME_TO_LIVE);
+    return new Life(system, session, TIME_TO_LIVE, (life, index) -> {});
   }
 
   private void elapseMinutes(int minutes) {

@@ -1,0 +1,168 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Codec;
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.structures.RaftHolding;
+import io.pekkoraft.structures.RaftMap;
+import io.pekkoraft.structures.RaftStructures;
+import io.pekkoraft.structures.Structures;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One follower has stopped applying. The leader still answers the commands that it forwards. */
+class HoldersAtStoppedMemberTest {
+  private static final Duration LIMIT = ThreeMembers.TIMEOUT;
+  private static final Duration TIME_TO_LIVE = Duration.ofSeconds(3);
+
+  private final List<Fragile> machines = new ArrayList<>();
+  private final List<RaftStructures> shared = new ArrayList<>();
+  private final ThreeMembers members =
+      new ThreeMembers(
+          ApplicationTestKit.of(this::start)
+              .config("include classpath(\"pekko-raft-application.conf\")")
+              .seed(11));
+  private final String leader = first(true);
+  private final String follower = first(false);
+
+  private void start(ActorSystem<?> system) {
+    Fragile machine = new Fragile();
+    RaftGroup group = PekkoRaft.get(system).start(ThreeMembers.GROUP, machine);
+    machines.add(machine);
+    shared.add(RaftStructures.of(system, group, machine.structures, TIME_TO_LIVE));
+  }
+
+  @AfterEach
+  void stop() {
+    members.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void the_holder_of_a_key_and_the_waiter_for_a_lock_are_told(boolean polls) {
+    if (polls) {
+      shared.set(
+          members.cluster.names().indexOf(follower),
+          members.cluster.on(
+              follower,
+              system -> RaftStructures.of(system, members.member(follower), TIME_TO_LIVE)));
+    }
+    RaftHolding key = done(follower, one -> services(one).register("mail", "1", LIMIT));
+    RaftHolding lock = done(leader, one -> one.lock("jobs").acquire(LIMIT));
+    CompletableFuture<TypedOutcome<RaftHolding>> waiter =
+        ask(follower, one -> one.lock("jobs").acquire(Duration.ofHours(1)));
+    members.cluster.elapse(TIME_TO_LIVE);
+    assertThat(key.isHeld()).isTrue();
+    stopApplying();
+
+    done(leader, one -> services(one).remove("mail", LIMIT));
+    RaftHolding next = done(leader, one -> services(one).register("mail", "2", LIMIT));
+    done(leader, any -> lock.release(LIMIT));
+    members.cluster.elapse(TIME_TO_LIVE);
+
+    assertThat(next.isHeld()).isTrue();
+    assertThat(key.isHeld()).isFalse();
+    assertThat(key.lost().toCompletableFuture()).isDone();
+    assertThat(waiter).isCompletedWithValueMatching(TypedOutcome.Unanswered.class::isInstance);
+    List<String> owners = done(leader, one -> one.lock("jobs").owners(LIMIT));
+    assertThat(owners).isEmpty();
+  }
+
+  private void stopApplying() {
+    machines.get(members.cluster.names().indexOf(follower)).isBroken = true;
+    done(leader, one -> one.counter("any").add(1, LIMIT));
+    members.cluster.elapse(Duration.ofMillis(200));
+    assertThat(members.status(follower).stopped()).isNotNull();
+  }
+
+  private String first(boolean leads) {
+    return members.cluster.names().stream()
+        .filter(name -> (members.member(name).leadership() != null) == leads)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private <T> CompletableFuture<T> ask(
+      String process, Function<RaftStructures, CompletionStage<T>> request) {
+    RaftStructures structures = shared.get(members.cluster.names().indexOf(process));
+    return members.cluster.on(process, system -> request.apply(structures)).toCompletableFuture();
+  }
+
+  private <T> T done(
+      String process, Function<RaftStructures, CompletionStage<TypedOutcome<T>>> request) {
+    return members.cluster.await("an answer", LIMIT, ask(process, request)).answer();
+  }
+
+  private static RaftMap<String> services(RaftStructures structures) {
+    return structures.map("services", Codec.text());
+  }
+
+  /** Contains structures, and has a resource of its own that can fail on one machine. */
+  private static final class Fragile implements StateMachine {
+    final Structures structures = new Structures();
+    volatile boolean isBroken;
+
+    @Override
+    public boolean usesTime() {
+      return true;
+    }
+
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      return structures.apply(index, command);
+    }
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      if (isBroken) {
+        throw new IllegalStateException("the database of this machine is down");
+      }
+      return structures.apply(context, command);
+    }
+
+    @Override
+    public void timer(CommandContext context, String name) {
+      structures.timer(context, name);
+    }
+
+    @Override
+    public void sessionEnded(CommandContext context, long session) {
+      structures.sessionEnded(context, session);
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return structures.query(query);
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+      structures.writeSnapshot(out);
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+      if (isBroken) {
+        throw new IOException("the database of this machine is down");
+      }
+      structures.restore(in);
+    }
+  }
+}
