@@ -3,6 +3,7 @@ package io.pekkoraft.cli.demo;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,11 +47,10 @@ public final class ChildNode {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx" + maxHeap,
             "-XX:+ExitOnOutOfMemoryError",
-            // Several JVMs on one machine, mostly for minutes: the compiler that optimizes more,
-            // and
-            // a collector with threads of its own, would take the processors from the nodes.
+            // Several JVMs on one machine, mostly for minutes: the compiler that optimizes more
+            // would take the processors from the nodes.
             "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
+            collector(),
             // JDK 24 and later warn of what Pekko uses; older ones do not know the option.
             "-XX:+IgnoreUnrecognizedVMOptions",
             "--sun-misc-unsafe-memory-access=allow",
@@ -83,6 +83,14 @@ public final class ChildNode {
     reader.setDaemon(true);
     reader.start();
     return new ChildNode(id, process, reader, complaint);
+  }
+
+  /** The garbage collector that this process was told to use: a JVM refuses to start with two. */
+  private static String collector() {
+    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> option.matches("-XX:[+-]Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC"))
+        .reduce((earlier, later) -> later)
+        .orElse("-XX:+UseG1GC");
   }
 
   private static void read(Process process, Consumer<String> output) {
