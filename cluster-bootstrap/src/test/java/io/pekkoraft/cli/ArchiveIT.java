@@ -1,0 +1,161 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.cluster.ProductVersion;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive that {@code mvn package} has made, unpacked far from the checkout. */
+@Tag("slow")
+class ArchiveIT {
+  private static final String NAME = "pekko-raft-" + ProductVersion.get();
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+  @TempDir static Path temp;
+
+  private final List<Tool> nodes = new ArrayList<>();
+
+  private static Path home() {
+    return temp.resolve("my programs").resolve(NAME);
+  }
+
+  private static String raft() {
+    return temp.resolve("raft").toString();
+  }
+
+  @BeforeAll
+  static void unpack() throws Exception {
+    Path archive = Path.of("target", NAME + ".tar.gz").toAbsolutePath();
+    assertThat(archive).as("made by mvn package, without -DskipArchive").exists();
+    Path directory = Files.createDirectory(temp.resolve("my programs"));
+    run("tar", "-xzf", archive.toString(), "-C", directory.toString());
+    Files.createSymbolicLink(Path.of(raft()), home().resolve("bin/raft"));
+  }
+
+  @AfterEach
+  void endNodes() {
+    nodes.forEach(Tool::close);
+  }
+
+  private static Tool start(String... command) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command).directory(temp.toFile());
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    // On one processor, the JVM's own choice would be the serial collector.
+    builder
+        .environment()
+        .put("JAVA_OPTS", "-Xmx160m -XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=1");
+    return Tool.start(builder);
+  }
+
+  private static String run(String... command) throws Exception {
+    try (Tool tool = start(command)) {
+      assertThat(tool.awaitEnd()).as(tool.said()).isZero();
+      return tool.said();
+    }
+  }
+
+  /** The sample configuration, with addresses on this machine. */
+  private static String configuration(String id, List<Integer> ports) throws IOException {
+    String text = Files.readString(home().resolve("conf/node.conf"));
+    for (int i = 0; i < 3; i++) {
+      text =
+          text.replace(
+              "host = 10.0.0.%d, port = 2551, http-port = 8080".formatted(i + 1),
+              "host = 127.0.0.1, port = %d, http-port = %d"
+                  .formatted(ports.get(3 + i), ports.get(i)));
+    }
+    assertThat(text).doesNotContain("10.0.0.");
+    text =
+        text.replace("  id = a\n", "  id = " + id + "\n")
+            .replace("/var/lib/pekko-raft", "\"" + temp.resolve("data of " + id) + "\"");
+    return Files.writeString(temp.resolve("node " + id + ".conf"), text).toString();
+  }
+
+  private static HttpRequest.Builder request(int port, String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        .timeout(Duration.ofMinutes(1));
+  }
+
+  /** Repeats a request until it succeeds, and returns the body. */
+  private String send(HttpRequest.Builder request) {
+    List<String> bodies = new ArrayList<>();
+    Await.until(
+        request.build() + " succeeds",
+        () ->
+            HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .handle(
+                    (answer, failure) ->
+                        failure == null && answer.statusCode() < 300 && bodies.add(answer.body()))
+                .join(),
+        () -> nodes.stream().map(Tool::said).toList());
+    return bodies.get(0);
+  }
+
+  @Test
+  void three_nodes_run_with_the_sample_configuration_and_tell_their_version() throws Exception {
+    List<Integer> ports = FreePorts.take(6);
+    for (String id : List.of("a", "b", "c")) {
+      nodes.add(start(raft(), "server", "--config", configuration(id, ports)));
+    }
+    for (Tool node : nodes) {
+      node.awaitSaid("HTTP at");
+    }
+    send(request(ports.get(0), "/kv/greeting").PUT(HttpRequest.BodyPublishers.ofString("hello")));
+    assertThat(send(request(ports.get(1), "/kv/greeting"))).isEqualTo("hello");
+    assertThat(run(raft(), "get", "greeting", "--node", "127.0.0.1:" + ports.get(2)))
+        .isEqualTo("hello");
+
+    String version = ProductVersion.get();
+    assertThat(nodes.get(0).said().lines().findFirst().orElseThrow()).contains(version);
+    assertThat(send(request(ports.get(0), "/status"))).contains("\"version\":\"" + version + "\"");
+    assertThat(send(request(ports.get(0), "/metrics")))
+        .containsPattern("pekko_raft_build_info\\{.*version=\"" + version + "\"")
+        .contains("G1 Old Gen");
+
+    for (Tool node : nodes) {
+      node.stop();
+      assertThat(node.awaitEnd()).as(node.said()).isZero();
+    }
+  }
+
+  @Test
+  void the_tool_and_the_server_print_their_version() throws Exception {
+    assertThat(run(raft(), "--version")).contains(ProductVersion.get());
+    assertThat(run(home() + "/bin/java-node", "io.pekkoraft.bootstrap.Main", "--version"))
+        .isEqualTo("pekko-raft " + ProductVersion.get());
+  }
+
+  @Test
+  void bash_completes_a_command() throws Exception {
+    String complete =
+        """
+        source "$1"
+        COMP_WORDS=(raft mem) COMP_CWORD=1 COMP_LINE='raft mem'
+        _complete_raft
+        echo "${COMPREPLY[@]}"
+        """;
+    assertThat(run("bash", "-c", complete, "bash", home() + "/completion/raft.bash"))
+        .isEqualTo("members");
+  }
+
+  @Test
+  void the_systemd_unit_runs_the_command_that_is_tested_here() throws IOException {
+    assertThat(Files.readAllLines(home().resolve("systemd/pekko-raft.service")))
+        .contains("ExecStart=/opt/pekko-raft/bin/raft server --config /etc/pekko-raft/node.conf");
+  }
+}

@@ -1,0 +1,92 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The command line that the scripts give to Java. A script that prints it stands in for Java. */
+class JavaNodeScriptTest {
+  private static final List<String> VARIABLES =
+      List.of("JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
+  @TempDir Path temp;
+  private Path home = Path.of("");
+
+  @BeforeEach
+  void install() throws IOException {
+    home = Files.createDirectories(temp.resolve("pekko raft/bin")).toRealPath().resolve("..");
+    for (String name :
+        List.of("java-node", "raft", "load", "log-tool", "run-cluster", "run-node")) {
+      Path script = home.resolve("bin").resolve(name);
+      Files.copy(Path.of("../bin", name), script, StandardCopyOption.COPY_ATTRIBUTES);
+      Path link = Files.createDirectory(temp.resolve(name)).resolve("link");
+      Files.createSymbolicLink(link, Path.of("../pekko raft/bin", name));
+    }
+    Path java = Files.createDirectories(temp.resolve("a jre/bin")).resolve("java");
+    Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+  }
+
+  private List<String> run(int code, Map<String, String> environment, String... command)
+      throws Exception {
+    ProcessBuilder builder = new ProcessBuilder(command).directory(temp.toFile());
+    builder.command().set(0, temp.resolve(command[0]).resolve("link").toString());
+    builder.environment().keySet().removeAll(VARIABLES);
+    builder.environment().put("JAVA_HOME", temp.resolve("a jre").toString());
+    builder.environment().putAll(environment);
+    try (Tool script = Tool.start(builder)) {
+      assertThat(script.awaitEnd()).as(script.said()).isEqualTo(code);
+      return script.said().lines().toList();
+    }
+  }
+
+  private List<String> collectors(Map<String, String> environment, String... command)
+      throws Exception {
+    return run(0, environment, command).stream().filter(word -> word.endsWith("GC")).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"java-node", "raft", "load", "log-tool", "run-cluster", "run-node"})
+  void a_script_finds_the_libraries_through_a_link_and_in_a_path_with_spaces(String script)
+      throws Exception {
+    assertThat(run(0, Map.of(), script, "a")).containsSequence("-cp", home.normalize() + "/lib/*");
+  }
+
+  @Test
+  void the_collector_is_g1_unless_the_user_selects_another_one() throws Exception {
+    assertThat(collectors(Map.of(), "java-node", "Main")).containsExactly("-XX:+UseG1GC");
+    assertThat(collectors(Map.of(), "java-node", "-XX:+UseZGC", "Main"))
+        .containsExactly("-XX:+UseZGC");
+    for (String variable : VARIABLES) {
+      assertThat(collectors(Map.of(variable, "-XX:+UseZGC"), "java-node", "-XX:+UseG1GC", "Main"))
+          .as(variable)
+          .doesNotContain("-XX:+UseG1GC");
+    }
+  }
+
+  @Test
+  void the_options_of_the_user_come_last_and_arguments_stay_as_they_are() throws Exception {
+    Map<String, String> options = Map.of("JAVA_OPTS", "-Xmx2g  -Xlog:gc*");
+    assertThat(run(0, options, "java-node", "-Xmx1g", "--add-opens", "a/b=c", "Main", "x y"))
+        .containsSequence("-Xmx1g", "--add-opens", "a/b=c", "-XX:+UseG1GC")
+        .containsSequence("-Xmx2g", "-Xlog:gc*", "Main", "x y");
+  }
+
+  @Test
+  void without_java_it_says_what_to_install() throws Exception {
+    assertThat(run(2, Map.of("JAVA_HOME", temp.toString()), "java-node", "Main"))
+        .singleElement()
+        .asString()
+        .contains("Java 17", "JAVA_HOME");
+  }
+}
