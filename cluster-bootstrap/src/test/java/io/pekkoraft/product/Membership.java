@@ -50,11 +50,19 @@ final class Membership {
           || (votes && node.kind == Node.Kind.LEARNER)) {
         return false;
       }
-      candidates += node.kind == Node.Kind.LEARNER ? 0 : 1;
+      candidates += votes || shouldVoteIfNeeded(run, node, members) ? 1 : 0;
       voters += votes ? 1 : 0;
     }
     return !members.isJoint()
         && voters == (run.mix.hasAutopilot() ? Math.min(AUTOPILOT_VOTERS, candidates) : candidates);
+  }
+
+  /** The autopilot does not put a witness in the place of a full member. */
+  private static boolean shouldVoteIfNeeded(Run run, Node node, Configuration members) {
+    if (node.kind == Node.Kind.WITNESS && run.mix.hasAutopilot()) {
+      return run.deployment.select(away -> away.isAway && members.isVoter(away.id)).isEmpty();
+    }
+    return node.kind != Node.Kind.LEARNER;
   }
 
   private static void count(Run run, Node node, RaftStatus status) {
