@@ -66,7 +66,7 @@ public final class ApplicationSession implements Session {
 
   @Override
   public void offer(String name, Offer offer) {
-    direct.offer(name, new QueuedOffer(offer));
+    direct.offer(name, new QueuedOffer(name, offer));
   }
 
   @Override
@@ -111,20 +111,39 @@ public final class ApplicationSession implements Session {
   }
 
   private final class QueuedOffer implements Offer {
+    private final String name;
     private final Offer offer;
 
-    QueuedOffer(Offer offer) {
+    QueuedOffer(String name, Offer offer) {
+      this.name = name;
       this.offer = offer;
+    }
+
+    /** If the callback throws, nobody would use or release the name, so it is given back. */
+    private void callOrGiveBack(long token, Runnable callback) {
+      call(
+          () -> {
+            boolean returned = false;
+            try {
+              callback.run();
+              returned = true;
+            } finally {
+              if (!returned) {
+                direct.withdraw(name);
+                direct.released(name, token);
+              }
+            }
+          });
     }
 
     @Override
     public void assigned(long token) {
-      call(() -> offer.assigned(token));
+      callOrGiveBack(token, () -> offer.assigned(token));
     }
 
     @Override
     public void handOver(long token) {
-      call(() -> offer.handOver(token));
+      callOrGiveBack(token, () -> offer.handOver(token));
     }
 
     @Override
@@ -139,7 +158,7 @@ public final class ApplicationSession implements Session {
 
     @Override
     public void resumed(long token) {
-      call(() -> offer.resumed(token));
+      callOrGiveBack(token, () -> offer.resumed(token));
     }
   }
 }

@@ -36,7 +36,10 @@ public interface Session {
   /** No longer offered; if it is held, {@link Offer#handOver} follows. */
   void withdraw(String name);
 
-  /** What happens to an offered name. */
+  /**
+   * What happens to an offered name. If {@code assigned}, {@code resumed} or {@code handOver}
+   * throws, the offer is withdrawn and the name is released, so that another process can host it.
+   */
   interface Offer {
     /** From now on this process hosts it, as far as {@link Session#holds} says so. */
     void assigned(long token);

@@ -180,6 +180,43 @@ final class BlockingCallbackTest {
     assertThat(await(called)).isTrue();
   }
 
+  @Test
+  void a_name_is_given_back_when_its_host_throws_at_the_start() throws Exception {
+    Session session = PekkoRaft.get(start("")).session();
+    FailingHost host = new FailingHost();
+
+    session.offer("name", host);
+
+    long token = await(host.assigned);
+    assertThat(await(host.toldToStop)).isEqualTo(token);
+    Systems.await("the release", () -> !session.holds("name", token));
+  }
+
+  private static final class FailingHost implements Session.Offer {
+    final CompletableFuture<Long> assigned = new CompletableFuture<>();
+    final CompletableFuture<Long> toldToStop = new CompletableFuture<>();
+
+    @Override
+    public void assigned(long token) {
+      assigned.complete(token);
+      throw new IllegalStateException("the instance cannot start");
+    }
+
+    @Override
+    public void handOver(long token) {
+      toldToStop.complete(token);
+    }
+
+    @Override
+    public void lost(long token) {}
+
+    @Override
+    public void lapsed(long token) {}
+
+    @Override
+    public void resumed(long token) {}
+  }
+
   private static void request(Map<String, CompletionStage<?>> to, String name, RaftClient client) {
     RaftSession session = client.session(TIMEOUT);
     to.put(name + " propose", client.propose(COMMAND, TIMEOUT));
