@@ -41,6 +41,20 @@ public final class UserCode {
   }
 
   /**
+   * Like {@link #run}, but hands over fatal errors too. For code that is called from a completion
+   * stage, which would swallow them, and leave a watch silent or a leadership unused.
+   */
+  public static boolean runInStage(Runnable code, Consumer<Throwable> onFailure) {
+    try {
+      code.run();
+      return true;
+    } catch (Throwable thrown) {
+      onFailure.accept(thrown);
+      return false;
+    }
+  }
+
+  /**
    * Runs code that must have a result. A null result counts as a {@code NullPointerException}.
    *
    * @param onFailure is given what the code threw, and returns or throws in its place

@@ -106,7 +106,7 @@ public final class LeaderLatch implements AutoCloseable {
 
   /** Returns false if the listener threw. */
   private boolean tell(String method, Runnable call) {
-    return UserCode.run(
+    return UserCode.runInStage(
         call,
         thrown ->
             LOG.error(

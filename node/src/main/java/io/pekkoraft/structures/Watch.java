@@ -111,7 +111,6 @@ final class Watch<V> {
       try {
         changes.add(decoded(item));
       } catch (Throwable unreadable) {
-        UserCode.rethrowIfFatal(unreadable);
         changes.removeIf(change -> change.revision() == item.revision());
         String message =
             "the value of '%s' at revision %d cannot be decoded"
@@ -138,9 +137,10 @@ final class Watch<V> {
       then.run();
       return;
     }
+    // The stage fails whatever the watcher throws, even a lack of memory, and if it returns null.
     CompletionStage<?> handled =
-        UserCode.<CompletionStage<?>>call(
-            () -> watcher.changed(List.copyOf(changes), revision), CompletableFuture::failedFuture);
+        CompletableFuture.completedFuture(List.copyOf(changes))
+            .thenCompose(copy -> watcher.changed(copy, revision));
     var unused =
         handled.whenCompleteAsync(
             (any, failure) -> {
@@ -180,7 +180,7 @@ final class Watch<V> {
 
   private void tellEnd(Runnable tell) {
     var unused =
-        UserCode.run(
+        UserCode.runInStage(
             tell, thrown -> LOG.error("the watcher of '{}' threw at its end", watched, thrown));
   }
 }
