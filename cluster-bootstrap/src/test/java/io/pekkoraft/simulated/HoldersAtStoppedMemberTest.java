@@ -24,13 +24,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** One follower has stopped applying. The leader still answers the commands that it forwards. */
+/**
+ * The state machine of one follower has thrown, or blocks. The leader still answers the commands
+ * that the follower forwards.
+ */
 class HoldersAtStoppedMemberTest {
   private static final Duration LIMIT = ThreeMembers.TIMEOUT;
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(3);
+  private static final Duration BLOCK_NOTICED_WITHIN = Duration.ofSeconds(12);
 
   private final List<Fragile> machines = new ArrayList<>();
   private final List<RaftStructures> shared = new ArrayList<>();
@@ -55,8 +60,8 @@ class HoldersAtStoppedMemberTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void the_holder_of_a_key_and_the_waiter_for_a_lock_are_told(boolean polls) {
+  @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+  void the_holder_of_a_key_and_the_waiter_for_a_lock_are_told(boolean polls, boolean blocks) {
     if (polls) {
       shared.set(
           members.cluster.names().indexOf(follower),
@@ -70,12 +75,16 @@ class HoldersAtStoppedMemberTest {
         ask(follower, one -> one.lock("jobs").acquire(Duration.ofHours(1)));
     members.cluster.elapse(TIME_TO_LIVE);
     assertThat(key.isHeld()).isTrue();
-    stopApplying();
+    if (blocks) {
+      blockApplying();
+    } else {
+      stopApplying();
+    }
 
     done(leader, one -> services(one).remove("mail", LIMIT));
     RaftHolding next = done(leader, one -> services(one).register("mail", "2", LIMIT));
     done(leader, any -> lock.release(LIMIT));
-    members.cluster.elapse(TIME_TO_LIVE);
+    members.cluster.elapse(blocks ? BLOCK_NOTICED_WITHIN : TIME_TO_LIVE);
 
     assertThat(next.isHeld()).isTrue();
     assertThat(key.isHeld()).isFalse();
@@ -83,6 +92,39 @@ class HoldersAtStoppedMemberTest {
     assertThat(waiter).isCompletedWithValueMatching(TypedOutcome.Unanswered.class::isInstance);
     List<String> owners = done(leader, one -> one.lock("jobs").owners(LIMIT));
     assertThat(owners).isEmpty();
+  }
+
+  @Test
+  void a_short_block_ends_nothing() {
+    RaftHolding key = done(follower, one -> services(one).register("mail", "1", LIMIT));
+    blockApplying();
+    members.cluster.elapse(TIME_TO_LIVE);
+    members.cluster.machine(follower).hangNoMore();
+    members.cluster.elapse(BLOCK_NOTICED_WITHIN);
+
+    assertThat(key.isHeld()).isTrue();
+  }
+
+  @Test
+  void a_lock_is_kept_while_only_another_session_waits() {
+    RaftHolding lock = done(follower, one -> one.lock("jobs").acquire(LIMIT));
+    Structures here = machines.get(members.cluster.names().indexOf(follower)).structures;
+    var unused =
+        members.cluster.on(
+            follower,
+            system ->
+                RaftStructures.of(system, members.member(follower), here, Duration.ofMinutes(1))
+                    .lock("jobs")
+                    .acquire(Duration.ofHours(1)));
+    members.cluster.elapse(TIME_TO_LIVE);
+    stopApplying();
+    members.cluster.elapse(TIME_TO_LIVE);
+
+    assertThat(lock.isHeld()).isTrue();
+  }
+
+  private void blockApplying() {
+    members.cluster.machine(follower).hang("pekko-raft.state-machine-dispatcher"::equals);
   }
 
   private void stopApplying() {

@@ -6,8 +6,12 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.callback.Completions;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +34,10 @@ final class ChangeFeed {
   /** The epoch of {@link Changes#index} after the last poll. */
   private volatile long polledEpoch;
 
-  private volatile boolean wasPollRefused;
+  /** The waiters, and the holders of keys. */
+  private final Set<Following> followings = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean hasPollFailed;
   private volatile long lastPulseIndex;
 
   ChangeFeed(
@@ -51,7 +58,8 @@ final class ChangeFeed {
 
   /** Lets it look at once, and whenever something with this prefix may have changed. */
   void follow(Following one, String prefix) {
-    one.begin(changes, prefix);
+    followings.add(one);
+    one.begin(changes, prefix, () -> followings.remove(one));
     keepPolling();
   }
 
@@ -89,29 +97,40 @@ final class ChangeFeed {
   }
 
   /**
-   * Called after each committed pulse of a session. A follower that has stopped applying still
-   * forwards commands, so the session would last although its waiters and the holders of its keys
-   * see no change any more. The member is asked only if there is a sign of that.
+   * Called after each committed pulse of a session. A follower whose state machine has thrown, or
+   * blocks, still forwards commands. So the session would last although its waiters and the holders
+   * of its keys see no change any more. The member is asked only if there is a sign of that.
    */
   void endIfMemberStopped(Life life, long pulseIndex) {
-    boolean isBehind = origin.isHere() ? changes.applied() < lastPulseIndex : wasPollRefused;
+    long applied = changes.applied();
+    boolean isBehind = origin.isHere() ? applied < lastPulseIndex : hasPollFailed;
     lastPulseIndex = pulseIndex;
-    if (isBehind && changes.isAwaited()) {
-      var unused =
-          structures
-              .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), LOOK)
-              .thenAccept(
-                  result -> {
-                    if (isMemberFailure(result)) {
-                      life.end();
-                    }
-                  });
+    if (!isBehind || followings.isEmpty()) {
+      return;
     }
+    // An outage of the group that lasts this long ends the session anyway.
+    Duration patience = Collections.max(List.of(LOOK, structures.timeToLive()));
+    var unused =
+        structures
+            .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), patience)
+            .thenAccept(
+                result -> {
+                  boolean standsStill =
+                      origin.isHere() ? changes.applied() == applied : hasPollFailed;
+                  if (isMemberFailure(result) || (isTimeout(result) && standsStill)) {
+                    life.end();
+                  }
+                });
   }
 
   private static boolean isMemberFailure(TypedOutcome<Answer> result) {
     return result instanceof TypedOutcome.Unanswered<Answer> refused
         && refused.why() instanceof Outcome.MemberFailed;
+  }
+
+  private static boolean isTimeout(TypedOutcome<Answer> result) {
+    return result instanceof TypedOutcome.Unanswered<Answer> refused
+        && refused.why() instanceof Outcome.TimedOut;
   }
 
   private void keepPolling() {
@@ -137,7 +156,7 @@ final class ChangeFeed {
             .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), LOOK)
             .thenAccept(
                 result -> {
-                  wasPollRefused = isMemberFailure(result);
+                  hasPollFailed = isMemberFailure(result) || isTimeout(result);
                   if (result instanceof TypedOutcome.Answered<Answer> done) {
                     polled(done.answer().numbers().get(0));
                   }

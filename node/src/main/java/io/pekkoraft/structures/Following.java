@@ -25,9 +25,18 @@ final class Following {
     this.look = look;
   }
 
-  /** What was found before may have changed meanwhile: so it looks at once. */
-  void begin(Changes changes, String prefix) {
-    Runnable remove = changes.add(prefix, this::wake);
+  /**
+   * What was found before may have changed meanwhile: so it looks at once.
+   *
+   * @param ended is run when it has ended, perhaps more than once
+   */
+  void begin(Changes changes, String prefix, Runnable ended) {
+    Runnable stopWaking = changes.add(prefix, this::wake);
+    Runnable remove =
+        () -> {
+          stopWaking.run();
+          ended.run();
+        };
     synchronized (this) {
       if (isOver) {
         remove.run();

@@ -19,7 +19,7 @@ class FollowingTest {
               looks.add(new CompletableFuture<>());
               return looks.get(looks.size() - 1);
             })
-        .begin(changes, "m/");
+        .begin(changes, "m/", () -> {});
     changes.tell(1, Set.of("m/a"));
     changes.tell(2, Set.of("m/b"));
     assertThat(looks).hasSize(1);
