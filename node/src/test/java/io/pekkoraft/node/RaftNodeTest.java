@@ -237,6 +237,7 @@ class RaftNodeTest extends LoneMember {
   private static final class Database {
     private long sum;
     private byte @Nullable [] place;
+    private volatile Runnable afterCommit = () -> {};
   }
 
   /** Keeps its sum in a database, and counts what it applies. */
@@ -258,6 +259,7 @@ class RaftNodeTest extends LoneMember {
     public void commit(byte[] place) {
       database.place = place;
       database.sum = super.sum;
+      database.afterCommit.run();
     }
 
     @Override
@@ -286,6 +288,26 @@ class RaftNodeTest extends LoneMember {
       assertThat(files.map(file -> file.getFileName().toString()))
           .noneMatch(name -> name.startsWith("snapshot-"));
     }
+  }
+
+  @Test
+  void a_commit_that_was_stored_but_not_confirmed_is_not_applied_again() {
+    Database database = new Database();
+    CountDownLatch stored = new CountDownLatch(1);
+    database.afterCommit =
+        () -> {
+          stored.countDown();
+          throw new IllegalStateException("the connection broke before the answer");
+        };
+    RaftGroup group = led(node(new StoredSum(database)));
+    long sum = sum(propose(group, new byte[100]));
+    var unused = group.snapshot(Duration.ofSeconds(20));
+    awaitUninterruptibly(stored);
+    stop();
+
+    StoredSum again = new StoredSum(database);
+    assertThat(sum(propose(led(node(again)), new byte[1]))).isEqualTo(sum + 1);
+    assertThat(again.applied).isOne();
   }
 
   @Test
