@@ -63,6 +63,7 @@ final class Bodies {
     if (request.entity() instanceof HttpEntity.Strict arrived) {
       return body.add(arrived.getData()).handTo(then);
     }
+    memory.awaitBody();
     return request
         .entity()
         .withSizeLimit(maxBytes)
@@ -95,6 +96,7 @@ final class Bodies {
     }
 
     Body add(ByteString more) {
+      memory.received(more.size());
       int needed = length + more.size();
       if (refusal == null && needed > bytes.length) {
         int capacity = Math.max(needed, Math.min(maxBytes, 4 * bytes.length));
@@ -111,6 +113,7 @@ final class Bodies {
     }
 
     CompletionStage<HttpResponse> handTo(Function<byte[], CompletionStage<HttpResponse>> then) {
+      memory.bodyArrived();
       byte[] whole = bytes;
       bytes = new byte[0];
       return refusal != null

@@ -2,6 +2,7 @@ package io.pekkoraft.server.http;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.server.kv.NodeState;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -70,11 +72,23 @@ record IdempotencyKey(String text) {
   }
 
   /**
+   * Whether this member remembers an answer for each part of a request with this key. Proposing
+   * them then changes nothing.
+   */
+  boolean isAnswered(NodeState state, int parts) {
+    return isGiven() && IntStream.range(0, parts).mapToObj(this::ofPart).allMatch(state::knowsKey);
+  }
+
+  private String ofPart(int part) {
+    return part == 0 ? text : text + "/" + part;
+  }
+
+  /**
    * @param part of the request that the command is; part 0 has the key itself
    */
   CompletionStage<Outcome> propose(RaftGroup group, int part, byte[] command, Duration timeout) {
     return text.isEmpty()
         ? group.propose(command, timeout)
-        : group.proposeOnce(part == 0 ? text : text + "/" + part, REMEMBERED, command, timeout);
+        : group.proposeOnce(ofPart(part), REMEMBERED, command, timeout);
   }
 }

@@ -116,7 +116,7 @@ final class KeyWrites {
           } catch (IllegalArgumentException malformed) {
             return now(Problem.malformed(String.valueOf(malformed.getMessage())));
           }
-          HttpResponse refusal = refusal(writes);
+          HttpResponse refusal = refusal(writes, once);
           return refusal != null
               ? now(refusal)
               : waiting.await(
@@ -127,7 +127,7 @@ final class KeyWrites {
   }
 
   /** Null if all of the writes may be proposed. */
-  private @Nullable HttpResponse refusal(List<Write> writes) {
+  private @Nullable HttpResponse refusal(List<Write> writes, IdempotencyKey once) {
     for (Write write : writes) {
       if (write instanceof KeyValueCommand.Put put && put.value().length > maxValueBytes) {
         return Problem.tooLarge(valueLimit() + "; that of " + put.key() + " has more");
@@ -136,9 +136,13 @@ final class KeyWrites {
         return PrefixDeletes.needsUpgrade();
       }
     }
+    return hasRoom(writes, once) ? null : node.limits().refusal(Usage.Resource.STORE);
+  }
+
+  /** A retry needs no room, unless it has to write the rest of a batch. */
+  private boolean hasRoom(List<Write> writes, IdempotencyKey once) {
     return Admission.admits(node.limits(), writes)
-        ? null
-        : node.limits().refusal(Usage.Resource.STORE);
+        || once.isAnswered(node.limits().state(), ManyWrites.parts(writes, maxValueBytes));
   }
 
   String valueLimit() {
@@ -169,7 +173,7 @@ final class KeyWrites {
     } catch (IllegalArgumentException malformed) {
       return now(Problem.malformed(String.valueOf(malformed.getMessage())));
     }
-    if (!Admission.admits(node.limits(), List.of(command))) {
+    if (!hasRoom(List.of(command), once)) {
       return now(node.limits().refusal(Usage.Resource.STORE));
     }
     return waiting.await(

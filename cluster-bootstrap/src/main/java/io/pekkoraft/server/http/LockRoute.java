@@ -160,10 +160,7 @@ final class LockRoute {
     }
 
     private CompletionStage<HttpResponse> propose() {
-      return asked
-          .once()
-          .propose(asked.group(), 0, Layout.command(acquire), left())
-          .thenCompose(outcome -> said(StructureCalls.said(outcome)));
+      return calls.ask(asked, acquire, left()).thenCompose(this::said);
     }
 
     /**

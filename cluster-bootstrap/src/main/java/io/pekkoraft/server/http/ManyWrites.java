@@ -108,6 +108,11 @@ final class ManyWrites {
         .thenApplyAsync(ManyWrites::answer, Runnable::run);
   }
 
+  /** The number of commands that carry these writes. */
+  static int parts(List<Write> writes, int maxValueBytes) {
+    return commands(writes, maxValueBytes).size();
+  }
+
   /** Deletions come first, because they make room. No key occurs twice, so the order is free. */
   private static List<Together> commands(List<Write> writes, int maxValueBytes) {
     List<Together> commands = new ArrayList<>();

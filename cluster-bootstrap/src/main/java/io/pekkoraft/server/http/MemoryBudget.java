@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory that all requests and answers in transit share. A request reserves what it needs in a
- * {@link Lease} before it allocates. If there is no room, slow readers are dropped to make some; if
+ * {@link Lease} before it allocates. If there is no room, slow clients are dropped to make some; if
  * that is not enough, the request is refused. Safe to use from any thread.
  */
 final class MemoryBudget {
@@ -20,7 +20,7 @@ final class MemoryBudget {
    */
   static final int FREE_BYTES = 32 << 10;
 
-  /** A reader is slow if it has not taken {@link #PROGRESS_BYTES} in this time. */
+  /** A client is slow if it has not sent or taken {@link #PROGRESS_BYTES} in this time. */
   static final Duration PATIENCE = Duration.ofSeconds(2);
 
   static final int PROGRESS_BYTES = 256 << 10;
@@ -35,7 +35,7 @@ final class MemoryBudget {
   private long used;
 
   /**
-   * @param onDrop told of each slow reader that is dropped for lack of room
+   * @param onDrop told of each slow client that is dropped for lack of room
    */
   MemoryBudget(long limit, LongSupplier nanos, Runnable onDrop) {
     this.limit = limit;
@@ -71,6 +71,7 @@ final class MemoryBudget {
     private long bytes;
     private boolean isClosed;
     private @Nullable Runnable abort;
+    private @Nullable Lease served;
     private long progressNanos;
     private long bytesSinceProgress;
 
@@ -111,8 +112,22 @@ final class MemoryBudget {
       }
     }
 
-    /** The client has taken so much more of the answer. */
-    void sent(int more) {
+    /** Lets this lease grow beside the other one, even if that has taken the whole budget. */
+    void serve(Lease other) {
+      synchronized (MemoryBudget.this) {
+        served = other;
+      }
+    }
+
+    /** Ends {@link #dropWhenSlow}: the request no longer waits for its client. */
+    void keep() {
+      synchronized (MemoryBudget.this) {
+        abort = null;
+      }
+    }
+
+    /** The client has sent or taken so many more bytes. */
+    void transferred(int more) {
       synchronized (MemoryBudget.this) {
         bytesSinceProgress += more;
         if (bytesSinceProgress >= PROGRESS_BYTES) {
@@ -149,7 +164,8 @@ final class MemoryBudget {
     }
 
     private boolean fits(long wanted) {
-      return used == bytes || used - bytes + wanted <= limit;
+      boolean isAlone = used == bytes + (served == null ? 0 : served.bytes);
+      return isAlone || used - bytes + wanted <= limit;
     }
 
     private void set(long wanted) {

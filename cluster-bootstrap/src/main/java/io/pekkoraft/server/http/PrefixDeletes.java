@@ -58,7 +58,7 @@ final class PrefixDeletes {
     return Problem.of(
         new Outcome.Rejected(
             "deleting by prefix or in POST /kv needs this version on all members: upgrade them, or"
-                + " delete the keys one by one"));
+                + " delete the keys one by one. A node that is still catching up also says this"));
   }
 
   static CompletionStage<HttpResponse> delete(

@@ -33,6 +33,10 @@ final class RequestMemory {
   static final AttributeKey<Runnable> DROP_CONNECTION =
       AttributeKey.create("pekko-raft-drop-connection", Runnable.class);
 
+  /** The lease of the connection's {@link UnparsedInput}, through which the body has to pass. */
+  static final AttributeKey<MemoryBudget.Lease> INPUT_LEASE =
+      AttributeKey.create("pekko-raft-input-lease", MemoryBudget.Lease.class);
+
   private static final AttributeKey<RequestMemory> KEY =
       AttributeKey.create("pekko-raft-memory", RequestMemory.class);
 
@@ -66,6 +70,7 @@ final class RequestMemory {
       Function<HttpRequest, CompletionStage<HttpResponse>> route) {
     RequestMemory memory =
         new RequestMemory(limits, request.getAttribute(DROP_CONNECTION).orElse(() -> {}));
+    request.getAttribute(INPUT_LEASE).ifPresent(input -> input.serve(memory.lease));
     boolean isRead = request.method().equals(HttpMethods.GET);
     return route
         .apply(request.addAttribute(KEY, memory))
@@ -91,6 +96,19 @@ final class RequestMemory {
             "this request needs more memory than this node has for one: send it in parts, or give"
                 + " the node a larger heap (-Xmx)")
         : limits.refusal(Resource.BUFFERS);
+  }
+
+  /** Lets the budget drop the client if it is slow, until {@link #bodyArrived}. */
+  void awaitBody() {
+    lease.dropWhenSlow(dropConnection);
+  }
+
+  void received(int bytes) {
+    lease.transferred(bytes);
+  }
+
+  void bodyArrived() {
+    lease.keep();
   }
 
   /** Gives back what is reserved. */
@@ -188,7 +206,7 @@ final class RequestMemory {
     return pieces
         .map(
             piece -> {
-              lease.sent(piece.size());
+              lease.transferred(piece.size());
               return piece;
             })
         .watchTermination(

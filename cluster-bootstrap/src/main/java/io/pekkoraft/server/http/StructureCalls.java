@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Asks the group's structures, and makes responses of what they say. */
@@ -48,7 +49,8 @@ final class StructureCalls {
 
   CompletionStage<HttpResponse> update(
       StructureRequest asked, Command command, BiFunction<Answer, Long, HttpResponse> response) {
-    return waiting.await(() -> ask(asked, command).thenApply(said -> response(said, response)));
+    return waiting.await(
+        () -> ask(asked, command, timeout).thenApply(said -> response(said, response)));
   }
 
   private static HttpResponse response(Said said, BiFunction<Answer, Long, HttpResponse> response) {
@@ -68,18 +70,17 @@ final class StructureCalls {
             executor);
   }
 
-  CompletionStage<Said> ask(StructureRequest asked, Command command) {
-    return propose(asked, command).thenApply(StructureCalls::said);
-  }
-
-  CompletionStage<Outcome> propose(StructureRequest asked, Command command) {
+  /** Proposes the command if there is room for it. A retry needs none. */
+  CompletionStage<Said> ask(StructureRequest asked, Command command, Duration within) {
     byte[] bytes = Layout.command(command);
-    return Admission.propose(
-        RequestMemory.of(asked.request()),
-        asked.group(),
-        command,
-        timeout,
-        left -> asked.once().propose(asked.group(), 0, bytes, left));
+    RequestMemory memory = RequestMemory.of(asked.request());
+    Function<Duration, CompletionStage<Outcome>> proposal =
+        left -> asked.once().propose(asked.group(), 0, bytes, left);
+    CompletionStage<Outcome> outcome =
+        asked.once().isAnswered(memory.limits().state(), 1)
+            ? proposal.apply(within)
+            : Admission.propose(memory, asked.group(), command, within, proposal);
+    return outcome.thenApply(StructureCalls::said);
   }
 
   static Said said(Outcome outcome) {

@@ -62,10 +62,12 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
                   return bytes;
                 });
     OptionalLong length = entity.getContentLengthOption();
-    return request.withEntity(
-        length.isPresent()
-            ? HttpEntities.create(entity.getContentType(), length.getAsLong(), data)
-            : HttpEntities.create(entity.getContentType(), data));
+    return request
+        .withEntity(
+            length.isPresent()
+                ? HttpEntities.create(entity.getContentType(), length.getAsLong(), data)
+                : HttpEntities.create(entity.getContentType(), data))
+        .addAttribute(RequestMemory.INPUT_LEASE, lease);
   }
 
   private void handedOn() {

@@ -8,6 +8,9 @@ import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.server.http.Usage.Resource;
 import io.pekkoraft.server.json.Json;
+import io.pekkoraft.structures.Command;
+import io.pekkoraft.structures.Layout;
+import io.pekkoraft.structures.StructuresUsage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,11 +24,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -33,6 +39,7 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -113,6 +120,75 @@ class FullNodeTest {
     }
     assertThat(ask("POST /map/files", "{\"remove\":[\"1\",\"2\"]}")).startsWith("200");
     assertThat(ask("PUT /kv/new", "value")).startsWith("204");
+  }
+
+  @Test
+  void a_retry_gets_its_first_answer_from_a_full_store() {
+    String batch = lines(3, "{\"key\":\"%d\",\"value\":\"" + "v".repeat(40_000) + "\"}\n");
+    List<String> requests =
+        List.of("PUT /kv/a", "PUT /map/m/a", "POST /kv", "POST /locks/job?owner=ann&ttl=10m");
+    Function<String, String> send = line -> ask(line, line.contains("lock") ? "" : batch, line);
+    List<String> first = requests.stream().map(send).toList();
+    assertThat(first).allMatch(answer -> answer.startsWith("20"));
+    ask("DELETE /kv?all=true", "");
+    ask("DELETE /map/m/a", "");
+    fill("/kv/large");
+
+    node.state.sessionsUse(0, key -> requests.stream().anyMatch(key::startsWith));
+    assertThat(requests.stream().map(send)).isEqualTo(first);
+    assertThat(node.store.view().entries()).doesNotContainKeys("a", "0");
+
+    node.state.sessionsUse(0, "POST /kv"::equals);
+    assertThat(send.apply("POST /kv")).as("a partly written batch").startsWith("503");
+  }
+
+  @Test
+  void a_full_lock_table_is_reported_and_lets_owners_renew_and_release() {
+    node.limits = new NodeLimits(node.state, new HeapShares(512 << 20));
+    long timeToLive = Duration.ofMinutes(10).toNanos();
+    for (int i = 0; i < StructuresUsage.MAX_CLAIMS; i++) {
+      Command acquire = new Command.Acquire(Integer.toString(i), "ann", 1, timeToLive, 0, 0);
+      var unused = node.propose(Layout.command(acquire), Duration.ofSeconds(1));
+    }
+    assertThat(ask("POST /locks/new?owner=bob&ttl=1s", "")).startsWith("409").contains("no room");
+    assertThat(usage(Resource.LOCKS).refusals()).isEqualTo(1);
+    assertThat(ask("GET /status", "")).contains("the lock table is full");
+
+    assertThat(ask("POST /locks/0?owner=ann&ttl=10m", "")).startsWith("200");
+    assertThat(ask("DELETE /locks/0?owner=ann", "")).startsWith("204");
+    assertThat(ask("GET /status", "")).doesNotContain("the lock table is full");
+  }
+
+  @Test
+  void a_stalled_upload_is_dropped_when_its_room_is_needed() {
+    Source<ByteString, ?> stalled =
+        Source.single(ByteString.fromString(LARGE.repeat(5))).concat(Source.never());
+    var unused =
+        api.handle(
+            request("PUT /kv/slow")
+                .withEntity(
+                    HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, 1 << 20, stalled)));
+    await(() -> usage(Resource.BUFFERS).used() > 0);
+    assertThat(ask("PUT /kv/quick", LARGE.repeat(3))).startsWith("503");
+
+    nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
+    assertThat(ask("PUT /kv/quick", LARGE.repeat(3))).startsWith("204");
+    assertThat(dropped.get()).isOne();
+  }
+
+  @Test
+  void a_finished_upload_is_not_dropped_while_it_waits_for_the_group() {
+    node.silent = true;
+    Source<ByteString, ?> whole = Source.single(ByteString.fromString(LARGE.repeat(5)));
+    var unused =
+        api.handle(
+            request("PUT /kv/waiting")
+                .withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, whole)));
+    await(() -> !node.offered.isZero());
+
+    nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
+    assertThat(ask("PUT /kv/other", LARGE.repeat(3))).startsWith("503");
+    assertThat(dropped.get()).isZero();
   }
 
   @Test
@@ -223,13 +299,32 @@ class FullNodeTest {
     }
   }
 
+  private InetSocketAddress listen() {
+    return HttpServer.bind(SYSTEM, api, HttpProtection.none(), "127.0.0.1", 0)
+        .toCompletableFuture()
+        .join()
+        .localAddress();
+  }
+
+  @Test
+  void a_body_that_takes_the_whole_budget_leaves_room_for_its_own_chunks() throws IOException {
+    String line = "{\"key\":\"k\",\"value\":\"" + "x".repeat(500_000) + "\"}\n";
+    String request =
+        "POST /kv HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+            + "Transfer-Encoding: chunked\r\n\r\n"
+            + (Integer.toHexString(line.length()) + "\r\n" + line + "\r\n").repeat(3)
+            + "0\r\n\r\n";
+    InetSocketAddress address = listen();
+    try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 200");
+    }
+  }
+
   @Test
   void unfinished_heads_and_chunks_count_against_the_budget() throws IOException {
-    InetSocketAddress address =
-        HttpServer.bind(SYSTEM, api, HttpProtection.none(), "127.0.0.1", 0)
-            .toCompletableFuture()
-            .join()
-            .localAddress();
+    InetSocketAddress address = listen();
     String head = "PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
     String headers = ("X: " + "x".repeat(8000) + "\r\n").repeat(30);
     String chunk = "Transfer-Encoding: chunked\r\n\r\n30d40\r\n" + LARGE;
@@ -290,17 +385,18 @@ class FullNodeTest {
     return answer.status().intValue() + " " + text(answer);
   }
 
-  private HttpResponse answer(String line, String body, String idempotencyKey) {
+  private HttpRequest request(String line) {
     String[] words = line.split(" ", 2);
-    HttpRequest request =
-        HttpRequest.create(words[1])
-            .withMethod(HttpMethods.lookup(words[0]).orElseThrow())
-            .withEntity(body.getBytes(UTF_8))
-            .addHeader(RawRequestURI.create(words[1]))
-            .addAttribute(RequestMemory.DROP_CONNECTION, dropped::incrementAndGet)
-            .addAttribute(
-                AttributeKeys.remoteAddress,
-                RemoteAddress.create(InetAddress.getLoopbackAddress()));
+    return HttpRequest.create(words[1])
+        .withMethod(HttpMethods.lookup(words[0]).orElseThrow())
+        .addHeader(RawRequestURI.create(words[1]))
+        .addAttribute(RequestMemory.DROP_CONNECTION, dropped::incrementAndGet)
+        .addAttribute(
+            AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getLoopbackAddress()));
+  }
+
+  private HttpResponse answer(String line, String body, String idempotencyKey) {
+    HttpRequest request = request(line).withEntity(body.getBytes(UTF_8));
     return api.handle(
             idempotencyKey.isEmpty()
                 ? request

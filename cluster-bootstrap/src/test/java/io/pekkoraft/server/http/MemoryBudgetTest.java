@@ -48,8 +48,8 @@ class MemoryBudgetTest {
     MemoryBudget.Lease trickling = sending("trickling", 3 * MIB);
     sending("stalled", 3 * MIB);
     nanos += MemoryBudget.PATIENCE.toNanos();
-    quick.sent(MemoryBudget.PROGRESS_BYTES);
-    trickling.sent(1000);
+    quick.transferred(MemoryBudget.PROGRESS_BYTES);
+    trickling.transferred(1000);
     assertThat(budget.used()).isEqualTo(10 * MIB);
 
     assertThat(budget.lease().resize(3 * MIB)).isTrue();
