@@ -86,8 +86,8 @@ final class ProtectionSettings {
   static void refuseMisplaced(Config all) {
     for (String key : Stream.concat(FILES.stream(), Stream.of(PROTECT_READS)).toList()) {
       String path = HTTP + "." + key;
-      if (all.getValue(path).origin().resource() == null) {
-        continue; // not the packaged default
+      if (all.getValue(path).origin().resource() == null && !all.getString(path).isEmpty()) {
+        continue; // neither the packaged default nor empty
       }
       for (Map.Entry<String, ConfigValue> entry : all.entrySet()) {
         String found = entry.getKey();
@@ -98,7 +98,7 @@ final class ProtectionSettings {
                 || (found.startsWith("pekko")
                     && found.endsWith("." + key)
                     && entry.getValue().origin().resource() == null);
-        if (isAlike && !found.equals(path)) {
+        if (isAlike && !found.equals(path) && !entry.getValue().unwrapped().equals("")) {
           throw OperatorException.configuration(
               "%s (%s) has no effect there, and the node would run without that protection. Move it to %s; check the braces around it."
                   .formatted(found, entry.getValue().origin().description(), path));

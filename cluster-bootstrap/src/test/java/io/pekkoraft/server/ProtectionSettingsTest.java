@@ -67,6 +67,15 @@ class ProtectionSettingsTest {
   }
 
   @Test
+  void an_empty_value_in_the_right_block_does_not_excuse_a_token_in_the_wrong_one() {
+    String misplaced = "http { token-file = TOKEN }\n";
+    assertThatThrownBy(() -> load(misplaced, Map.of("PEKKO_RAFT_HTTP_TOKEN_FILE", "")))
+        .hasMessageContaining("Move it to");
+    assertThatThrownBy(() -> load(misplaced + TOKEN.replace("TOKEN", "\"\""), Map.of()))
+        .hasMessageContaining("Move it to");
+  }
+
+  @Test
   void settings_of_others_and_substitutions_are_not_refused() throws IOException {
     assertThat(load("vault.token-file = TOKEN", Map.of())).startsWith("reads and writes are open");
     assertThat(load("token-file = TOKEN\n" + TOKEN.replace("TOKEN", "${token-file}"), Map.of()))
