@@ -211,6 +211,9 @@ final class Crowd {
     }
 
     void sendNonsense() {
+      // Short ones first: on a busy machine a long body may be cut off before its answer comes.
+      ask("POST /members", "", "x".repeat(70_000));
+      ask("POST /kv", "", "[".repeat(2000));
       String body =
           switch (round % 5) {
             case 2 -> "[".repeat(2000);

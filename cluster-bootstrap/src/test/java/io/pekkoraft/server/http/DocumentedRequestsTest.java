@@ -42,6 +42,7 @@ class DocumentedRequestsTest {
             .map(id -> new Member(NodeId.of(id), 1, "pekko://s@h"))
             .toList();
     node.members = new Configuration(members.subList(0, 3), members.subList(3, 4));
+    node.state.useVersion(node.state.newestVersion());
     Page page = Page.of("docs/node.md");
     String pairs = "'" + String.join("\n", page.find("`(\\{\"key\".*?\\})`")) + "'";
     for (String line : page.find(LINE)) {
