@@ -16,7 +16,8 @@ final class Hunt {
   private final List<Path> more =
       List.of(
           ROOT.resolve("persistence/target/test-classes"),
-          ROOT.resolve("node/target/test-classes"));
+          ROOT.resolve("node/target/test-classes"),
+          ROOT.resolve("testkit/target/test-classes"));
 
   /**
    * @param seed that noticed it

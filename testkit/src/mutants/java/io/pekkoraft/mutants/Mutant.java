@@ -19,8 +19,11 @@ import java.util.stream.Stream;
  * @param id the first word of the file's name
  * @param title what is wrong, in a sentence
  * @param origin where such a bug is described or was seen
- * @param breaks the invariants that it violates, in prose
+ * @param breaks the invariants that it violates, in prose. For {@link Trial#PRODUCT} these are
+ *     their exact titles, separated by commas, and no other violation counts
  * @param trial which runs must notice it
+ * @param needs for {@link Trial#PRODUCT}: what a seed has to draw to be worth trying, separated by
+ *     commas, as in {@code watches, restore or second formation, no DURABLE_STATE}
  * @param tests those that must notice it, if they are named: {@code package.Class#method}, below
  *     the package of the persistence module unless it begins with {@code node}, {@code testkit} or
  *     {@code io.pekkoraft}; or {@code folder/name.scenario}
@@ -32,6 +35,7 @@ record Mutant(
     String origin,
     String breaks,
     Trial trial,
+    List<String> needs,
     List<String> tests,
     Map<String, List<Edit>> edits) {
 
@@ -45,17 +49,17 @@ record Mutant(
 
   /** Nothing is changed: what notices this is no good. */
   static Mutant none(Trial trial) {
-    return new Mutant("none", "The code as it is", "", "", trial, List.of(), Map.of());
+    return new Mutant("none", "The code as it is", "", "", trial, List.of(), List.of(), Map.of());
   }
 
   /** The same trial and tests, on the unchanged code. */
   Mutant withoutEdits() {
-    return new Mutant(id, title, origin, breaks, trial, tests, Map.of());
+    return new Mutant(id, title, origin, breaks, trial, needs, tests, Map.of());
   }
 
   /** The same mutant, put to another trial. */
   Mutant on(Trial other) {
-    return new Mutant(id, title, origin, breaks, other, tests, edits);
+    return new Mutant(id, title, origin, breaks, other, needs, tests, edits);
   }
 
   /** All mutants of a directory, in the order of their names. */
@@ -106,11 +110,17 @@ record Mutant(
         need(id, keys, "origin"),
         need(id, keys, "breaks"),
         Trial.named(need(id, keys, "trial")),
-        Arrays.stream(keys.getOrDefault("tests", "").split(",", -1))
-            .map(String::strip)
-            .filter(name -> !name.isEmpty())
-            .toList(),
+        list(keys.getOrDefault("needs", "")),
+        list(keys.getOrDefault("tests", "")),
         edits);
+  }
+
+  /** The parts of a value that are separated by commas. */
+  static List<String> list(String value) {
+    return Arrays.stream(value.split(",", -1))
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .toList();
   }
 
   private static String need(String id, Map<String, String> keys, String key) {

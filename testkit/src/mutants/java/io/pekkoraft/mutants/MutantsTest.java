@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * demand afresh, from seed 1 on: {@code -Draft.mutants=afresh}. With {@code
  * -Draft.mutants.record=true} besides, what was found is recorded. {@code -Draft.mutants.only=M06}
  * looks at those alone whose names begin with one of these, parted by commas; what is recorded of
- * others stays.
+ * others stays. The seeds of {@link Trial#PRODUCT} are left to {@code ProductMutantsTest}.
  */
 @ExtendWith(QuietLog.class)
 @Tag("sweep")
@@ -51,18 +51,27 @@ class MutantsTest {
 
   @BeforeEach
   void read() throws IOException {
-    mutants =
-        all().stream().filter(mutant -> ONLY.stream().anyMatch(mutant.id()::startsWith)).toList();
-    assertThat(mutants).isNotEmpty();
+    assertThat(selected()).isNotEmpty();
+    mutants = selected().stream().filter(mutant -> mutant.trial() != Trial.PRODUCT).toList();
   }
 
-  private static List<Mutant> all() throws IOException {
+  static List<Mutant> selected() throws IOException {
+    return all().stream()
+        .filter(mutant -> ONLY.stream().anyMatch(mutant.id()::startsWith))
+        .toList();
+  }
+
+  static List<Mutant> all() throws IOException {
     return Mutant.readAll(Path.of("src/test/resources/mutants"));
   }
 
   @Test
   void every_mutant_that_names_its_tests_is_caught_by_them() throws Exception {
-    mutants = mutants.stream().filter(mutant -> mutant.trial() == Trial.TESTS).toList();
+    mutants =
+        selected().stream()
+            .filter(mutant -> mutant.trial() == Trial.TESTS || !mutant.tests().isEmpty())
+            .map(mutant -> mutant.on(Trial.TESTS))
+            .toList();
     assertThat(missing(caught(mutant -> List.of()))).as("not caught").isEmpty();
   }
 

@@ -26,7 +26,9 @@ enum Trial {
   /** Processes that share maps and locks, and clients without a member, under faults. */
   SHARED("io.pekkoraft.testkit.fullstack.SharedTrial"),
 
-  /** The whole product through its public API. Its mutants are in the module cluster-bootstrap. */
+  /**
+   * The whole product through its public API: see {@code ProductMutantsTest} in cluster-bootstrap.
+   */
   PRODUCT("io.pekkoraft.product.ProductTrial"),
 
   /** The write-ahead log, and a power loss at every call to its disk. */
