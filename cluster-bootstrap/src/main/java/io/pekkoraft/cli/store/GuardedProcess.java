@@ -1,5 +1,6 @@
 package io.pekkoraft.cli.store;
 
+import io.pekkoraft.cli.admin.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -12,13 +13,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a program only as long as a lock is held. Until it is closed, a signal that ends this
- * process is passed on to the program, and the process waits so that the lock can be released.
+ * process is passed on to the program and its children, and the process waits for all of them, so
+ * that the lock is released only afterwards.
  */
 final class GuardedProcess implements AutoCloseable {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
   private final Thread owner = Thread.currentThread();
   private final Thread hook = new Thread(this::onSignal, "pass the signal on");
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private @Nullable Process process;
+  private volatile List<ProcessHandle> signalled = List.of();
   private String loss = "";
 
   GuardedProcess() {
@@ -43,12 +48,12 @@ final class GuardedProcess implements AutoCloseable {
     renewer.start();
     try {
       do {
-        lock.stopAt().poll(events);
+        (started.isAlive() ? lock.stopAt() : Deadline.in(POLL_INTERVAL)).poll(events);
         loss = lock.loss();
-      } while (loss.isEmpty() && started.isAlive());
+      } while (loss.isEmpty() && isRunning(started));
     } finally {
       renewer.interrupt();
-      if (started.isAlive()) {
+      if (isRunning(started)) {
         stop(started, lock.timeToStop());
       }
     }
@@ -70,8 +75,19 @@ final class GuardedProcess implements AutoCloseable {
     return process;
   }
 
-  private static void stop(Process process, Duration grace) {
-    List<ProcessHandle> all = tree(process.toHandle());
+  /**
+   * A shell ends at once on a signal, and leaves its children running. One that has ended counts as
+   * alive until it is reaped, which may never happen in a container, but it has no command line.
+   */
+  private boolean isRunning(Process program) {
+    return program.isAlive()
+        || signalled.stream()
+            .anyMatch(one -> one.isAlive() && one.info().commandLine().isPresent());
+  }
+
+  private void stop(Process program, Duration grace) {
+    List<ProcessHandle> all =
+        Stream.concat(tree(program.toHandle()).stream(), signalled.stream()).distinct().toList();
     all.forEach(ProcessHandle::destroy);
     CompletableFuture.allOf(
             all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
@@ -93,7 +109,8 @@ final class GuardedProcess implements AutoCloseable {
       if (process == null) {
         owner.interrupt();
       } else {
-        tree(process.toHandle()).forEach(ProcessHandle::destroy);
+        signalled = tree(process.toHandle());
+        signalled.forEach(ProcessHandle::destroy);
       }
     }
     closed.join();

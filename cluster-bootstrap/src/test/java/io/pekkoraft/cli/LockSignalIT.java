@@ -1,0 +1,43 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code raft lock} as a process that gets SIGTERM. */
+@Tag("slow")
+class LockSignalIT {
+  /** Goes on after SIGTERM until its file is gone. The shell that has started it ends at once. */
+  private static final String WORKER =
+      "(trap '' TERM; echo runs; while [ -e \"$0\" ]; do sleep 0.1; done) & wait";
+
+  @Test
+  void the_lock_is_kept_until_the_children_of_the_command_have_ended(@TempDir Path directory)
+      throws Exception {
+    Path work = Files.createFile(directory.resolve("work"));
+    try (MockNodes nodes = new MockNodes("a")) {
+      nodes.on("POST /locks/l", "200 {'token':7}");
+      nodes.on("DELETE /locks/l", "204 ");
+      String node = "--node=" + nodes.address("a");
+      try (Tool holder =
+          Tool.start(RaftCommand.class, "lock", "l", node, "--", "sh", "-c", WORKER, work)) {
+        holder.awaitSaid("runs");
+        holder.stop();
+        int before = nodes.requests("POST").size();
+        Await.until(
+            "the lock is renewed twice, or released",
+            () -> nodes.requests("POST").size() > before + 1 || !nodes.requests("DELETE").isEmpty(),
+            holder::said);
+        assertThat(nodes.requests("DELETE")).as(holder.said()).isEmpty();
+
+        Files.delete(work);
+        assertThat(holder.awaitEnd()).isEqualTo(143);
+        assertThat(nodes.requests("DELETE")).hasSize(1);
+      }
+    }
+  }
+}
