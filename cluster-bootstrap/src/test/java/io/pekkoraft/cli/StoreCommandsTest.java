@@ -13,6 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands for keys while nodes fail, given the address of one of them. */
 class StoreCommandsTest {
+  private static final String UPGRADED = ",'version':'1.0'";
+
   private final MockNodes nodes = new MockNodes("a", "b");
 
   @AfterEach
@@ -77,7 +79,8 @@ class StoreCommandsTest {
         "200 {'key':'k','value':'1','cursor':'1-5-1'}\n{'key':'l','val",
         problem(503, "NoLeader", "no"));
     nodes.on("b GET /watch/m", "200 {'key':'l','value':null,'cursor':'1-6'}\n");
-    nodes.on("b GET /status", HANG_UP, nodes.status("b", ""));
+    nodes.on("a GET /status", nodes.status("a", UPGRADED));
+    nodes.on("b GET /status", HANG_UP, nodes.status("b", UPGRADED));
     Run run =
         Run.raft(
             "watch",
@@ -104,9 +107,44 @@ class StoreCommandsTest {
 
   @Test
   void a_watch_ends_when_its_changes_are_forgotten() {
+    nodes.on("a GET /status", nodes.status("a", UPGRADED));
     nodes.on("GET /watch/m", "200 {'outcome':'Forgotten','cursor':'1-2'}\n");
     assertThat(raft("watch --map m --cursor 1-2").endsWith(1).err())
         .contains("after 1-2", "--existing");
+  }
+
+  @Test
+  void a_watch_uses_only_upgraded_nodes_because_the_others_have_no_cursors() {
+    nodes.on("a GET /map/m", "200 {'entries':[],'revision':4,'more':false}");
+    nodes.on("a GET /watch/m", "200 {'key':'k','value':'1','revision':5}\n");
+    assertThat(raft("watch --map m").endsWith(1).err()).contains("upgrade");
+
+    nodes.on("b GET /status", nodes.status("b", UPGRADED));
+    nodes.on("b GET /map/m", "200 {'entries':[],'cursor':'1-4','more':false}");
+    nodes.on("b GET /watch/m", "200 {'key':'k','value':'1','cursor':'1-5'}\n");
+    assertThat(raft("watch --map m --existing --count 1").done()).isEqualTo("put\tk\t1\n");
+    assertThat(nodes.requests("GET /watch")).singleElement().asString().contains("cursor=1-4");
+  }
+
+  @Test
+  void a_node_of_another_group_at_the_address_of_a_member_gets_no_write() {
+    nodes.on("a GET /status", nodes.status("a", ",'groupIncarnation':'a1'"));
+    nodes.on("b GET /status", nodes.status("b", ",'groupIncarnation':'b2'"));
+    nodes.on("a DELETE /kv/k", HANG_UP, "204 ");
+    nodes.on("b DELETE /kv/k", "204 ");
+    raft("delete k").done();
+    assertThat(nodes.requests("DELETE")).extracting(Request::node).containsExactly("a", "a");
+    assertThat(raft("status").done()).contains("b  is not at " + nodes.address("b"));
+  }
+
+  @Test
+  void a_lock_is_released_at_an_older_node_that_takes_no_token() {
+    nodes.on("POST /locks/l", "200 {'token':7}");
+    nodes.on("DELETE /locks/l", problem(400, "Malformed", "no"), "204 ");
+    assertThat(raft("lock l --ttl 1h -- test -- = --").endsWith(0).err()).isEmpty();
+    assertThat(nodes.requests("DELETE"))
+        .extracting(request -> request.line().endsWith("&token=7"))
+        .containsExactly(true, false);
   }
 
   @ParameterizedTest
@@ -122,6 +160,7 @@ class StoreCommandsTest {
     "watch, --map NAME",
     "put k \uFFFD, LC_ALL",
     "lock l, COMMAND",
+    "lock l true --permits 2, before the command",
     "lock l --ttl 10ms -- true, at least 1s"
   })
   void wrong_use_sends_nothing(String line, String advice) {

@@ -6,9 +6,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
 
@@ -18,6 +20,7 @@ import java.util.function.Predicate;
  */
 public final class Group {
   private final Duration grace;
+  private final Set<String> namedIncarnations = ConcurrentHashMap.newKeySet();
   private volatile List<Node> known;
 
   /**
@@ -61,7 +64,7 @@ public final class Group {
       if (next == null) {
         break;
       }
-      Answer<NodeStatus> answer = next.join();
+      Answer<NodeStatus> answer = unlessForeign(next.join());
       Node node =
           byAddress.merge(
               answer.node().admin().address(), answer.node(), (now, before) -> now.with(answer));
@@ -76,6 +79,29 @@ public final class Group {
     }
     known = List.copyOf(byAddress.values());
     return Survey.of(byAddress.values());
+  }
+
+  /**
+   * Treats a node as silent if it is in another group than the named ones. A member's address can
+   * lead to such a node, for example a loopback address of a group that is reached by a tunnel.
+   */
+  private Answer<NodeStatus> unlessForeign(Answer<NodeStatus> answer) {
+    String incarnation = answer.value().map(NodeStatus::groupIncarnation).orElse("");
+    if (incarnation.isEmpty()) {
+      return answer;
+    }
+    if (answer.node().named()) {
+      namedIncarnations.add(incarnation);
+    }
+    if (namedIncarnations.isEmpty() || namedIncarnations.contains(incarnation)) {
+      return answer;
+    }
+    String detail =
+        "is not at " + answer.node().admin().address() + ": a node of another group answers there";
+    return new Answer<>(
+        answer.node(),
+        Optional.empty(),
+        Optional.of(RequestFailedException.refused(RequestFailedException.NO_ANSWER, detail)));
   }
 
   /** A node keeps the address at which it answered: its own may be unreachable from here. */

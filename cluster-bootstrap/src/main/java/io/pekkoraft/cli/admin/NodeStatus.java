@@ -9,6 +9,7 @@ import java.util.Locale;
 /**
  * What a node says of itself.
  *
+ * @param groupIncarnation tells its group from all others; empty while it has none
  * @param version of the product; empty if the node does not say
  * @param pid its process id; 0 if it does not say
  * @param role in lower case
@@ -21,6 +22,7 @@ import java.util.Locale;
  */
 public record NodeStatus(
     String node,
+    String groupIncarnation,
     String version,
     long pid,
     String role,
@@ -52,6 +54,7 @@ public record NodeStatus(
     }
     return new NodeStatus(
         json.require("node").text("node"),
+        json.text("groupIncarnation").equals("0") ? "" : json.text("groupIncarnation"),
         json.text("version"),
         json.number("pid"),
         role(json.text("role")),
@@ -70,6 +73,7 @@ public record NodeStatus(
     boolean formed = status.group().incarnation() != 0;
     return new NodeStatus(
         status.node().value(),
+        formed ? Long.toHexString(status.group().incarnation()) : "",
         "",
         0,
         formed ? role(status.role().name()) : "forming",

@@ -61,7 +61,6 @@ final class Lock {
       Duration wait = Collections.min(List.of(deadline.left(), WAIT_PER_REQUEST));
       Deadline outage = Deadline.in(Collections.min(List.of(deadline.left(), OUTAGE)));
       try {
-
         store.write(outage, client -> request(client, wait), Lock::token);
         // An unknown part of the time to live has passed in the queue.
         token = renew(Deadline.in(tenths(7)));
@@ -143,9 +142,11 @@ final class Lock {
    * @return false if it turns out that the lock was no longer held
    */
   boolean release() {
+    return release(token != 0 && loss().isEmpty());
+  }
 
-    boolean held = token != 0 && loss().isEmpty();
-    String request = target + (held ? "&token=" + token : "");
+  private boolean release(boolean byToken) {
+    String request = target + (byToken ? "&token=" + token : "");
     try {
       store.call(
           Deadline.in(token == 0 ? Duration.ZERO : RELEASE_WITHIN),
@@ -154,6 +155,9 @@ final class Lock {
     } catch (RequestFailedException failed) {
       if (failed.is("NotMet")) {
         return failed.mayBeDone();
+      }
+      if (byToken && failed.is("Malformed")) { // An older node does not know the parameter.
+        return release(false);
       }
       throw failed;
     }

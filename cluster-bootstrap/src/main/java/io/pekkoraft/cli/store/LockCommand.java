@@ -10,10 +10,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code raft lock}. */
 @Command(
@@ -67,6 +71,8 @@ public final class LockCommand extends Subcommand {
 
   @Mixin NodeOptions nodes = new NodeOptions();
 
+  @Spec @Nullable CommandSpec spec;
+
   @Override
   protected boolean printsData() {
     return true;
@@ -77,6 +83,9 @@ public final class LockCommand extends Subcommand {
     if (name.isEmpty() || permits < 1 || timeToLive.toSeconds() < 1) {
       throw new IllegalArgumentException(
           "a lock has a name, at least one permit, and a --ttl of at least 1s");
+    }
+    if (!isCommandIntact()) {
+      throw new IllegalArgumentException("put the options of raft, and then --, before the command");
     }
     Lock lock = new Lock(new Store(nodes.group(console)), name, timeToLive, permits);
     try (GuardedProcess process = new GuardedProcess()) {
@@ -111,6 +120,12 @@ public final class LockCommand extends Subcommand {
       }
       return loss.isEmpty() ? code : LOST;
     }
+  }
+
+  /** Without {@code --}, an argument such as {@code --json} would be taken from the command. */
+  private boolean isCommandIntact() {
+    List<String> words = Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs();
+    return words.subList(words.size() - command.size(), words.size()).equals(command);
   }
 
   /** A request without an answer may have been granted. If so, the lock also expires by itself. */

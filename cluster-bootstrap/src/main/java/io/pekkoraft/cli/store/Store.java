@@ -20,10 +20,21 @@ import org.jspecify.annotations.Nullable;
 /** Sends requests for data to any node that can serve them. Safe to use from any thread. */
 final class Store {
   private final Group group;
+  private final boolean upgradedOnly;
   private volatile @Nullable Node current;
 
   Store(Group group) {
+    this(group, false);
+  }
+
+  private Store(Group group, boolean upgradedOnly) {
     this.group = group;
+    this.upgradedOnly = upgradedOnly;
+  }
+
+  /** Returns a store that leaves out the nodes from before {@code /status} named a version. */
+  Store upgradedOnly() {
+    return new Store(group, true);
   }
 
   /** Sends a write with one {@code Idempotency-Key} for all attempts, so it takes effect once. */
@@ -87,6 +98,7 @@ final class Store {
     Predicate<Node> promising =
         node ->
             hasData(node)
+                && isNewEnough(node)
                 && !tried.contains(node.name())
                 && node.says(status -> !status.leader().isEmpty() && !status.stopped());
     Survey survey = group.surveyUntil(promising);
@@ -95,10 +107,27 @@ final class Store {
       return chosen.get();
     }
     tried.clear();
+    if (survey.answering().isEmpty()) {
+      throw survey.noAnswer();
+    }
     // Any node can at least say why it refuses.
     return survey.leaderFirst().stream()
+        .filter(this::isNewEnough)
         .min(Comparator.comparing(node -> !hasData(node)))
-        .orElseThrow(survey::noAnswer);
+        .orElseThrow(() -> tooOld(survey));
+  }
+
+  private boolean isNewEnough(Node node) {
+    return !upgradedOnly || node.says(status -> !status.version().isEmpty());
+  }
+
+  /** The failure is temporary while a silent node may be a newer one. */
+  private static RequestFailedException tooOld(Survey survey) {
+    return RequestFailedException.refused(
+        survey.nodes().stream().allMatch(Node::answers)
+            ? "OlderVersion"
+            : RequestFailedException.NO_ANSWER,
+        "all nodes that answer run a version that is too old for this command: upgrade one");
   }
 
   private static boolean hasData(Node node) {

@@ -54,7 +54,9 @@ public final class WatchCommand extends KeyCommand {
     if (existing && !cursor.isEmpty()) {
       throw new IllegalArgumentException("give either --existing or --cursor");
     }
-    Keys keys = keys(console, Duration.ofSeconds(60));
+    Keys all = keys(console, Duration.ofSeconds(60));
+    // Older nodes give no cursors, and without one a change could be lost.
+    Keys keys = new Keys(all.store().upgradedOnly(), all.map(), all.patience());
     if (existing) {
       cursor = keys.list(prefix, entry -> print(console, entry.json(), line(entry)));
     }
@@ -70,7 +72,7 @@ public final class WatchCommand extends KeyCommand {
               .call(
                   Deadline.in(keys.patience()),
                   client -> client.send(client.request(target).timeout(SILENCE)))) {
-        cursor = lines.header("Raft-Cursor");
+        cursor = cursor.isEmpty() ? lines.header("Raft-Cursor") : cursor;
         String interruption = follow(console, lines);
         if (remaining > 0) {
           console.say("the watch goes on from " + cursor + ", as its node " + interruption);
