@@ -85,7 +85,8 @@ public final class LockCommand extends Subcommand {
           "a lock has a name, at least one permit, and a --ttl of at least 1s");
     }
     if (!isCommandIntact()) {
-      throw new IllegalArgumentException("put the options of raft, and then --, before the command");
+      throw new IllegalArgumentException(
+          "put the options of raft, and then --, before the command");
     }
     Lock lock = new Lock(new Store(nodes.group(console)), name, timeToLive, permits);
     try (GuardedProcess process = new GuardedProcess()) {
