@@ -15,6 +15,7 @@ import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.load.Loader;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import java.io.ByteArrayInputStream;
@@ -257,6 +258,9 @@ class HttpServerTest {
   @Test
   void a_file_is_loaded_without_byte_order_mark_and_blank_lines_and_blanks_of_keys_are_told(
       @TempDir Path data) throws Exception {
+    node.leader = NodeId.of("a"); // the tool looks for the leader, and there is no other node
+    node.leaderHttp = "127.0.0.1:" + port;
+    node.role = RaftStatus.Role.LEADER;
     Path file = Files.writeString(data.resolve("keys.txt"), "\uFEFFfirst\r\nsecond \r\n  \r\n");
     Files.writeString(
         data.resolve("cluster.conf"),
