@@ -86,9 +86,11 @@ public record Pong(
     return (Long.hashCode(epoch) & EPOCH_MASK) << COUNTER_BITS;
   }
 
-  /** False if the counters show different epochs. */
+  /** False if the counters show different epochs. Those of an earlier version show none. */
   boolean mayShareEpochWith(Pong other) {
-    return counter >>> COUNTER_BITS == other.counter >>> COUNTER_BITS;
+    long hash = counter >>> COUNTER_BITS;
+    long otherHash = other.counter >>> COUNTER_BITS;
+    return hash == otherHash || hash == 0 || otherHash == 0;
   }
 
   /** True if this was said after {@code other}: later terms first, then the leader's counter. */

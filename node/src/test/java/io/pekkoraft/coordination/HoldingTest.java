@@ -115,6 +115,18 @@ class HoldingTest {
         .containsExactly(new Lost("x", 5));
   }
 
+  @Test
+  void a_failover_from_a_coordinator_of_an_earlier_version_is_no_restore() {
+    holding.offer("x");
+    ping(1_000);
+    hear(1_001, 1, 1, 1_000, X);
+    assertThat(holding.tick(nanos(5_000))).containsExactly(new Lapsed("x", 5));
+
+    ping(5_000);
+    hear(5_001, 2, firstCounterOfRestoreAt(100), 5_000, X);
+    assertThat(holding.holds("x", 5, nanos(5_001))).isTrue();
+  }
+
   private static long firstCounterOfRestoreAt(long second) {
     CoordinationWorld world = new CoordinationWorld();
     world.epoch =
