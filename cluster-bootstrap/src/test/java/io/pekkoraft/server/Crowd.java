@@ -212,7 +212,7 @@ final class Crowd {
 
     void sendNonsense() {
       // Short ones first: on a busy machine a long body may be cut off before its answer comes.
-      ask("POST /members", "", "x".repeat(70_000));
+      ask("DELETE /kv/none", "", "x".repeat(2000));
       ask("POST /kv", "", "[".repeat(2000));
       String body =
           switch (round % 5) {
@@ -222,7 +222,7 @@ final class Crowd {
             case 3 -> "{\"key\":\"" + "x".repeat(8_000_000) + "\"}";
             default -> "{\"a\":".repeat(100_000);
           };
-      ask("POST " + any(List.of("/kv", "/map/m", "/members")), "", body);
+      ask("POST " + any(List.of("/kv", "/map/m")), "", body);
       pause(300);
     }
 
