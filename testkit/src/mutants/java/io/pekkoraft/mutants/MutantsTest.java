@@ -76,7 +76,6 @@ class MutantsTest {
   }
 
   @Test
-  @Tag("extended")
   @Timeout(value = 1, unit = TimeUnit.HOURS) // minutes, unless many recorded seeds are outdated
   void every_mutant_is_caught_by_the_seed_recorded_for_it() throws Exception {
     Map<String, Hunt.Catch> recorded = Records.read();
