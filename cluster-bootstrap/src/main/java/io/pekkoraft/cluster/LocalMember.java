@@ -102,6 +102,9 @@ final class LocalMember extends MemberRequests {
   /** Whether no other member votes: by the log, or by the settings until the log is read. */
   private volatile boolean isAlone;
 
+  /** By the log; empty until it is read. */
+  private volatile List<Member> loggedMembers = List.of();
+
   private volatile boolean stopping;
 
   private final FirstState firstState;
@@ -177,6 +180,11 @@ final class LocalMember extends MemberRequests {
   @Override
   boolean takesNoPart() {
     return takesNoPart;
+  }
+
+  /** Whether the log has a member that is known to be at this address. */
+  boolean hasMemberAt(String address) {
+    return loggedMembers.stream().anyMatch(one -> address.equals(here.book().address(one.id())));
   }
 
   /** The actor system is going to end: what ends by that is no failure. */
@@ -558,6 +566,7 @@ final class LocalMember extends MemberRequests {
     @Override
     public void membersChanged(Configuration members) {
       here.admitted().accept(members);
+      loggedMembers = members.members();
       formation.membersAre(members);
       NodeId self = identity().node();
       isAlone = members.has(self, identity().incarnation()) && members.isMajority(self::equals);

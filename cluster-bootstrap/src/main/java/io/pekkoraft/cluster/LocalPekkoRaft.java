@@ -24,6 +24,7 @@ import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.session.ApplicationSession;
 import io.pekkoraft.session.Coordination;
 import io.pekkoraft.session.CoordinationSettings;
+import io.pekkoraft.session.OwnGroup;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.transport.Transport;
 import java.io.IOException;
@@ -422,12 +423,12 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
           here.system(), settings, here.book()::addresses, null, session -> List.of());
     }
     CoordinationTable table = new CoordinationTable();
-    RaftMember member = startMember(RaftGroupSetup.of(settings.group(), table));
+    LocalMember member = startMember(RaftGroupSetup.of(settings.group(), table));
     return Coordination.start(
         here.system(),
         settings,
         here.book()::addresses,
-        new Coordination.Hosted(member, table),
+        new Coordination.Hosted(member, table, new OwnGroup(member::epoch, member::hasMemberAt)),
         new SessionsFile(directory.files())::begin);
   }
 

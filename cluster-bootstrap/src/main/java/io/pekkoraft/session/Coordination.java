@@ -32,8 +32,14 @@ public final class Coordination {
    * This process's member of the coordination group.
    *
    * @param table the state machine that the member was started with
+   * @param own decides which coordinators the session believes
    */
-  public record Hosted(RaftGroup group, CoordinationTable table) {}
+  public record Hosted(RaftGroup group, CoordinationTable table, OwnGroup own) {
+    /** For a session that believes the coordinators at all known addresses. */
+    public Hosted(RaftGroup group, CoordinationTable table) {
+      this(group, table, OwnGroup.UNKNOWN);
+    }
+  }
 
   /**
    * Starts it; once in an actor system, for each group.
@@ -67,6 +73,7 @@ public final class Coordination {
             id, begin.apply(id), settings, world::monotonicNanos, () -> nudge(actor.get()));
     MemberLookup members =
         new MemberLookup(system, settings.group(), () -> addresses.get().values());
+    OwnGroup own = hosted == null ? OwnGroup.UNKNOWN : hosted.own();
     ActorRef<Object> speaking =
         Transport.of(system)
             .start(
@@ -74,7 +81,10 @@ public final class Coordination {
                 settings.sessionName(),
                 DispatcherSelector.fromConfig(DISPATCHER),
                 Reply.class,
-                reply -> members.addresses().contains(reply.from()) ? reply.from() : null);
+                reply ->
+                    members.addresses().contains(reply.from()) && own.mayHaveSent(reply)
+                        ? reply.from()
+                        : null);
     actor.set(speaking);
     return new ApplicationSession(system, session);
   }

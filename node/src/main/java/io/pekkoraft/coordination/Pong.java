@@ -86,6 +86,11 @@ public record Pong(
     return (Long.hashCode(epoch) & EPOCH_MASK) << COUNTER_BITS;
   }
 
+  /** False if the counter shows another epoch, or none. */
+  public boolean showsEpoch(long epoch) {
+    return counter >>> COUNTER_BITS == firstCounter(epoch) >>> COUNTER_BITS;
+  }
+
   /** False if the counters show different epochs. Those of an earlier version show none. */
   boolean mayShareEpochWith(Pong other) {
     long hash = counter >>> COUNTER_BITS;
