@@ -53,9 +53,10 @@ class FullStackEffectsTest {
     public void restore(InputStream in) {}
   }
 
-  /** Returns the mail as it is sent, with its id; the simulated group is in epoch 1. */
+  /** Returns the mail as it is sent, with its id. The origin is that of epoch 1 and term 1. */
   private static String commit(FullStackCluster cluster, String mail) {
-    return "1-" + cluster.commit(mail.getBytes(UTF_8), TIMEOUT).index() + "-0 " + mail;
+    long index = cluster.commit(mail.getBytes(UTF_8), TIMEOUT).index();
+    return "9e3779b97f4a7c16-" + index + "-0 " + mail;
   }
 
   @Test
