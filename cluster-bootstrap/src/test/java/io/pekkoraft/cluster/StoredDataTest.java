@@ -183,15 +183,22 @@ class StoredDataTest {
       awaitAll("kv", store);
       Systems.awaitVoter(groups.get(0), "d");
 
-      Systems.await("a is removed", () -> remove(groups.get(3), "a"));
-      assertThat(groups.get(3).status().toCompletableFuture().get().configuration().members())
+      RaftGroup d = groups.get(3);
+      Systems.await("a is removed", () -> remove(d, "a"));
+      // The other two are a majority, so the leader's answer can reach d before the entry does.
+      Systems.await("d knows it", () -> configuration(d).member(NodeId.of("a")) == null);
+      assertThat(configuration(d).members())
           .extracting(member -> member.id().value())
           .containsExactly("b", "c", "d");
     }
   }
 
+  private static Configuration configuration(RaftGroup group) {
+    return group.status().toCompletableFuture().join().configuration();
+  }
+
   private static boolean remove(RaftGroup group, String id) {
-    Configuration present = group.status().toCompletableFuture().join().configuration();
+    Configuration present = configuration(group);
     return present.member(NodeId.of(id)) == null
         || group
                 .changeMembers(present, present.without(NodeId.of(id)), Duration.ofSeconds(20))
