@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,26 +176,38 @@ final class SimulatedDisk {
 
   /** The log from an entry on, two entries at least; none if it does not go back so far. */
   List<LogEntry> readLog(long firstIndex, long maxBytes) {
-    TreeMap<Long, LogEntry> log = new TreeMap<>();
-    for (LogBatch batch : batches) {
-      if (batch.snapshot() != null) {
-        log.clear();
-      }
-      if (batch.truncateFrom() > 0) {
-        log.tailMap(batch.truncateFrom(), true).clear();
-      }
-      batch.entries().forEach(entry -> log.put(entry.index(), entry));
-    }
     List<LogEntry> read = new ArrayList<>();
     long bytes = 0;
-    for (LogEntry entry : log.tailMap(firstIndex, true).values()) {
+    for (LogEntry entry : logFrom(firstIndex)) {
       bytes += entry.payload().length;
-      if (entry.index() != firstIndex + read.size() || (read.size() > 1 && bytes > maxBytes)) {
+      if (read.size() > 1 && bytes > maxBytes) {
         break;
       }
       read.add(entry);
     }
     return read;
+  }
+
+  /** The entries that follow each other without a gap, from this index on. */
+  private List<LogEntry> logFrom(long firstIndex) {
+    List<LogEntry> log = new ArrayList<>();
+    for (LogBatch batch : batches) {
+      if (batch.snapshot() != null) {
+        log.clear();
+      }
+      if (batch.truncateFrom() > 0 && batch.truncateFrom() < firstIndex + log.size()) {
+        log.subList((int) Math.max(0, batch.truncateFrom() - firstIndex), log.size()).clear();
+      }
+      for (LogEntry entry : batch.entries()) {
+        long position = entry.index() - firstIndex;
+        if (position == log.size()) {
+          log.add(entry);
+        } else if (position >= 0 && position < log.size()) {
+          log.set((int) position, entry);
+        }
+      }
+    }
+    return log;
   }
 
   private static boolean endsBy(LogBatch batch, long index) {
