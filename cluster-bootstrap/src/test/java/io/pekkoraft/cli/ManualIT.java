@@ -138,8 +138,8 @@ class ManualIT {
           .contains("kv.backup has all up to entry");
       assertThat(
               manual.type(
-                  "PEKKO_RAFT_TOOL_AUTHORITIES=authority.crt bin/raft incident --node"
-                      + " https://127.0.0.1:8081"))
+                  "PEKKO_RAFT_TOOL_AUTHORITIES=authority.crt PEKKO_RAFT_HTTP_TOKEN_FILE=raft-token"
+                      + " bin/raft incident --node https://127.0.0.1:8081"))
           .contains("no invariant is violated");
     }
   }
