@@ -71,12 +71,17 @@ class DamagedFileTest {
     for (int i = 0; i < COMMANDS; i++) {
       count(cluster, "a", "counter", "command " + i);
     }
+    settleFiles(cluster);
+    return cluster;
+  }
+
+  /** Restarts a, so that the files it has deleted are gone for sure and are not listed. */
+  private static void settleFiles(ApplicationCluster cluster) {
     cluster.elapse(Duration.ofSeconds(1));
     cluster.crash("a");
-    cluster.machine("a").disk().settle(); // the deleted files are gone for sure
+    cluster.machine("a").disk().settle();
     cluster.start("a");
     cluster.elapse(Duration.ofSeconds(2));
-    return cluster;
   }
 
   /** All files in and below a directory of a process that runs, with their content. */
@@ -199,6 +204,7 @@ class DamagedFileTest {
         cluster -> {
           restart(cluster, "a", DATA.resolve("IDENTITY"), Damage.FLIPPED);
           votesAgain(cluster);
+          settleFiles(cluster);
         });
   }
 
