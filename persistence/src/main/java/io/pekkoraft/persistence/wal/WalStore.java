@@ -225,13 +225,16 @@ final class WalStore implements AutoCloseable {
 
     EventRecord read(Location location) throws IOException {
       if (writer.isClosed()) {
-        throw new WalClosedException(storage.describe());
+        throw writer.whyClosed();
       }
       try {
         FileWindow open = windowOf(location.segment());
         int at = RecordReader.load(open, persistenceId, location);
         return RecordFormat.decode(open.bytes(), at);
       } catch (IOException | WalDamagedException failed) {
+        if (writer.isClosed()) {
+          throw writer.whyClosed(); // the file was closed during the read
+        }
         writer.fail(failed);
         throw failed;
       }

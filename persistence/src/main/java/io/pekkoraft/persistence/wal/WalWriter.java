@@ -98,7 +98,7 @@ final class WalWriter {
     } catch (RejectedExecutionException executorIsGone) {
       scheduled.set(false);
       closed = true;
-      drain(new WalClosedException(storage.describe()));
+      drain(whyClosed());
     }
   }
 
@@ -362,6 +362,11 @@ final class WalWriter {
     return closed;
   }
 
+  /** The answer of a closed store. It keeps an earlier failure, by which members decide. */
+  WalClosedException whyClosed() {
+    return new WalClosedException(storage.describe(), failure);
+  }
+
   WalExecutors executors() {
     return executors;
   }
@@ -372,7 +377,7 @@ final class WalWriter {
     if (failed != null) {
       return failed;
     }
-    return closed ? new WalClosedException(storage.describe()) : null;
+    return closed ? whyClosed() : null;
   }
 
   Housekeeping housekeeping() {
@@ -390,7 +395,7 @@ final class WalWriter {
     housekeeping.close();
     lock.lock();
     try {
-      drain(new WalClosedException(storage.describe()));
+      drain(whyClosed());
       if (failure == null) {
         log.mark();
       }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.persistence.file.MemoryStorage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -261,9 +262,10 @@ class WalStoreTest {
     assertThat(log.write("a", 2, "y").failure()).isInstanceOf(WalFailedException.class);
   }
 
-  @Test
-  void damage_met_while_replaying_fails_the_store() {
+  /** A store whose only event of the id "a" is damaged after it was opened. */
+  private LogFixture damagedWhileOpen() {
     log.write("a", 1, "needle");
+    log.write("b", 1, "sound");
     Map<String, byte[]> files = log.storage.durable();
     LogFixture reopened = LogFixture.reopened(files);
     int at = new String(files.get(SegmentFormat.fileName(1)), ISO_8859_1).indexOf("needle");
@@ -272,7 +274,25 @@ class WalStoreTest {
     } catch (IOException failure) {
       throw new AssertionError(failure);
     }
+    return reopened;
+  }
 
+  /** The store is closed in order to be opened again, while others still use it. */
+  @Test
+  void a_store_that_is_closed_after_damage_names_the_damage_to_late_writers_and_readers() {
+    LogFixture damaged = damagedWhileOpen();
+    assertThatThrownBy(() -> damaged.replay("a")).isInstanceOf(WalDamagedException.class);
+    LogFixture.Result waiting = damaged.submit("b", 2, "late");
+    damaged.close();
+    damaged.run();
+
+    assertThat(waiting.failure()).matches(Readmission::isNeededAfter);
+    assertThatThrownBy(() -> damaged.replay("b")).matches(Readmission::isNeededAfter);
+  }
+
+  @Test
+  void damage_met_while_replaying_fails_the_store() {
+    LogFixture reopened = damagedWhileOpen();
     assertThatThrownBy(() -> reopened.replay("a"))
         .isInstanceOf(WalDamagedException.class)
         .hasMessageContaining(SegmentFormat.fileName(1));
