@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description = {
-      "Show the role, the term and the leader of each member.",
+      "Show the role, the term and the leader of each member; --json adds its version.",
       "The exit code is 0 if any node answers. With --check it is 0 only if a write can succeed."
     },
     footer = {"  raft status --node 10.0.0.1:8080", "  raft status --check --json"})
@@ -38,13 +38,12 @@ public final class StatusCommand extends GroupCommand {
       if (status == null) {
         return id + "  " + error;
       }
-      return "%s  %s  term %d  leader %s%s%s"
+      return "%s  %s  term %d  leader %s%s"
           .formatted(
               status.node(),
               status.role(),
               status.term(),
               status.leader().isEmpty() ? "none" : status.leader(),
-              status.version().isEmpty() ? "" : "  version " + status.version(),
               status.reason().isEmpty() ? "" : "  (" + status.reason() + ")");
     }
   }
