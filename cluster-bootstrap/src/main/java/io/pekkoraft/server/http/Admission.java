@@ -31,16 +31,35 @@ final class Admission {
 
   private Admission() {}
 
+  /** Whether these writes of {@code /kv} are all deletions. */
+  static boolean onlyFrees(List<KeyValueCommand.Write> writes) {
+    return writes.stream().noneMatch(KeyValueCommand.Put.class::isInstance);
+  }
+
+  /** Whether this command of the structures only removes keys or releases a lock. */
+  static boolean onlyFrees(Command command) {
+    return command instanceof Command.Update update
+        ? update.changes().stream().allMatch(change -> change.kind() == Change.Kind.REMOVE)
+        : command instanceof Command.Release;
+  }
+
   /** Whether the store takes these writes of {@code /kv}. */
   static boolean admits(NodeLimits limits, List<KeyValueCommand.Write> writes) {
-    return writes.stream().noneMatch(KeyValueCommand.Put.class::isInstance)
+    return onlyFrees(writes)
         || admitsValues(
             limits, writes.stream().mapToLong(limits.state().store().view()::growth).sum());
   }
 
-  /** Whether a write with this idempotency key may go on. A retry needs no more room. */
-  static boolean admitsKey(NodeLimits limits, String key) {
-    return !limits.usage(Resource.IDEMPOTENCY_KEYS).isFull() || limits.state().knowsKey(key);
+  /**
+   * Whether there is room for a write's idempotency key. A retry needs none. The table is full a
+   * little below its limit, and the rest is for deletions and releases.
+   */
+  static boolean admitsKey(NodeLimits limits, IdempotencyKey once, boolean onlyFrees) {
+    if (!once.isGiven() || limits.state().knowsKey(once.text())) {
+      return true;
+    }
+    Usage keys = limits.usage(Resource.IDEMPOTENCY_KEYS);
+    return onlyFrees ? keys.left() > 0 : !keys.isFull();
   }
 
   private static boolean admitsValues(NodeLimits limits, long growth) {
@@ -62,8 +81,7 @@ final class Admission {
       Duration timeout,
       Function<Duration, CompletionStage<Outcome>> proposal) {
     NodeLimits limits = memory.limits();
-    if (command instanceof Command.Update update
-        && !update.changes().stream().allMatch(change -> change.kind() == Change.Kind.REMOVE)) {
+    if (command instanceof Command.Update update && !onlyFrees(update)) {
       return admitsValues(limits, limits.state().structures().growth(update))
           ? proposal.apply(timeout).thenApply(outcome -> counted(limits, Resource.MAPS, outcome))
           : CompletableFuture.completedFuture(memory.refuse(Resource.STORE));

@@ -18,7 +18,8 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * Serves connections up to a limit. Pekko stops accepting connections at its limit, so that the
- * next client hears nothing; here it is told. A probe is answered all the same.
+ * next client hears nothing; here it takes the place of a slow client, or is told. A probe is
+ * answered all the same.
  */
 final class Connections {
   /** So many beyond the limit are read, to answer them; those after them are closed at once. */
@@ -70,6 +71,10 @@ final class Connections {
     if (others >= limit + ANSWERED_BEYOND) {
       api.limits().refuse(Usage.Resource.CONNECTIONS);
       return Flow.fromSinkAndSource(Sink.cancelled(), Source.empty());
+    }
+    if (api.limits().budget().dropSlowClient()) {
+      api.limits().refuse(Usage.Resource.CONNECTIONS);
+      return requests.mapAsync(1, this::handle);
     }
     return requests
         .takeWithin(READ_FOR)

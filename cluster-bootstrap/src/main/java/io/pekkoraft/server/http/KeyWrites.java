@@ -69,6 +69,9 @@ final class KeyWrites {
     if (group == null) {
       return now(notStarted(node));
     }
+    if (!Admission.admitsKey(node.limits(), once, true)) {
+      return now(node.limits().refusal(Usage.Resource.IDEMPOTENCY_KEYS));
+    }
     PrefixDeletion deletion =
         new PrefixDeletion(map != null, map == null ? prefix : map + "/" + prefix);
     return waiting.await(
@@ -136,13 +139,19 @@ final class KeyWrites {
         return PrefixDeletes.needsUpgrade();
       }
     }
-    return hasRoom(writes, once) ? null : node.limits().refusal(Usage.Resource.STORE);
+    return noRoom(writes, once);
   }
 
-  /** A retry needs no room, unless it has to write the rest of a batch. */
-  private boolean hasRoom(List<Write> writes, IdempotencyKey once) {
-    return Admission.admits(node.limits(), writes)
-        || once.isAnswered(node.limits().state(), ManyWrites.parts(writes, maxValueBytes));
+  /** Null if there is room. A retry needs none, unless it has to write the rest of a batch. */
+  private @Nullable HttpResponse noRoom(List<Write> writes, IdempotencyKey once) {
+    NodeLimits limits = node.limits();
+    if (!Admission.admitsKey(limits, once, Admission.onlyFrees(writes))) {
+      return limits.refusal(Usage.Resource.IDEMPOTENCY_KEYS);
+    }
+    return Admission.admits(limits, writes)
+            || once.isAnswered(limits.state(), ManyWrites.parts(writes, maxValueBytes))
+        ? null
+        : limits.refusal(Usage.Resource.STORE);
   }
 
   String valueLimit() {
@@ -173,8 +182,9 @@ final class KeyWrites {
     } catch (IllegalArgumentException malformed) {
       return now(Problem.malformed(String.valueOf(malformed.getMessage())));
     }
-    if (!hasRoom(List.of(command), once)) {
-      return now(node.limits().refusal(Usage.Resource.STORE));
+    HttpResponse refusal = noRoom(List.of(command), once);
+    if (refusal != null) {
+      return now(refusal);
     }
     return waiting.await(
         () ->

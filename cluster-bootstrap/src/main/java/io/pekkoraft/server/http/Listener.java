@@ -132,7 +132,8 @@ final class Listener {
     CompletableFuture<Void> output = new CompletableFuture<>();
     Object ticket = new Object();
     sockets.put(ticket, output);
-    var unused = input.runAfterBoth(output, () -> sockets.remove(ticket));
+    var unused =
+        output.thenRun(unparsed::parserEnded).runAfterBoth(input, () -> sockets.remove(ticket));
     socket.handleWith(
         completing(input)
             .via(drop.flow())

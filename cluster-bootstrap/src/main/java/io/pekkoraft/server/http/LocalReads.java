@@ -5,6 +5,7 @@ import static io.pekkoraft.server.http.Answers.index;
 
 import io.pekkoraft.server.kv.KeyValueCommand;
 import io.pekkoraft.server.kv.KeyValueStore;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -37,6 +38,9 @@ final class LocalReads {
 
   HttpResponse one(String key) {
     KeyValueStore.View view = node.store().view();
+    if (view.isRestoring()) {
+      return restoring();
+    }
     long applied = view.appliedIndex();
     byte @Nullable [] value = view.entries().get(key);
     HttpResponse response =
@@ -51,10 +55,13 @@ final class LocalReads {
     }
     String prefix = request.getUri().query().getOrElse("prefix", "");
     KeyValueStore.View view = node.store().view();
+    if (view.isRestoring()) {
+      return restoring();
+    }
     long applied = view.appliedIndex();
     Stream<Supplier<String>> lines =
-        view.entries().tailMap(prefix, true).entrySet().stream()
-            .takeWhile(entry -> entry.getKey().startsWith(prefix))
+        Stream.generate(new Cursor(node.store(), view.generation(), prefix)::next)
+            .takeWhile(entry -> entry != null && entry.getKey().startsWith(prefix))
             .flatMap(
                 entry ->
                     Pieces.between(
@@ -63,5 +70,38 @@ final class LocalReads {
         .withEntity(
             HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, Source.from(Pieces.of(lines))))
         .addHeader(index(APPLIED_INDEX, applied));
+  }
+
+  private static HttpResponse restoring() {
+    return Problem.unavailable(
+        "NotCaughtUp", "this node has not finished reading a snapshot; ask again, or see /why");
+  }
+
+  /**
+   * Remembers only a key. The map's own iterator would keep deleted keys, or a whole replaced
+   * state, in the heap for as long as its client takes.
+   */
+  private static final class Cursor {
+    private final KeyValueStore store;
+    private final long generation;
+    private String from;
+
+    Cursor(KeyValueStore store, long generation, String from) {
+      this.store = store;
+      this.generation = generation;
+      this.from = from;
+    }
+
+    Map.@Nullable Entry<String, byte[]> next() {
+      KeyValueStore.View view = store.view();
+      if (view.generation() != generation) {
+        throw new ConnectionDroppedException("a snapshot has replaced the keys that were listed");
+      }
+      Map.Entry<String, byte[]> entry = view.entries().ceilingEntry(from);
+      if (entry != null) {
+        from = entry.getKey() + '\0'; // the first text after it
+      }
+      return entry;
+    }
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,13 @@ final class MemoryBudget {
       }
     }
     return used;
+  }
+
+  /** Drops one slow client that holds memory. Returns false if there is none. */
+  synchronized boolean dropSlowClient() {
+    Optional<Lease> slow = leases.stream().filter(lease -> lease.isSlowFor(PATIENCE)).findFirst();
+    slow.ifPresent(Lease::drop);
+    return slow.isPresent();
   }
 
   /** A lease that holds nothing yet. */

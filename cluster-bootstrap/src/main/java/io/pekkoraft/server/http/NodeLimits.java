@@ -30,6 +30,9 @@ public final class NodeLimits {
   /** Maps refuse a value that does not fit, so they are full when the largest one would not. */
   private static final long LARGEST_ENTRY_BYTES = (1 << 20) + 2048;
 
+  /** This part of the table of idempotency keys is kept for deletions and releases. */
+  private static final int KEYS_OF_DELETIONS_PART = 8;
+
   private static final class Refusals {
     final AtomicLong count = new AtomicLong();
     final AtomicLong warnedNanos = new AtomicLong();
@@ -70,13 +73,7 @@ public final class NodeLimits {
     StructuresUsage structures = state.structures().usage();
     return switch (resource) {
       case STORE ->
-          usage(
-              resource,
-              state.store().view().bytes()
-                  + structures.heapBytes()
-                  + keptBytes()
-                  + state.sessionBytes(),
-              shares.storeBytes());
+          usage(resource, state.bytes() + keptBytes() + state.sessionBytes(), shares.storeBytes());
       case MAPS ->
           usage(
               resource,
@@ -92,7 +89,11 @@ public final class NodeLimits {
       case CONNECTIONS ->
           usage(resource, Math.min(connections.get(), maxConnections), maxConnections);
       case LOCKS -> usage(resource, structures.claims(), StructuresUsage.MAX_CLAIMS);
-      case IDEMPOTENCY_KEYS -> usage(resource, state.sessionBytes(), shares.idempotencyKeyBytes());
+      case IDEMPOTENCY_KEYS -> {
+        long used = state.sessionBytes();
+        long limit = shares.idempotencyKeyBytes();
+        yield usage(resource, used, limit, used >= limit - limit / KEYS_OF_DELETIONS_PART);
+      }
     };
   }
 

@@ -193,15 +193,8 @@ final class Routes {
     return List.of();
   }
 
-  /**
-   * Runs the route's handler, unless its idempotency key has no room, or it would ignore a body.
-   */
+  /** Runs the route's handler, unless it would ignore a body. */
   CompletionStage<HttpResponse> run(Route route, Call call) {
-    if (route.access() == Access.WRITE
-        && call.once().isGiven()
-        && !Admission.admitsKey(node.limits(), call.once().text())) {
-      return bodies.refused(call.request(), node.limits().refusal(Usage.Resource.IDEMPOTENCY_KEYS));
-    }
     if (route.takes(BODY) || call.request().entity().isKnownEmpty()) {
       return route.handler().handle(call);
     }

@@ -74,6 +74,10 @@ final class StructureCalls {
   CompletionStage<Said> ask(StructureRequest asked, Command command, Duration within) {
     byte[] bytes = Layout.command(command);
     RequestMemory memory = RequestMemory.of(asked.request());
+    if (!Admission.admitsKey(memory.limits(), asked.once(), Admission.onlyFrees(command))) {
+      return CompletableFuture.completedFuture(
+          new Said.Refused(memory.limits().refusal(Usage.Resource.IDEMPOTENCY_KEYS)));
+    }
     Function<Duration, CompletionStage<Outcome>> proposal =
         left -> asked.once().propose(asked.group(), 0, bytes, left);
     CompletionStage<Outcome> outcome =

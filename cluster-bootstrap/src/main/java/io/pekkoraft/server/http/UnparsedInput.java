@@ -35,6 +35,7 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
   private final MemoryBudget.Lease lease;
   private final AtomicLong unparsed = new AtomicLong();
   private final Runnable drop;
+  private volatile boolean isParserGone;
 
   /**
    * @param drop closes the connection
@@ -68,6 +69,12 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
                 ? HttpEntities.create(entity.getContentType(), length.getAsLong(), data)
                 : HttpEntities.create(entity.getContentType(), data))
         .addAttribute(RequestMemory.INPUT_LEASE, lease);
+  }
+
+  /** After a connection's last answer Pekko still reads for a while, but keeps nothing. */
+  void parserEnded() {
+    isParserGone = true;
+    lease.close();
   }
 
   private void handedOn() {
@@ -107,7 +114,7 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
             @Override
             public void onPull() { // the parser wants more, so it keeps all that it has
               long bytes = COPIES * unparsed.get();
-              if (bytes <= MemoryBudget.FREE_BYTES || lease.resize(bytes)) {
+              if (bytes <= MemoryBudget.FREE_BYTES || lease.resize(bytes) || isParserGone) {
                 pull(in);
               } else {
                 limits.refuse(Usage.Resource.BUFFERS);

@@ -44,7 +44,8 @@ public record Usage(Resource resource, long used, long limit, boolean isFull, lo
         "bytes",
         "the table of idempotency keys is full",
         "writes with an Idempotency-Key are refused until older keys expire, ten minutes after"
-            + " their first use. Writes without one go on");
+            + " their first use. Writes without one go on, and the last eighth of the table is kept"
+            + " for deletions and releases");
 
     private final String unit;
     private final String problem;

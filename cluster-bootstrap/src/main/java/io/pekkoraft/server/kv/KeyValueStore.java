@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -38,7 +37,7 @@ public final class KeyValueStore implements StateMachine {
   /** What an entry of the map takes beside the letters of its key and its value. */
   private static final int BYTES_BESIDE = 100;
 
-  private volatile View view = new View();
+  private volatile View view = new View(0, false);
 
   /**
    * What this member has applied: perhaps behind the group, never ahead of it.
@@ -47,9 +46,24 @@ public final class KeyValueStore implements StateMachine {
    */
   public static final class View {
     private final CapturableMap<String, byte[]> map = new CapturableMap<>(View::taken);
+    private final long generation;
+    private final boolean isRestoring;
     private volatile long appliedIndex;
 
-    private View() {}
+    private View(long generation, boolean isRestoring) {
+      this.generation = generation;
+      this.isRestoring = isRestoring;
+    }
+
+    /** Changes when a snapshot replaces the state. */
+    public long generation() {
+      return generation;
+    }
+
+    /** Whether a snapshot is being read. Such a view is empty, and says nothing about any key. */
+    public boolean isRestoring() {
+      return isRestoring;
+    }
 
     /** Index of the last applied command; entries that are no commands do not count. */
     public long appliedIndex() {
@@ -201,6 +215,13 @@ public final class KeyValueStore implements StateMachine {
     }
   }
 
+  /** Lets go of all keys, ahead of {@link #restore}. */
+  void discard() {
+    View empty = new View(view.generation + 1, true);
+    empty.appliedIndex = view.appliedIndex;
+    view = empty;
+  }
+
   @Override
   public void restore(InputStream stream) throws IOException {
     DataInputStream in = new DataInputStream(new BufferedInputStream(stream, 1 << 16));
@@ -209,24 +230,18 @@ public final class KeyValueStore implements StateMachine {
       throw new IOException(
           "a key-value snapshot of version " + version + "; this one reads only 1");
     }
-    View restored = new View();
+    View restored = new View(view.generation + 1, false);
     restored.appliedIndex = in.readLong();
     int count = in.readInt();
     for (int i = 0; i < count; i++) {
       byte[] key = read(in, in.readUnsignedShort(), KeyValueCommand.MAX_KEY_BYTES);
       byte[] value = read(in, in.readInt(), KeyValueCommand.MAX_VALUE_BYTES);
-      restored.put(shared(new String(key, StandardCharsets.UTF_8), value));
+      restored.put(new Put(new String(key, StandardCharsets.UTF_8), value));
     }
     if (in.read() >= 0) {
       throw new IOException("bytes follow the end of a key-value snapshot");
     }
     view = restored;
-  }
-
-  /** Both states are in the heap until the new one is whole: what they share is there once. */
-  private Put shared(String key, byte[] value) {
-    byte[] present = view.map.get(key);
-    return new Put(key, present != null && Arrays.equals(present, value) ? present : value);
   }
 
   private static byte[] read(DataInputStream in, int length, int limit) throws IOException {

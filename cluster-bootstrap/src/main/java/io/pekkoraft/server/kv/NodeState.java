@@ -37,6 +37,7 @@ public final class NodeState implements StateMachine, SessionUsage {
   private final Structures structures = new Structures();
   private volatile int version = 1;
   private volatile long sessionBytes;
+  private volatile long replacedBytes;
   private volatile Predicate<String> knownKeys = key -> false;
 
   public KeyValueStore store() {
@@ -45,6 +46,14 @@ public final class NodeState implements StateMachine, SessionUsage {
 
   public Structures structures() {
     return structures;
+  }
+
+  /**
+   * The heap that keys, values and locks take. While a snapshot is read it is at least what they
+   * took before, so that a full node admits no more writes meanwhile. For any thread.
+   */
+  public long bytes() {
+    return Math.max(replacedBytes, store.view().bytes() + structures.usage().heapBytes());
   }
 
   /** The size of the remembered idempotency keys and their answers. For any thread. */
@@ -192,16 +201,20 @@ public final class NodeState implements StateMachine, SessionUsage {
     }
   }
 
+  /** Lets go of the present state first, because the heap may have no room for both. */
   @Override
   public void restore(InputStream stream) throws IOException {
+    replacedBytes = bytes();
+    store.discard();
+    structures.clear();
     BufferedInputStream in = new BufferedInputStream(stream, 1 << 16);
     in.mark(1);
     if (in.read() == WITH_STRUCTURES) {
       structures.restore(in);
     } else {
       in.reset();
-      structures.clear();
     }
     store.restore(in);
+    replacedBytes = 0;
   }
 }

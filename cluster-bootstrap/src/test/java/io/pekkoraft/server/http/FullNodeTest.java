@@ -11,11 +11,14 @@ import io.pekkoraft.server.json.Json;
 import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.StructuresUsage;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -39,6 +43,7 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
@@ -207,6 +212,116 @@ class FullNodeTest {
     assertThat(ask("PUT /kv/a", "v", "new")).startsWith("503").contains("ten minutes");
     assertThat(ask("PUT /kv/a", "v", "known")).startsWith("204");
     assertThat(ask("PUT /kv/a", "v")).startsWith("204");
+  }
+
+  @Test
+  void a_full_table_of_idempotency_keys_keeps_room_for_deletions_and_releases() {
+    String deleteLine = "{\"key\":\"a\",\"delete\":true}\n";
+    Map<String, String> deletions =
+        Map.of(
+            "DELETE /kv/a", "",
+            "DELETE /kv?prefix=a", "",
+            "POST /kv", deleteLine,
+            "DELETE /map/m/a", "",
+            "DELETE /map/m?all=true", "",
+            "POST /map/m", "{\"remove\":[\"a\"]}",
+            "DELETE /locks/job?owner=ann", "");
+    Map<String, String> others =
+        Map.of(
+            "PUT /kv/a", "v",
+            "POST /kv", deleteLine + "{\"key\":\"b\",\"value\":\"\"}",
+            "PUT /map/m/a", "v",
+            "POST /counters/c?add=1", "",
+            "POST /locks/job?owner=ann&ttl=1m", "");
+    long limit = usage(Resource.IDEMPOTENCY_KEYS).limit();
+    node.state.sessionsUse(limit - 1, key -> false);
+    assertThat(usage(Resource.IDEMPOTENCY_KEYS).isFull()).isTrue();
+    deletions.forEach((line, body) -> assertThat(ask(line, body, line)).as(line).startsWith("20"));
+    others.forEach(
+        (line, body) -> assertThat(ask(line, body, "new")).as(line).contains("keys is full"));
+
+    node.state.sessionsUse(limit, key -> false);
+    deletions.forEach(
+        (line, body) -> assertThat(ask(line, body, "new")).as(line).contains("keys is full"));
+    deletions.forEach((line, body) -> assertThat(ask(line, body)).as(line).startsWith("20"));
+  }
+
+  @Test
+  void a_node_lets_go_of_its_state_before_it_reads_a_snapshot() throws IOException {
+    ask("PUT /map/m/a", "v");
+    fill("/kv/");
+    List<Object> whileReading = new ArrayList<>();
+    node.state.restore(
+        new ByteArrayInputStream(snapshot()) {
+          @Override
+          public synchronized int read(byte[] into, int offset, int length) {
+            if (whileReading.isEmpty()) {
+              whileReading.add(node.store.view().bytes() + node.state.structures().bytes());
+              for (String line : List.of("GET /kv-local/0", "GET /kv-local", "PUT /kv/new")) {
+                whileReading.add(answer(line, "", "").status().intValue());
+              }
+            }
+            return super.read(into, offset, length);
+          }
+        });
+    assertThat(whileReading).containsExactly(0L, 503, 503, 503);
+    assertThat(ask("GET /kv-local/0", "")).isEqualTo("200 " + LARGE);
+    assertThat(ask("GET /map/m/a", "")).isEqualTo("200 v");
+    ask("DELETE /kv?all=true", "");
+    assertThat(ask("PUT /kv/new", "")).startsWith("204");
+  }
+
+  @Test
+  void a_listing_does_not_keep_the_state_that_a_snapshot_replaces() throws IOException {
+    ask("PUT /kv/a", "v");
+    HttpResponse listing = answer("GET /kv-local", "", "");
+    node.state.restore(new ByteArrayInputStream(snapshot()));
+    assertThatThrownBy(() -> text(listing))
+        .hasRootCauseInstanceOf(ConnectionDroppedException.class);
+  }
+
+  private byte[] snapshot() throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    node.state.writeSnapshot(out);
+    return out.toByteArray();
+  }
+
+  @Test
+  void a_stalled_reader_is_dropped_when_its_connection_is_needed() {
+    Connections full = new Connections(api, HttpProtection.none(), 0);
+    IntSupplier newcomer =
+        () ->
+            Source.single(request("PUT /kv/new"))
+                .via(full.each())
+                .runWith(Sink.head(), SYSTEM)
+                .toCompletableFuture()
+                .join()
+                .status()
+                .intValue();
+    assertThat(answer("GET /kv-local", "", "").status().isSuccess()).isTrue();
+    assertThat(newcomer.getAsInt()).isEqualTo(503);
+    nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
+    assertThat(newcomer.getAsInt()).isEqualTo(204);
+    assertThat(dropped.get()).isOne();
+    assertThat(newcomer.getAsInt()).isEqualTo(503);
+  }
+
+  @Test
+  void what_a_client_sends_after_its_last_answer_takes_no_room() throws IOException {
+    InetSocketAddress address = listen();
+    try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+      socket.setSendBufferSize(64 << 10);
+      socket.getOutputStream().write("no request\r\n\r\n".getBytes(UTF_8));
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 501");
+      try {
+        socket.getOutputStream().write(new byte[16 << 20]);
+      } catch (IOException closed) {
+        // The node need not read it.
+      }
+      assertThat(usage(Resource.BUFFERS).used()).isZero();
+      assertThat(usage(Resource.BUFFERS).refusals()).isZero();
+    }
   }
 
   @Test

@@ -78,19 +78,6 @@ class KeyValueStoreTest {
   }
 
   @Test
-  void a_restored_state_takes_no_more_heap_for_the_values_that_were_there() throws IOException {
-    apply(new KeyValueCommand.Put("same", bytes("value")));
-    apply(new KeyValueCommand.Put("changed", bytes("new")));
-    KeyValueStore behind = new KeyValueStore();
-    behind.apply(1, new KeyValueCommand.Put("same", bytes("value")).toBytes());
-    behind.apply(2, new KeyValueCommand.Put("changed", bytes("old")).toBytes());
-    byte[] before = behind.view().entries().get("same");
-    behind.restore(new ByteArrayInputStream(snapshot(store)));
-    assertThat(behind.view().entries().get("same")).isSameAs(before);
-    assertThat(behind.view().entries().get("changed")).isEqualTo(bytes("new"));
-  }
-
-  @Test
   void a_cut_or_lengthened_snapshot_is_refused_and_changes_nothing() throws IOException {
     apply(new KeyValueCommand.Put("k", bytes("value")));
     byte[] snapshot = snapshot(store);
