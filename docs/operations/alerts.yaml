@@ -26,6 +26,18 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}/{{ $labels.group }}: no member reports metrics"
           description: All nodes are down, or Prometheus cannot reach them. If the group was removed on purpose, silence its alerts for a day
+      - alert: RaftStalled
+        expr: |
+          group by (job, cluster, group) (
+            pekko_raft_index_applied < pekko_raft_index_last
+            and changes(pekko_raft_index_applied[1m]) == 0
+            and pekko_raft_leads == 1
+          )
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }}/{{ $labels.group }}: the leader applies no commands, so writes fail"
+          description: "A command cannot be applied, or disks or state machines hang. `raft why` says which: see docs/operations/troubleshoot.md"
       # The second half finds an alarm that was raised before the first scrape, which increase() misses.
       - alert: RaftAlarm
         expr: |

@@ -58,6 +58,28 @@ tests:
             exp_annotations:
               summary: "shop/kv: member c does not answer its leader"
               description: The group can lose fewer others until it does, or is replaced
+  - name: a leader that applies nothing is critical, and an idle or a busy one or a stuck follower is not
+    interval: 15s
+    input_series:
+      - { series: 'pekko_raft_leads{cluster="shop", group="kv", node="a"}', values: "1x40" }
+      - { series: 'pekko_raft_index_applied{cluster="shop", group="kv", node="a"}', values: "7x30 8x10" }
+      - { series: 'pekko_raft_index_last{cluster="shop", group="kv", node="a"}', values: "7x15 8x24" }
+      - { series: 'pekko_raft_leads{cluster="bank", group="kv", node="a"}', values: "1x40" }
+      - { series: 'pekko_raft_index_applied{cluster="bank", group="kv", node="a"}', values: "0+100x40" }
+      - { series: 'pekko_raft_index_last{cluster="bank", group="kv", node="a"}', values: "50+100x40" }
+      - { series: 'pekko_raft_leads{cluster="bank", group="kv", node="b"}', values: "0x40" }
+      - { series: 'pekko_raft_index_applied{cluster="bank", group="kv", node="b"}', values: "0x40" }
+      - { series: 'pekko_raft_index_last{cluster="bank", group="kv", node="b"}', values: "50+100x40" }
+    alert_rule_test:
+      - { eval_time: 4m15s, alertname: RaftStalled }
+      - eval_time: 6m
+        alertname: RaftStalled
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: shop, group: kv }
+            exp_annotations:
+              summary: "shop/kv: the leader applies no commands, so writes fail"
+              description: "A command cannot be applied, or disks or state machines hang. `raft why` says which: see docs/operations/troubleshoot.md"
+      - { eval_time: 8m, alertname: RaftStalled }
   - name: an upgrade from a version without the cluster label is no alert
     interval: 15s
     input_series:

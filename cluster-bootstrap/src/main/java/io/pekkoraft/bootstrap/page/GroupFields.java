@@ -9,11 +9,9 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.InWords;
 import io.pekkoraft.server.health.Survey;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +23,7 @@ final class GroupFields {
 
   static Map<String, Object> of(Survey survey, Map<NodeId, String> httpAddresses) {
     RaftStatus own = survey.own().status();
-    Optional<RaftStatus> leader =
-        survey.answers().stream()
-            .map(Survey.Answer::why)
-            .filter(Objects::nonNull)
-            .map(Explanation::status)
-            .filter(status -> status.role() == RaftStatus.Role.LEADER)
-            .max(Comparator.comparingLong(RaftStatus::term));
+    Optional<RaftStatus> leader = survey.leader();
     Map<String, Object> group = new HashMap<>();
     group.put("name", own.group().group());
     group.put("verdict", survey.fields());

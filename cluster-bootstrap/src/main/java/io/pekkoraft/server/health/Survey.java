@@ -1,13 +1,16 @@
 package io.pekkoraft.server.health;
 
 import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.Member;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param own the answer of the member in the process that asked
  * @param answers one for each member of the configuration in {@code own}
+ * @param stalled whether the leader was asked a second time, and had applied nothing in between
  */
-public record Survey(Explanation own, List<Answer> answers) {
+public record Survey(Explanation own, List<Answer> answers, boolean stalled) {
 
   /**
    * One member's answer.
@@ -26,7 +30,24 @@ public record Survey(Explanation own, List<Answer> answers) {
   public record Answer(Member member, @Nullable Explanation why, Duration took) {}
 
   public Verdict verdict() {
-    return Verdict.of(own.status().configuration(), reports());
+    if (own.status().group().incarnation() == 0) {
+      return Verdict.NOT_STARTED;
+    }
+    return stalled ? Verdict.STALLED : Verdict.of(own.status().configuration(), reports());
+  }
+
+  /** Returns the status of the leader of the newest term, among the members that answered. */
+  public Optional<RaftStatus> leader() {
+    return answers.stream()
+        .map(Answer::why)
+        .filter(Objects::nonNull)
+        .map(Explanation::status)
+        .filter(status -> status.role() == RaftStatus.Role.LEADER)
+        .max(Comparator.comparingLong(RaftStatus::term));
+  }
+
+  boolean hasProblems() {
+    return reports().stream().anyMatch(report -> !report.problem().isEmpty());
   }
 
   /** Returns the JSON form of the verdict. A problem that several members report is listed once. */

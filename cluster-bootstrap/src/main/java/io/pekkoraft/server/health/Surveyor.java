@@ -2,10 +2,12 @@ package io.pekkoraft.server.health;
 
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.DistantMember;
 import io.pekkoraft.log.Member;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Surveyor {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration STALLED_AFTER = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
   private @Nullable CompletableFuture<Survey> round;
@@ -26,14 +29,20 @@ public final class Surveyor {
   }
 
   /**
-   * Completes at most a second after the local member has answered.
+   * Completes at most a second after the local member has answered, or three if the leader has to
+   * be asked twice.
    *
    * @param local this process's member of the group
    */
   public synchronized CompletionStage<Survey> survey(RaftGroup local) {
     if (round == null || round.isDone()) {
       long start = System.nanoTime();
-      round = local.why().thenCompose(own -> askAll(own, since(start))).toCompletableFuture();
+      round =
+          local
+              .why()
+              .thenCompose(own -> askAll(own, since(start)))
+              .thenCompose(survey -> checkProgress(survey, local))
+              .toCompletableFuture();
     }
     return round.copy();
   }
@@ -48,7 +57,47 @@ public final class Surveyor {
                         : ask(own.status().group().group(), member))
             .toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(all -> new Survey(own, answers.stream().map(CompletableFuture::join).toList()));
+        .thenApply(
+            all -> new Survey(own, answers.stream().map(CompletableFuture::join).toList(), false));
+  }
+
+  /**
+   * Members whose disks or state machines hang still answer, and report a problem. Whether writes
+   * succeed all the same shows only in the leader's progress.
+   */
+  private CompletionStage<Survey> checkProgress(Survey survey, RaftGroup local) {
+    RaftStatus before = survey.leader().orElse(null);
+    if (before == null
+        || before.appliedIndex() >= before.lastIndex()
+        || !survey.hasProblems()
+        || !survey.verdict().writable()) {
+      return CompletableFuture.completedFuture(survey);
+    }
+    CompletableFuture<Boolean> paused = new CompletableFuture<>();
+    var unused =
+        system
+            .scheduler()
+            .scheduleOnce(STALLED_AFTER, () -> paused.complete(true), system.executionContext());
+    return paused
+        .thenCompose(over -> askAgain(survey, before, local))
+        .handle(
+            (after, failure) ->
+                new Survey(
+                    survey.own(),
+                    survey.answers(),
+                    failure == null
+                        && after.node().equals(before.node())
+                        && after.term() == before.term()
+                        && after.appliedIndex() == before.appliedIndex()));
+  }
+
+  private CompletionStage<RaftStatus> askAgain(Survey survey, RaftStatus leader, RaftGroup local) {
+    RaftStatus own = survey.own().status();
+    if (leader.node().equals(own.node())) {
+      return local.status();
+    }
+    Member member = Objects.requireNonNull(own.configuration().member(leader.node()));
+    return DistantMember.at(system, member.address()).status(own.group().group(), TIMEOUT);
   }
 
   /** Another member may run at the address by now; its answer does not count for this one. */

@@ -37,6 +37,13 @@ public record Verdict(Level level, String headline, String detail) {
           "Not started: writes fail",
           "The group has not been started in this process.");
 
+  /** The verdict when the leader has entries to apply, and applies none. */
+  static final Verdict STALLED =
+      new Verdict(
+          Level.FAILING,
+          "Stalled: writes fail",
+          "The leader has entries that wait, and has applied none of them for a second.");
+
   /**
    * Judges a group.
    *
