@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.incident;
 
+import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.FlightRecord;
 import io.pekkoraft.node.FlightRecord.Decision;
@@ -205,7 +206,12 @@ public final class Incident {
   private void decided(Event event, Decision decision) {
     @Nullable Object[] state = states.get(event.lane);
     state[ROLE] = decision.role().name();
-    state[TERM] = decision.term();
+    enterTerm(state, decision.term());
+    if (decision.role() == Role.LEADER) {
+      state[LEADER] = event.member.value();
+    } else if (decision.role() != Role.FOLLOWER || event.member.value().equals(state[LEADER])) {
+      state[LEADER] = null;
+    }
     if (clock.nanos(event) < firstNanos) {
       return; // long before: all that is left of it is how the member was
     }
@@ -215,6 +221,16 @@ public final class Incident {
       step(event.lane, Sort.OWN, decision.what(), null);
     }
     recording.state(event.lane, state);
+  }
+
+  /** A newer term has no known leader yet. Returns false if the member is in a later one. */
+  private static boolean enterTerm(@Nullable Object[] state, long term) {
+    if (state[TERM] instanceof Long present && present >= term) {
+      return present == term;
+    }
+    state[TERM] = term;
+    state[LEADER] = null;
+    return true;
   }
 
   private Recording.Message message(Event event, Message message, long atNanos) {
@@ -266,7 +282,10 @@ public final class Incident {
       return;
     }
     @Nullable Object[] state = states.get(event.lane);
-    if (message.kind().equals("Heartbeat") || message.kind().equals("AppendEntries")) {
+    boolean fromLeader =
+        message.kind().equals("Heartbeat") || message.kind().equals("AppendEntries");
+    // A leader that hears a newer one steps down in a decision of its own.
+    if (fromLeader && !Role.LEADER.name().equals(state[ROLE]) && enterTerm(state, message.term())) {
       state[LEADER] = message.peer().value();
     }
     state[COMMIT] = message.commitIndex();

@@ -3,6 +3,7 @@ package io.pekkoraft.testkit.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,6 +145,39 @@ class IncidentTest {
             List.of(sent(B, "Heartbeat", 3, 0, 1)));
     assertThat(new Page("", "", "", "").html(Incident.draw(List.of(record))))
         .contains("\"originMillis\":" + (recordedMillis - 3000));
+  }
+
+  private static Message heartbeat(long atMillis, NodeId from, long term) {
+    return new Message(atMillis * 1_000_000, Way.HEARD, from, "Heartbeat", term, 0, 0, 0, 7);
+  }
+
+  private static Decision becomes(long atMillis, Role role, long term) {
+    return new Decision(atMillis * 1_000_000, role, term, "it becomes " + role);
+  }
+
+  /** The values that the field "leader" of a takes, one after the other. */
+  private static List<String> leadersShown(Line... lines) {
+    String picture = PAGE.html(Incident.draw(List.of(recordOf(A, lines))));
+    return Pattern.compile("[\\[,]0,3,(?:\"(\\w)\"|null)")
+        .matcher(picture.substring(picture.indexOf("\"steps\":")))
+        .results()
+        .map(change -> String.valueOf(change.group(1)))
+        .toList();
+  }
+
+  @Test
+  void the_leader_that_a_member_is_shown_with_is_that_of_its_role_and_term() {
+    assertThat(
+            leadersShown(
+                heartbeat(10, B, 1),
+                becomes(20, Role.CANDIDATE, 2),
+                becomes(30, Role.LEADER, 2),
+                heartbeat(40, B, 1),
+                becomes(50, Role.FOLLOWER, 2),
+                heartbeat(60, C, 3),
+                heartbeat(70, B, 1),
+                becomes(80, Role.FOLLOWER, 4)))
+        .containsExactly("b", "null", "a", "null", "c", "null");
   }
 
   @Test
