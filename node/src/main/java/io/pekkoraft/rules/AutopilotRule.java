@@ -123,7 +123,7 @@ public final class AutopilotRule {
       return new Leave(
           silent(id, replace ? settings.replaceAfter() : settings.removeAfter())
               + ", and stays: "
-              + (replace ? "there is no standby that answers and has the log" : "")
+              + (replace ? noStandby(members, member) : "")
               + (replace && remove ? ", and " : "")
               + (remove ? settings.voters() + " voters are wanted" : ""));
     }
@@ -136,6 +136,12 @@ public final class AutopilotRule {
             .jointWith(change.wanted())
             .isMajority(voter -> voter.equals(self) || seen.apply(voter).answers());
     return live ? change : new Leave(change.reason() + ", once more of the others answer");
+  }
+
+  private static String noStandby(Configuration members, Member gone) {
+    return !gone.witness() && members.learners().stream().anyMatch(Member::witness)
+        ? "there is no standby that answers, has the log and is not a witness"
+        : "there is no standby that answers and has the log";
   }
 
   private static String silent(NodeId id, @Nullable Duration after) {

@@ -120,7 +120,7 @@ class AutopilotRuleTest {
         "off | 600  | 3 | abcd    | c-600            | abd    | c has not answered for 600 s: it is"
             + " removed",
         "600 | off  | 3 | abc+W   | c-600            | -      | 'c has not answered for 600 s, and"
-            + " stays: there is no standby that answers and has the log'",
+            + " stays: there is no standby that answers, has the log and is not a witness'",
         "600 | off  | 3 | abW+d   | W-600            | abd+W  | W has not answered for 600 s: d, a"
             + " standby, votes in its place; it learns if it comes back",
         "off | 600  | 3 | abc     | c-600            | -      | 'c has not answered for 600 s, and"
