@@ -140,7 +140,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The code that runs mutants is shared by the tests of testkit and cluster-bootstrap. -->
+        <!-- The code that runs mutants, and a few helpers, are shared by the tests of testkit and cluster-bootstrap. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>

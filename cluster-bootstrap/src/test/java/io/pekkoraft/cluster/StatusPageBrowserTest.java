@@ -10,6 +10,7 @@ import io.pekkoraft.server.health.ServerFacts;
 import io.pekkoraft.server.http.Usage;
 import io.pekkoraft.server.http.Usage.Resource;
 import io.pekkoraft.server.http.UsageReport;
+import io.pekkoraft.testkit.picture.Browser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,11 +59,11 @@ class StatusPageBrowserTest {
 
   @Test
   void the_page_follows_a_group_from_health_to_its_end() throws IOException {
-    Optional<Path> chromium = Programs.find("chromium");
+    Optional<Path> chromium = Browser.program();
     assumeTrue(chromium.isPresent(), "chromium is not on the path");
     Files.createDirectories(SCREENSHOTS);
     try (Systems systems = new Systems(directory, "a", "b", "c");
-        Browser browser = new Browser(chromium.get(), directory.resolve("browser"))) {
+        Browser browser = new Browser(chromium.get())) {
       for (String id : List.of("a", "b", "c")) {
         ActorSystem<Void> system = systems.start(id, "");
         HostReport.set(system, this::withLimits);

@@ -42,8 +42,17 @@ class BrowserTest {
     picture.writeTo(simulated);
     world = directory.resolve("world.html");
     OldInstance.picture().writeTo(world);
-    browser = new Browser(Browser.program().orElseThrow(), 1400, 900);
-    browser.open(simulated.toUri().toString());
+    browser = new Browser(Browser.program().orElseThrow());
+    open(simulated);
+  }
+
+  /** Opens a picture, and waits until it says that it is ready. */
+  private static void open(Path picture) {
+    browser.open(picture.toUri().toString());
+    browser.evaluate(
+        "new Promise(ok => {const look = () => {const told = document.documentElement?.dataset;"
+            + " told && (told.ready || told.error) ? ok('') : requestAnimationFrame(look);};"
+            + " look();})");
   }
 
   @AfterAll
@@ -119,7 +128,7 @@ class BrowserTest {
 
   @Test
   void a_run_of_whole_actor_systems_is_shown_with_roles_singletons_and_messages_of_any_kind() {
-    browser.open(world.toUri().toString());
+    open(world);
     try {
       browser.press("0");
       assertThat(browser.complaints()).isEmpty();
@@ -132,7 +141,7 @@ class BrowserTest {
       assertThat(browser.evaluate("document.querySelector('#states table').textContent"))
           .contains("down");
     } finally {
-      browser.open(simulated.toUri().toString());
+      open(simulated);
     }
   }
 

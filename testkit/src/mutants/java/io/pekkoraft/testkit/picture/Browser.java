@@ -2,10 +2,11 @@ package io.pekkoraft.testkit.picture;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URLDecoder;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,12 +26,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A headless Chromium, driven by its DevTools protocol over a socket on loopback. */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
   private static final List<String> NAMES =
       List.of("chromium", "chromium-browser", "google-chrome", "chrome");
   private static final Pattern LISTENING = Pattern.compile("DevTools listening on (ws://\\S+)");
   private static final Pattern ID = Pattern.compile("^\\{\"id\":(\\d+)");
-  private static final Pattern VALUE = Pattern.compile("\"value\":\"((?:[^\"\\\\]|\\\\.)*)\"");
 
   private final Process process;
   private final Path profile;
@@ -38,17 +38,18 @@ final class Browser implements AutoCloseable {
   private final Map<Long, CompletableFuture<String>> answers = new ConcurrentHashMap<>();
   private final List<String> complaints = Collections.synchronizedList(new ArrayList<>());
   private final AtomicLong nextId = new AtomicLong(1);
+  private String target = "";
   private String session = "";
 
   /** The program, if there is one on the path. */
-  static Optional<Path> program() {
+  public static Optional<Path> program() {
     return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", 0))
         .flatMap(directory -> NAMES.stream().map(name -> Path.of(directory, name)))
         .filter(Files::isExecutable)
         .findFirst();
   }
 
-  Browser(Path program, int width, int height) throws IOException {
+  public Browser(Path program) throws IOException {
     profile = Files.createTempDirectory("picture-browser");
     process =
         new ProcessBuilder(
@@ -62,7 +63,7 @@ final class Browser implements AutoCloseable {
                 "--disable-component-update",
                 "--disable-sync",
                 "--remote-debugging-port=0",
-                "--window-size=" + width + "," + height,
+                "--window-size=1400,900",
                 "--user-data-dir=" + profile,
                 "about:blank")
             .redirectErrorStream(true)
@@ -134,10 +135,13 @@ final class Browser implements AutoCloseable {
     return matcher.group(1);
   }
 
-  /** Opens a page and waits until it says that it is ready. */
-  void open(String address) {
+  /** Opens a page in a new tab, and closes the previous one. */
+  public void open(String address) {
     session = "";
-    String target = find("targetId", command("Target.createTarget", "\"url\":\"about:blank\""));
+    if (!target.isEmpty()) {
+      command("Target.closeTarget", "\"targetId\":\"" + target + "\"");
+    }
+    target = find("targetId", command("Target.createTarget", "\"url\":\"about:blank\""));
     session =
         find(
             "sessionId",
@@ -146,25 +150,32 @@ final class Browser implements AutoCloseable {
     command("Log.enable", "");
     command("Page.enable", "");
     command("Page.navigate", "\"url\":\"" + address + "\"");
-    evaluate(
-        "new Promise(ok => {const look = () => {const told = document.documentElement?.dataset;"
-            + " told && (told.ready || told.error) ? ok('') : requestAnimationFrame(look);};"
-            + " look();})");
   }
 
-  /**
-   * @param expression gives a string, or a promise of one; without double quotes
-   */
-  String evaluate(String expression) {
+  /** Sets the size of the screen, and the colour scheme: {@code light} or {@code dark}. */
+  public void emulate(int width, int height, String scheme) {
+    command(
+        "Emulation.setDeviceMetricsOverride",
+        "\"width\":%s,\"height\":%s,\"deviceScaleFactor\":1,\"mobile\":false"
+            .formatted(width, height));
+    command(
+        "Emulation.setEmulatedMedia",
+        "\"features\":[{\"name\":\"prefers-color-scheme\",\"value\":\"" + scheme + "\"}]");
+  }
+
+  /** Returns the value of a JavaScript expression, or of the promise that it gives, as text. */
+  public String evaluate(String expression) {
+    String escaped = expression.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    // Percent-encoded, so that the answer has no escapes of JSON.
     String answer =
         command(
             "Runtime.evaluate",
-            "\"awaitPromise\":true,\"returnByValue\":true,\"expression\":\"" + expression + "\"");
-    Matcher value = VALUE.matcher(answer);
-    if (!value.find()) {
+            "\"awaitPromise\":true,\"expression\":\"Promise.resolve(%s).then(encodeURIComponent)\""
+                .formatted(escaped));
+    if (answer.contains("\"exceptionDetails\"")) {
       throw new IllegalStateException(expression + " gives " + answer);
     }
-    return value.group(1);
+    return URLDecoder.decode(find("value", answer), StandardCharsets.UTF_8);
   }
 
   /** Presses a key, and waits until the page is painted. */
@@ -172,50 +183,26 @@ final class Browser implements AutoCloseable {
     String text = key.length() == 1 ? ",\"text\":\"" + key + "\"" : "";
     command("Input.dispatchKeyEvent", "\"type\":\"keyDown\",\"key\":\"" + key + "\"" + text);
     command("Input.dispatchKeyEvent", "\"type\":\"keyUp\",\"key\":\"" + key + "\"");
-    painted();
-  }
-
-  /** Moves the pointer, and waits until the page is painted. */
-  void point(double x, double y) {
-    command("Input.dispatchMouseEvent", "\"type\":\"mouseMoved\",\"x\":" + x + ",\"y\":" + y);
-    painted();
-  }
-
-  void painted() {
     evaluate("new Promise(ok => requestAnimationFrame(() => requestAnimationFrame(() => ok(''))))");
   }
 
   /** What the page, or the browser about it, complained of. */
-  List<String> complaints() {
+  public List<String> complaints() {
     return List.copyOf(complaints);
   }
 
-  void screenshot(Path file) {
+  public void screenshot(Path file) throws IOException {
     String data = find("data", command("Page.captureScreenshot", "\"format\":\"png\""));
-    try {
-      Files.write(file, Base64.getDecoder().decode(data));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Files.write(file, Base64.getDecoder().decode(data));
   }
 
   @Override
   public void close() throws IOException {
-    session = "";
-    try {
-      command("Browser.close", "");
-    } finally {
-      if (!process.onExit().completeOnTimeout(process, 5, TimeUnit.SECONDS).join().isAlive()) {
-        delete(profile);
-      } else {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-      }
-    }
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
+    List<ProcessHandle> all = new ArrayList<>(process.descendants().toList());
+    all.add(process.toHandle());
+    all.forEach(ProcessHandle::destroyForcibly);
+    process.onExit().join();
+    try (Stream<Path> files = Files.walk(profile)) {
       files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
     }
   }
