@@ -3,9 +3,10 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
-import io.pekkoraft.log.Names;
+import io.pekkoraft.log.NameRules;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.SessionSnapshot;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.snapshot.BackupFile;
@@ -14,7 +15,6 @@ import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.persistence.snapshot.SnapshotWriter;
 import io.pekkoraft.persistence.wal.OfflineLog;
-import io.pekkoraft.role.SessionSnapshot;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
 import java.io.IOException;
@@ -192,9 +192,9 @@ public final class BackedUpGroups {
 
   /** Where {@link #restore} would keep the present data directory; empty if there is none. */
   public static Optional<Path> kept(Path into) throws IOException {
-    return DirectoryAnew.isEmpty(LocalDirectory.requireUnambiguous(into))
+    return DirectoryRewrite.isEmpty(LocalDirectory.requireUnambiguous(into))
         ? Optional.empty()
-        : Optional.of(new DirectoryAnew(into).kept());
+        : Optional.of(new DirectoryRewrite(into).kept());
   }
 
   /**
@@ -211,7 +211,7 @@ public final class BackedUpGroups {
    */
   public void restore(NodeId node, String cluster, Path into, boolean replaces, LongSupplier random)
       throws IOException {
-    restore(node, cluster, into, replaces, random, GroupAnew.now());
+    restore(node, cluster, into, replaces, random, RecoveredGroup.now());
   }
 
   /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
@@ -219,17 +219,17 @@ public final class BackedUpGroups {
       NodeId node, String cluster, Path into, boolean replaces, LongSupplier random, Instant time)
       throws IOException {
     Path path = LocalDirectory.requireUnambiguous(into);
-    DirectoryAnew directory = new DirectoryAnew(path);
+    DirectoryRewrite directory = new DirectoryRewrite(path);
     if (!Files.exists(path)) {
       directory.replace(anew -> write(node, cluster, anew, List.of(), random, time));
       return;
     }
-    if (DirectoryAnew.isEmpty(path)) { // it may be a volume
+    if (DirectoryRewrite.isEmpty(path)) { // it may be a volume
       write(node, cluster, path, List.of(), random, time);
       return;
     }
-    if (DirectoryAnew.isUnfinished(path)) {
-      throw DirectoryAnew.leftOver(path);
+    if (DirectoryRewrite.isUnfinished(path)) {
+      throw DirectoryRewrite.leftOver(path);
     }
     if (!replaces) {
       throw OperatorException.refused(
@@ -262,10 +262,10 @@ public final class BackedUpGroups {
       Instant time)
       throws IOException {
     String ofBackups = groups.values().iterator().next().header().group().cluster();
-    String name = cluster.isEmpty() ? ofBackups : Names.check("cluster name", cluster);
-    DirectoryAnew.requireRoom(
+    String name = cluster.isEmpty() ? ofBackups : NameRules.check("cluster name", cluster);
+    DirectoryRewrite.requireRoom(
         into, groups.values().stream().mapToLong(backup -> backup.header().length()).sum());
-    DirectoryAnew.write(
+    DirectoryRewrite.write(
         into, name, node, random, (data, log) -> writeGroups(data, log, replaced, time));
   }
 
@@ -276,13 +276,13 @@ public final class BackedUpGroups {
       GroupIdentity before = backup.header().group();
       GroupDirectory directory = data.group(before.group());
       NodeState state = state(directory, backup);
-      long term = GroupAnew.termAfter(backup.header().last().term());
+      long term = RecoveredGroup.termAfter(backup.header().last().term());
       GroupIdentity anew =
-          GroupAnew.identity(
+          RecoveredGroup.identity(
               new GroupIdentity(data.owner().cluster(), before.group(), before.incarnation()),
               term,
               time);
-      GroupAnew.write(directory, log, above(anew, replaced, time), state, term);
+      RecoveredGroup.write(directory, log, above(anew, replaced, time), state, term);
     }
   }
 

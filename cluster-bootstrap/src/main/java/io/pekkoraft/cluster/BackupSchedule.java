@@ -3,10 +3,10 @@ package io.pekkoraft.cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.host.OptionalSetting;
 import io.pekkoraft.log.GroupIdentity;
-import io.pekkoraft.node.Off;
-import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.persistence.snapshot.BackupFile;
+import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -83,7 +83,7 @@ final class BackupSchedule {
      */
     static Settings of(Config config) {
       try {
-        Duration every = Off.or(Config::getDuration, config, ROOT + "every");
+        Duration every = OptionalSetting.or(Config::getDuration, config, ROOT + "every");
         String directory = config.getString(ROOT + "directory");
         int keep = config.getInt(ROOT + "keep");
         if (every != null && every.compareTo(LEAST) < 0) {

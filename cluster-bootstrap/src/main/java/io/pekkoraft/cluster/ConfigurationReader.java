@@ -6,9 +6,9 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.cluster.AddressSettings.Discovery;
 import io.pekkoraft.cluster.AddressSettings.From;
 import io.pekkoraft.cluster.NodeConfiguration.ListedMember;
-import io.pekkoraft.log.Names;
+import io.pekkoraft.host.SettingsReader;
+import io.pekkoraft.log.NameRules;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.SettingsReader;
 import io.pekkoraft.persistence.StoreDirectories;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -82,7 +82,7 @@ final class ConfigurationReader {
     }
     return new NodeConfiguration(
         id,
-        valid("pekko-raft.node.cluster", name -> Names.check("it", name)),
+        valid("pekko-raft.node.cluster", name -> NameRules.check("it", name)),
         member ? valid(StoreDirectories.DATA_DIR, ConfigurationReader::directory) : null,
         members,
         addresses,
@@ -91,7 +91,7 @@ final class ConfigurationReader {
         valid("pekko-raft.journal-plugin", this::plugin),
         valid("pekko-raft.snapshot-plugin", this::plugin),
         config.getInt("pekko-raft.max-requests"),
-        valid("pekko-raft.coordination.group", name -> Names.check("it", name)),
+        valid("pekko-raft.coordination.group", name -> NameRules.check("it", name)),
         valid("pekko-raft.coordination.start", ConfigurationReader::atOnce),
         valid("pekko-raft.node.readmission", ConfigurationReader::readmitsItself),
         config.getBoolean(LEARNER));

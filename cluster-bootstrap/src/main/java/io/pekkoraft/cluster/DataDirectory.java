@@ -88,7 +88,7 @@ final class DataDirectory implements AutoCloseable {
       }
       Storage files = provider.open(directory);
       try {
-        DirectoryAnew.requireFinished(directory, files);
+        DirectoryRewrite.requireFinished(directory, files);
         Ownership found = Ownership.of(provider, directory, files, claim, random);
         return new DataDirectory(
             provider, directory, files, found.owner(), random, found.incarnations());
@@ -125,7 +125,7 @@ final class DataDirectory implements AutoCloseable {
   /**
    * The part of a group, created if there is none. Blocks.
    *
-   * @param name a valid name, see {@link io.pekkoraft.log.Names}
+   * @param name a valid name, see {@link io.pekkoraft.log.NameRules}
    * @throws OperatorException if it cannot be used
    */
   synchronized GroupDirectory group(String name) {

@@ -5,9 +5,9 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
-import io.pekkoraft.client.DistantClient;
+import io.pekkoraft.client.RemoteClient;
 import io.pekkoraft.cluster.address.Candidates;
-import io.pekkoraft.node.RemotingCheck;
+import io.pekkoraft.transport.RemotingCheck;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -38,9 +38,9 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
   private static final Duration SESSION = Duration.ofMinutes(1);
   private static final Pattern PROCESS = Pattern.compile("pekko://[^@/:]+@[^@/]+:\\d{1,5}");
 
-  private final DistantClient client;
+  private final RemoteClient client;
 
-  private DistantGroup(DistantClient client) {
+  private DistantGroup(RemoteClient client) {
     this.client = client;
   }
 
@@ -65,7 +65,7 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
     }
     addresses.forEach(DistantGroup::checkAddress);
     return new DistantGroup(
-        new DistantClient(
+        new RemoteClient(
             system, group, () -> CompletableFuture.completedFuture(addresses), SESSION));
   }
 
@@ -101,8 +101,8 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
       return at(system, group, listed.toArray(new String[0]));
     }
     RemotingCheck.check(system);
-    Candidates candidates = WhomToAsk.of(system, configuration.addresses(), own.text());
-    return new DistantGroup(new DistantClient(system, group, candidates::look, SESSION));
+    Candidates candidates = ContactPoints.of(system, configuration.addresses(), own.text());
+    return new DistantGroup(new RemoteClient(system, group, candidates::look, SESSION));
   }
 
   /**

@@ -5,12 +5,12 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.callback.Completions;
-import io.pekkoraft.cluster.distant.Answer;
-import io.pekkoraft.cluster.distant.Question;
-import io.pekkoraft.cluster.distant.Questions;
+import io.pekkoraft.cluster.distant.RemoteAdmin;
+import io.pekkoraft.cluster.distant.RemoteAnswer;
+import io.pekkoraft.cluster.distant.RemoteQuestion;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.RemotingCheck;
+import io.pekkoraft.transport.RemotingCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  */
 @ApiMayChange
 public final class DistantMember {
-  private final Questions questions;
+  private final RemoteAdmin questions;
   private final Completions completions;
   private final String process;
 
-  private DistantMember(Questions questions, Completions completions, String process) {
+  private DistantMember(RemoteAdmin questions, Completions completions, String process) {
     this.completions = completions;
     this.questions = questions;
     this.process = process;
@@ -49,7 +49,7 @@ public final class DistantMember {
    */
   public static DistantMember at(ActorSystem<?> system, String process) {
     RemotingCheck.check(system);
-    return new DistantMember(Questions.of(system), Completions.of(system), process);
+    return new DistantMember(RemoteAdmin.of(system), Completions.of(system), process);
   }
 
   /**
@@ -60,7 +60,8 @@ public final class DistantMember {
    *     UnsupportedOperationException} if the process has another version of pekko-raft
    */
   public CompletionStage<List<String>> groups(Duration timeout) {
-    return ask(new Question.Groups(), timeout).thenApply(answer -> ((Answer.Groups) answer).all());
+    return ask(new RemoteQuestion.Groups(), timeout)
+        .thenApply(answer -> ((RemoteAnswer.Groups) answer).all());
   }
 
   /**
@@ -70,10 +71,10 @@ public final class DistantMember {
    *     has no member there
    */
   public CompletionStage<RaftStatus> status(String group, Duration timeout) {
-    return ask(new Question.Status(group), timeout)
+    return ask(new RemoteQuestion.Status(group), timeout)
         .thenApply(
             answer -> {
-              if (answer instanceof Answer.Status status) {
+              if (answer instanceof RemoteAnswer.Status status) {
                 return status.status();
               }
               throw missing(group, answer);
@@ -86,10 +87,10 @@ public final class DistantMember {
    * @return fails as {@link #status} does
    */
   public CompletionStage<Explanation> why(String group, Duration timeout) {
-    return ask(new Question.Why(group), timeout)
+    return ask(new RemoteQuestion.Why(group), timeout)
         .thenApply(
             answer -> {
-              if (answer instanceof Answer.Why why) {
+              if (answer instanceof RemoteAnswer.Why why) {
                 return why.explanation();
               }
               throw missing(group, answer);
@@ -103,10 +104,10 @@ public final class DistantMember {
    */
   public CompletionStage<MembershipOutcome> changeMembers(
       String group, Configuration expected, Configuration wanted, Duration timeout) {
-    return ask(new Question.Change(group, expected, wanted, sooner(timeout)), timeout)
+    return ask(new RemoteQuestion.Change(group, expected, wanted, sooner(timeout)), timeout)
         .handle(
             (answer, failure) -> {
-              if (failure == null && answer instanceof Answer.Changed changed) {
+              if (failure == null && answer instanceof RemoteAnswer.Changed changed) {
                 return changed.outcome();
               }
               return new MembershipOutcome.Unknown(late(group, answer, failure));
@@ -120,17 +121,17 @@ public final class DistantMember {
    */
   public CompletionStage<TransferOutcome> transferLeadership(
       String group, @Nullable NodeId to, Duration timeout) {
-    return ask(new Question.Transfer(group, to, sooner(timeout)), timeout)
+    return ask(new RemoteQuestion.Transfer(group, to, sooner(timeout)), timeout)
         .handle(
             (answer, failure) -> {
-              if (failure == null && answer instanceof Answer.Transferred transferred) {
+              if (failure == null && answer instanceof RemoteAnswer.Transferred transferred) {
                 return transferred.outcome();
               }
               return new TransferOutcome.Aborted(late(group, answer, failure));
             });
   }
 
-  private CompletionStage<Answer> ask(Question question, Duration timeout) {
+  private CompletionStage<RemoteAnswer> ask(RemoteQuestion question, Duration timeout) {
     return completions.handOver(questions.ask(process, question, timeout));
   }
 
@@ -144,7 +145,7 @@ public final class DistantMember {
    *
    * @throws CompletionException if there is another reason
    */
-  private String late(String group, @Nullable Answer answer, @Nullable Throwable failure) {
+  private String late(String group, @Nullable RemoteAnswer answer, @Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof TimeoutException) {
       return String.valueOf(cause.getMessage());
@@ -152,13 +153,13 @@ public final class DistantMember {
     throw new CompletionException(cause == null ? missing(group, answer) : cause);
   }
 
-  private NoSuchElementException missing(String group, @Nullable Answer answer) {
+  private NoSuchElementException missing(String group, @Nullable RemoteAnswer answer) {
     return new NoSuchElementException(
         "the group '%s' has no member at %s%s"
             .formatted(
                 group,
                 process,
-                answer instanceof Answer.Groups groups
+                answer instanceof RemoteAnswer.Groups groups
                     ? ", which has one of " + groups.all()
                     : ""));
   }

@@ -1,6 +1,6 @@
 package io.pekkoraft.cluster;
 
-import io.pekkoraft.log.Names;
+import io.pekkoraft.log.NameRules;
 import io.pekkoraft.log.NodeId;
 import java.util.List;
 
@@ -58,7 +58,7 @@ final class IdentityFile {
       throw new IllegalArgumentException("it has " + lines.size() + " lines, not " + LINES);
     }
     return new LocalNode(
-        Names.check("cluster name", value(lines.get(1), "cluster")),
+        NameRules.check("cluster name", value(lines.get(1), "cluster")),
         NodeId.of(value(lines.get(2), "node")),
         Long.parseUnsignedLong(value(lines.get(3), "incarnation"), 16),
         witness);

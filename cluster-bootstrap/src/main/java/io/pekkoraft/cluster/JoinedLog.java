@@ -62,7 +62,8 @@ final class JoinedLog {
     this.parts = parts;
     this.doubtful =
         others.stream().filter(Part::knowsGroup).map(Part::snapshots).collect(Collectors.toSet());
-    this.wasStartedAnew = parts.stream().anyMatch(part -> part.newest().term() >= GroupAnew.TERMS);
+    this.wasStartedAnew =
+        parts.stream().anyMatch(part -> part.newest().term() >= RecoveredGroup.TERMS);
     commands(parts).forEach(entry -> entries.put(entry.hash(), entry));
     parts.forEach(part -> holders.add(new Holder(part, Long.MAX_VALUE)));
     others.forEach(other -> holders.add(new Holder(other, lastKnownIndex(other))));

@@ -14,23 +14,23 @@ import io.pekkoraft.cluster.formation.FormationListener;
 import io.pekkoraft.cluster.formation.FormerMembers;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.formation.Proposal;
+import io.pekkoraft.host.Listeners;
+import io.pekkoraft.host.RaftNode;
+import io.pekkoraft.host.RaftNodeSettings;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.node.Listeners;
-import io.pekkoraft.node.RaftNode;
-import io.pekkoraft.node.RaftNodeSettings;
-import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.persistence.JournalRefusedException;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.NodeSettings;
-import io.pekkoraft.role.OtherProcessStaysException;
+import io.pekkoraft.role.identity.DuplicateProcessException;
 import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
+import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -74,7 +74,7 @@ final class LocalMember extends MemberRequests {
   /** In one life of the process, without voting in between. */
   private static final int MOST_RETURNS = 3;
 
-  private final Surroundings here;
+  private final ProcessContext here;
   private final DataDirectory data;
   private final StateMachine stateMachine;
   private final Consumer<OperatorException> onFailure;
@@ -120,7 +120,7 @@ final class LocalMember extends MemberRequests {
   private volatile String whyNoBackup = "";
 
   private LocalMember(
-      Surroundings here,
+      ProcessContext here,
       DataDirectory data,
       String group,
       StateMachine stateMachine,
@@ -152,7 +152,7 @@ final class LocalMember extends MemberRequests {
    *     take part
    */
   static LocalMember start(
-      Surroundings here,
+      ProcessContext here,
       DataDirectory data,
       String group,
       StateMachine stateMachine,
@@ -545,7 +545,7 @@ final class LocalMember extends MemberRequests {
       whyNotVoting = "this member comes back as a new one, since " + reason;
       String journal = here.configuration().journalPlugin();
       var unused =
-          NewBeginning.prepare(here.system(), journal, data, identity().group())
+          RejoinPreparation.prepare(here.system(), journal, data, identity().group())
               .whenComplete(
                   (prepared, failure) -> {
                     if (failure == null) {
@@ -625,7 +625,7 @@ final class LocalMember extends MemberRequests {
         return;
       }
       boolean forGood =
-          cause instanceof OtherProcessStaysException
+          cause instanceof DuplicateProcessException
               || (cause instanceof JournalRefusedException refused
                   && refused.reason() == JournalRefusedException.Reason.NEEDS_READMISSION);
       String what = TAKES_NO_PART + reason;

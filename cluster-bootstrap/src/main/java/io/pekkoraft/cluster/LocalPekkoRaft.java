@@ -10,15 +10,12 @@ import io.pekkoraft.cluster.AddressSettings.From;
 import io.pekkoraft.cluster.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.address.AddressActor;
 import io.pekkoraft.cluster.address.Introduction;
-import io.pekkoraft.cluster.distant.Questions;
+import io.pekkoraft.cluster.distant.RemoteAdmin;
 import io.pekkoraft.coordination.CoordinationTable;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
-import io.pekkoraft.log.Names;
+import io.pekkoraft.log.NameRules;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.AddressBook;
-import io.pekkoraft.node.RemotingCheck;
-import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.session.ApplicationSession;
@@ -26,6 +23,9 @@ import io.pekkoraft.session.Coordination;
 import io.pekkoraft.session.CoordinationSettings;
 import io.pekkoraft.session.OwnGroup;
 import io.pekkoraft.session.Session;
+import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.AddressBook;
+import io.pekkoraft.transport.RemotingCheck;
 import io.pekkoraft.transport.Transport;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,7 +52,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
   private static final String STORAGE = "pekko-raft.node.storage-provider";
 
-  private final Surroundings here;
+  private final ProcessContext here;
 
   /** Null in a client. */
   private final @Nullable DataDirectory data;
@@ -82,7 +82,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
                 whomToAsk(system, configuration, address.text(), book),
                 new AddressListener(data));
     here =
-        new Surroundings(
+        new ProcessContext(
             system,
             configuration,
             address.text(),
@@ -114,7 +114,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     openTransport(system, data);
     LocalPekkoRaft raft = new LocalPekkoRaft(system, configuration, address, data);
     Clients.of(system).withhold(configuration.coordinationGroup());
-    Questions.of(system).answerFor(() -> raft.groups, configuration.coordinationGroup());
+    RemoteAdmin.of(system).answerFor(() -> raft.groups, configuration.coordinationGroup());
     ShutdownOrder.register(system, raft);
     BackupSchedule.start(system, backups, () -> raft.groups, raft::backupTroubled);
     if (configuration.coordinationAtOnce()) {
@@ -226,7 +226,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
         listed,
         joins(system),
         book,
-        WhomToAsk.of(system, addresses, own),
+        ContactPoints.of(system, addresses, own),
         addresses.askInterval());
   }
 
@@ -296,7 +296,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   public RaftMember start(RaftGroupSetup setup) {
     String group = setup.name();
     try {
-      Names.check("a group's name", group);
+      NameRules.check("a group's name", group);
     } catch (IllegalArgumentException wrong) {
       throw OperatorException.configuration("group '" + group + "': " + wrong.getMessage() + ".");
     }

@@ -139,7 +139,7 @@ final class LostGroup {
   /** Above all that a member of the lost majority can have reached. */
   long term() {
     long newest = ranked.stream().mapToLong(part -> part.state().term()).max().orElse(0);
-    return GroupAnew.termAfter(Math.max(newest, best.last().term()));
+    return RecoveredGroup.termAfter(Math.max(newest, best.last().term()));
   }
 
   // --- for people
@@ -208,8 +208,8 @@ final class LostGroup {
    */
   void startAnew(GroupDirectory directory, OfflineLog log, Instant time) throws IOException {
     keepSnapshot(directory);
-    GroupAnew.write(
-        directory, log, GroupAnew.identity(best.group(), term(), time), best.state(), term());
+    RecoveredGroup.write(
+        directory, log, RecoveredGroup.identity(best.group(), term(), time), best.state(), term());
   }
 
   private void keepSnapshot(GroupDirectory directory) throws IOException {

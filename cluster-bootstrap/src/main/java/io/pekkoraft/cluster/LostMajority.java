@@ -143,16 +143,16 @@ public final class LostMajority implements AutoCloseable {
    * @throws OperatorException if the new data directory cannot be there
    */
   public static void requireEmpty(Path into) throws IOException {
-    DirectoryAnew.requireEmpty(LocalDirectory.requireUnambiguous(into));
+    DirectoryRewrite.requireEmpty(LocalDirectory.requireUnambiguous(into));
   }
 
-  private DirectoryAnew inPlace() {
-    return new DirectoryAnew(directory());
+  private DirectoryRewrite inPlace() {
+    return new DirectoryRewrite(directory());
   }
 
   /** Puts a new data directory in the place of the present one, which is kept. Blocks. */
   public void startAnewInPlace(LongSupplier random) throws IOException {
-    startAnewInPlace(random, GroupAnew.now());
+    startAnewInPlace(random, RecoveredGroup.now());
   }
 
   /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
@@ -166,13 +166,13 @@ public final class LostMajority implements AutoCloseable {
    * @param into does not exist yet, or is empty
    */
   public void startAnew(Path into, LongSupplier random) throws IOException {
-    startAnew(into, random, GroupAnew.now());
+    startAnew(into, random, RecoveredGroup.now());
   }
 
   /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
   public void startAnew(Path into, LongSupplier random, Instant time) throws IOException {
     LocalNode self = survivors.get(0).owner();
-    DirectoryAnew.write(
+    DirectoryRewrite.write(
         into,
         self.cluster(),
         self.id(),

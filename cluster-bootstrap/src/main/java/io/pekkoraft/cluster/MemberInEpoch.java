@@ -6,7 +6,7 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
-import io.pekkoraft.node.EpochBinding;
+import io.pekkoraft.client.EpochBinding;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

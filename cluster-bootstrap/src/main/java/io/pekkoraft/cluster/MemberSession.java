@@ -3,7 +3,7 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftSession;
-import io.pekkoraft.node.EpochBinding;
+import io.pekkoraft.client.EpochBinding;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package io.pekkoraft.cluster;
 
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
-import io.pekkoraft.node.AddressBook;
+import io.pekkoraft.transport.AddressBook;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

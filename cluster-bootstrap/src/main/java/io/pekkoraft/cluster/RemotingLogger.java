@@ -1,6 +1,6 @@
 package io.pekkoraft.cluster;
 
-import io.pekkoraft.cluster.distant.Questions;
+import io.pekkoraft.cluster.distant.RemoteAdmin;
 import java.io.NotSerializableException;
 import java.util.HashSet;
 import java.util.Set;
@@ -111,8 +111,8 @@ public final class RemotingLogger extends Slf4jLogger {
     if (!wrong.lookingAt()) {
       return warning;
     }
-    if (wrong.group("from").startsWith("pekko://" + Questions.SEEKER + '@')) {
-      Questions.present(Adapter.toTyped(context().system()), wrong.group("from"));
+    if (wrong.group("from").startsWith("pekko://" + RemoteAdmin.SEEKER + '@')) {
+      RemoteAdmin.present(Adapter.toTyped(context().system()), wrong.group("from"));
       return null;
     }
     if (told.size() < MAX_TOLD && told.add(wrong.group("from") + wrong.group("to"))) {

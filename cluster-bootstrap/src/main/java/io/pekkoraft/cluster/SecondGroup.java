@@ -47,7 +47,7 @@ final class SecondGroup {
    */
   static boolean isOwn(RaftStatus own, boolean formedByThisProcess) {
     boolean isAlone = own.configuration().members().size() == 1;
-    return formedByThisProcess || (isAlone && own.term() < GroupAnew.TERMS);
+    return formedByThisProcess || (isAlone && own.term() < RecoveredGroup.TERMS);
   }
 
   /** Notes that a member of the other group, which has these members, has spoken. */

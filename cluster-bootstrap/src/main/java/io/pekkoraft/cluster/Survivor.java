@@ -132,7 +132,7 @@ final class Survivor implements AutoCloseable {
     }
     boolean opened = false;
     try {
-      DirectoryAnew.requireFinished(path, files);
+      DirectoryRewrite.requireFinished(path, files);
       List<StoredLog> logs = StoredLog.in(path, Survivor::founded, err);
       LocalNode owner = owner(path, files, logs, err);
       Survivor survivor = new Survivor(path, files, owner, parts(path, files, owner, logs, err));

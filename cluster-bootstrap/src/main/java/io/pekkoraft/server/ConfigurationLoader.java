@@ -10,7 +10,7 @@ import io.pekkoraft.cluster.AddressSettings.From;
 import io.pekkoraft.cluster.NodeConfiguration;
 import io.pekkoraft.cluster.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.log.Names;
+import io.pekkoraft.log.NameRules;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.server.http.HeapShares;
@@ -132,7 +132,7 @@ final class ConfigurationLoader {
     String path = NODE + "group";
     String group = config.getString(path);
     try {
-      return Names.check("it", group);
+      return NameRules.check("it", group);
     } catch (IllegalArgumentException e) {
       throw OperatorException.configuration(path + " is '" + group + "': " + e.getMessage());
     }

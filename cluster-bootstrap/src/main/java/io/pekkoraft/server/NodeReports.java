@@ -9,7 +9,7 @@ import io.pekkoraft.server.health.ServerFacts;
 import io.pekkoraft.server.http.NodeLimits;
 import io.pekkoraft.server.http.UsageReport;
 import io.pekkoraft.server.kv.KeyValueStore;
-import io.pekkoraft.server.kv.NodeState;
+import io.pekkoraft.server.kv.ServerState;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -21,7 +21,7 @@ final class NodeReports {
   static StatusPage install(
       ActorSystem<?> system,
       ServerConfiguration configuration,
-      NodeState state,
+      ServerState state,
       NodeLimits limits,
       MeterRegistry metrics) {
     HostReport.set(system, why -> UsageReport.addTo(why, limits.usage()));
@@ -37,7 +37,7 @@ final class NodeReports {
   }
 
   private static ServerFacts facts(
-      ServerConfiguration configuration, NodeState state, MeterRegistry metrics) {
+      ServerConfiguration configuration, ServerState state, MeterRegistry metrics) {
     KeyValueStore.View keys = state.store().view();
     // The timer exists once the group is formed.
     Timer writes = metrics.find("pekko.raft.command").tag("stage", "answered").timer();

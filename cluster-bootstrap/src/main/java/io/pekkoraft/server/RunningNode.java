@@ -25,7 +25,7 @@ import io.pekkoraft.server.http.HttpServer;
 import io.pekkoraft.server.http.NodeLimits;
 import io.pekkoraft.server.http.ServedNode;
 import io.pekkoraft.server.kv.KeyValueStore;
-import io.pekkoraft.server.kv.NodeState;
+import io.pekkoraft.server.kv.ServerState;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.transport.CertificateExpiry;
 import io.pekkoraft.transport.Transport;
@@ -57,7 +57,7 @@ final class RunningNode implements ServedNode {
 
   private final ServerConfiguration configuration;
   private final ActorSystem<Void> system;
-  private final NodeState state;
+  private final ServerState state;
   private final RaftMember member;
   private final PrometheusMeterRegistry metrics;
   private final StatusPage page;
@@ -67,7 +67,7 @@ final class RunningNode implements ServedNode {
   private RunningNode(
       ServerConfiguration configuration,
       ActorSystem<Void> system,
-      NodeState state,
+      ServerState state,
       RaftMember member,
       PrometheusMeterRegistry metrics) {
     this.configuration = configuration;
@@ -102,7 +102,7 @@ final class RunningNode implements ServedNode {
             BootstrapSetup.create(configuration.all()).and(endsWith(onFailure)));
     try {
       PrometheusMeterRegistry metrics = metrics(system);
-      NodeState state = new NodeState();
+      ServerState state = new ServerState();
       RaftMember member =
           PekkoRaft.get(system)
               .start(

@@ -3,7 +3,7 @@ package io.pekkoraft.session;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.coordination.GrantsSettings;
-import io.pekkoraft.node.SettingsReader;
+import io.pekkoraft.host.SettingsReader;
 import io.pekkoraft.role.NodeSettings;
 import java.time.Duration;
 

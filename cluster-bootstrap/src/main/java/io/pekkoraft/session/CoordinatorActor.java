@@ -6,11 +6,11 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.coordination.CoordinationTable;
 import io.pekkoraft.coordination.Grants;
 import io.pekkoraft.coordination.Ping;
-import io.pekkoraft.coordination.Proposal;
-import io.pekkoraft.coordination.Proposal.Fate;
 import io.pekkoraft.coordination.SessionId;
+import io.pekkoraft.coordination.TableProposal;
+import io.pekkoraft.coordination.TableProposal.Fate;
 import io.pekkoraft.coordination.TableResult;
-import io.pekkoraft.node.TimeAndChance;
+import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
 import io.pekkoraft.transport.Transport.Recipient;
 import java.util.LinkedHashMap;
@@ -45,7 +45,7 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
     TICK
   }
 
-  private record Settled(Proposal proposal, Outcome outcome) {}
+  private record Settled(TableProposal proposal, Outcome outcome) {}
 
   private final CoordinationSettings settings;
   private final RaftGroup group;
@@ -144,9 +144,9 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
     }
   }
 
-  private void propose(List<Proposal> proposals) {
+  private void propose(List<TableProposal> proposals) {
     ActorRef<Object> self = getContext().getSelf();
-    for (Proposal proposal : proposals) {
+    for (TableProposal proposal : proposals) {
       LOG.debug("proposing in term {}: {}", proposal.term(), proposal.command());
       group
           .proposeInTerm(proposal.term(), bytes(proposal), settings.electionTimeout())
@@ -154,7 +154,7 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
     }
   }
 
-  private byte[] bytes(Proposal proposal) {
+  private byte[] bytes(TableProposal proposal) {
     return proposal.command().proposedAt(clock.timeOfDayMicros()).toBytes();
   }
 

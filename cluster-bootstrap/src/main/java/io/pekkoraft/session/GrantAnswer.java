@@ -1,7 +1,7 @@
 package io.pekkoraft.session;
 
 import io.pekkoraft.callback.Completions;
-import io.pekkoraft.node.Deadlines;
+import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

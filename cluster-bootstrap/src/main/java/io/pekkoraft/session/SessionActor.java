@@ -4,7 +4,7 @@ import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.client.MemberLookup;
 import io.pekkoraft.coordination.Ping;
 import io.pekkoraft.message.ClientEnvelope;
-import io.pekkoraft.node.TimeAndChance;
+import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
 import io.pekkoraft.transport.Transport.Recipient;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.pekkoraft.singleton;
 
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.PekkoRaft;
-import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.session.ApplicationSession;
 import io.pekkoraft.session.Session;
+import io.pekkoraft.time.TimeAndChance;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

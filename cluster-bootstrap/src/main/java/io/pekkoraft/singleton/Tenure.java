@@ -89,7 +89,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     ActorRef<Object> self = context.getSelf();
     instance =
         context.spawn(
-            Gate.around(
+            LeaseInterceptor.around(
                 singleton.behavior(token),
                 mayAct,
                 singleton.stopMessage(),
@@ -186,7 +186,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
               singleton.name(),
               token);
     }
-    instance.tell(Gate.Command.OPEN);
+    instance.tell(LeaseInterceptor.Command.OPEN);
     waiting.drainTo(
         message -> {
           local.tally().kept(-1);
@@ -202,7 +202,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
         getContext()
             .getLog()
             .info("Singleton '{}' with token {} is handed over: stopping", singleton.name(), token);
-        instance.tell(Gate.Command.STOP);
+        instance.tell(LeaseInterceptor.Command.STOP);
         timers.startTimerWithFixedDelay(Command.STILL_STOPPING, WARN_AFTER);
       }
     }

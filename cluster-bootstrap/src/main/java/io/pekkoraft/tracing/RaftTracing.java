@@ -2,7 +2,7 @@ package io.pekkoraft.tracing;
 
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Tracer;
-import io.pekkoraft.node.RequestTracers;
+import io.pekkoraft.observe.RequestTracers;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.DoNotInherit;
 

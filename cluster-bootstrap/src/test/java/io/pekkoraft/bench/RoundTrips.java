@@ -1,7 +1,7 @@
 package io.pekkoraft.bench;
 
 import io.pekkoraft.api.ReadOutcome;
-import io.pekkoraft.node.RaftNode;
+import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.transport.Transport;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

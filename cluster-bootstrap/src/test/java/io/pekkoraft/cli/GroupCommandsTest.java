@@ -5,7 +5,7 @@ import static io.pekkoraft.cli.MockNodes.HANG_UP;
 import static io.pekkoraft.cli.MockNodes.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cli.admin.Fields;
+import io.pekkoraft.cli.admin.JsonFields;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -145,7 +145,7 @@ class GroupCommandsTest {
         .contains(
             "\"appliedIndex\":9",
             "\"id\":\"a\",\"part\":\"leads\",\"progress\":{\"answers\":true,\"lacks\":0");
-    Fields status = Fields.parse(raft("status --json").done());
+    JsonFields status = JsonFields.parse(raft("status --json").done());
     assertThat(status.text("leader")).isEqualTo("a");
     assertThat(status.objects("members", member -> member.text("id")))
         .containsExactly("a", "b", "c");

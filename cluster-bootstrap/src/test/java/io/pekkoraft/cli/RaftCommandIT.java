@@ -2,7 +2,7 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cli.admin.Fields;
+import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.cli.admin.NodeClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,7 +86,8 @@ class RaftCommandIT {
   @Test
   void a_condition_takes_the_revision_that_put_gives() {
     long revision =
-        Fields.parse(raft("put", "--map=c", "k", "1", "--if=0", "--json").done()).number("index");
+        JsonFields.parse(raft("put", "--map=c", "k", "1", "--if=0", "--json").done())
+            .number("index");
     assertThat(raft("put", "--map=c", "k", "2", "--if=0", "--json").endsWith(1).out())
         .contains("NotMet");
     raft("put", "--map=c", "k", "2", "--if", revision, "--ttl=2h").done();

@@ -439,11 +439,11 @@ class BackupTest {
   void what_a_restore_has_left_unfinished_is_to_be_deleted_and_not_kept() throws Exception {
     Path file = backup();
     Path into = directory.resolve("b");
-    DirectoryAnew.Content full =
+    DirectoryRewrite.Content full =
         (data, log) -> {
           throw new IOException("No space left on device");
         };
-    assertThatThrownBy(() -> DirectoryAnew.write(into, "shop", NodeId.of("b"), () -> 1, full))
+    assertThatThrownBy(() -> DirectoryRewrite.write(into, "shop", NodeId.of("b"), () -> 1, full))
         .isInstanceOf(IOException.class);
     assertThat(restore(2, file, "--into", into, "--id", "b"))
         .contains(into + " is unfinished", "delete it")

@@ -79,7 +79,7 @@ class JoinedLogTest {
 
   @Test
   void a_file_that_was_set_aside_may_be_of_the_group_before_a_start_anew() throws IOException {
-    LogEntry anew = entry(2, 106, GroupAnew.TERMS + 1);
+    LogEntry anew = entry(2, 106, RecoveredGroup.TERMS + 1);
     assertThat(joined(part(1, anew))).containsExactly(anew);
 
     Files.move(

@@ -115,7 +115,7 @@ class LostMajorityTest {
 
       Shop again = Shop.start(systems, "a", more);
       assertThat(Systems.count(again.counter(), "order 101")).isEqualTo(101);
-      assertThat(again.status().term()).isGreaterThan(GroupAnew.TERMS);
+      assertThat(again.status().term()).isGreaterThan(RecoveredGroup.TERMS);
       assertThat(again.status().configuration().describe()).isEqualTo("a");
       assertThat(again.token()).isGreaterThan(token);
 

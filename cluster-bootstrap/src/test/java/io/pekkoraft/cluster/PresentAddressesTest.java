@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.AddressBook;
+import io.pekkoraft.transport.AddressBook;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

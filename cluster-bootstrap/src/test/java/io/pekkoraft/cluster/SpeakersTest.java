@@ -37,7 +37,7 @@ class SpeakersTest {
   /** Warnings that messages are dropped. */
   private static final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger =
-        (Logger) LoggerFactory.getLogger("io.pekkoraft.transport.Messages");
+        (Logger) LoggerFactory.getLogger("io.pekkoraft.transport.MessageFrames");
     private final Queue<String> said = new ConcurrentLinkedQueue<>();
 
     Warnings() {

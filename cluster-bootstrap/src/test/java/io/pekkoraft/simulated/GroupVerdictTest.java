@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.server.health.HealthVerdict;
 import io.pekkoraft.server.health.Surveyor;
-import io.pekkoraft.server.health.Verdict;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.io.InputStream;
@@ -39,7 +39,7 @@ class GroupVerdictTest {
     return ApplicationTestKit.of(system -> PekkoRaft.get(system).start(GROUP, new Echo())).seed(1);
   }
 
-  private static Verdict verdict(ApplicationCluster cluster, String at) {
+  private static HealthVerdict verdict(ApplicationCluster cluster, String at) {
     var survey =
         cluster.on(
             at,
@@ -66,7 +66,7 @@ class GroupVerdictTest {
   private static void assertStalled(ThreeMembers members) {
     assertThat(writes(members, "a")).isFalse();
     for (String at : members.cluster.names()) {
-      Verdict verdict = verdict(members.cluster, at);
+      HealthVerdict verdict = verdict(members.cluster, at);
       assertThat(verdict.headline()).as(at).isEqualTo("Stalled: writes fail");
       assertThat(verdict.writable()).isFalse();
     }
@@ -116,7 +116,7 @@ class GroupVerdictTest {
     try (ApplicationCluster cluster = kit().start()) {
       cluster.crash("c");
       cluster.elapse(Duration.ofSeconds(2));
-      assertThat(verdict(cluster, "a")).isEqualTo(Verdict.NOT_STARTED);
+      assertThat(verdict(cluster, "a")).isEqualTo(HealthVerdict.NOT_STARTED);
     }
   }
 }

@@ -23,7 +23,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.RequestTrace;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.node.RequestTracers;
+import io.pekkoraft.observe.RequestTracers;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.singleton.RaftSingleton;
 import io.pekkoraft.singleton.RaftSingletonActor;

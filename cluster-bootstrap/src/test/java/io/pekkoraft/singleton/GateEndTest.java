@@ -54,7 +54,7 @@ class GateEndTest extends GateFixture {
     instance.tell("after");
     awaitKept(2);
     mayAct = true;
-    instance.tell(Gate.Command.OPEN);
+    instance.tell(LeaseInterceptor.Command.OPEN);
     heard.expectMessage("restarts");
     heard.expectMessage("started");
     heard.expectMessage("after");
@@ -88,7 +88,7 @@ class GateEndTest extends GateFixture {
     awaitKept(1);
     heard.expectNoMessage(Duration.ofMillis(50));
     mayAct = true;
-    instance.tell(Gate.Command.OPEN);
+    instance.tell(LeaseInterceptor.Command.OPEN);
     heard.expectMessage("started");
   }
 
@@ -112,11 +112,11 @@ class GateEndTest extends GateFixture {
         kit.spawn(gated(echo(), () -> mayAct, Optional.of("stop, please"), 1));
     mayAct = false;
     instance.tell("one");
-    instance.tell(Gate.Command.STOP);
+    instance.tell(LeaseInterceptor.Command.STOP);
     instance.tell("two"); // Makes one be dropped.
     awaitKept(2);
     mayAct = true;
-    instance.tell(Gate.Command.OPEN);
+    instance.tell(LeaseInterceptor.Command.OPEN);
     heard.expectMessage("stop, please");
     heard.expectMessage("two");
   }
@@ -127,10 +127,10 @@ class GateEndTest extends GateFixture {
     TestProbe<Object> watcher = kit.createTestProbe();
     mayAct = false;
     instance.tell("one");
-    instance.tell(Gate.Command.STOP);
+    instance.tell(LeaseInterceptor.Command.STOP);
     awaitKept(2);
     mayAct = true;
-    instance.tell(Gate.Command.OPEN);
+    instance.tell(LeaseInterceptor.Command.OPEN);
     heard.expectMessage("one");
     watcher.expectTerminated(instance);
   }

@@ -50,7 +50,8 @@ abstract class GateFixture {
       BooleanSupplier lease,
       Optional<String> stopMessage,
       int bufferSize) {
-    return Gate.around(behavior, lease, stopMessage, bufferSize, closings::incrementAndGet, tally);
+    return LeaseInterceptor.around(
+        behavior, lease, stopMessage, bufferSize, closings::incrementAndGet, tally);
   }
 
   final Behavior<String> say(String text) {

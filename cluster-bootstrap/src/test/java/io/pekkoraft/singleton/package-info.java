@@ -1,4 +1,4 @@
-/** Start at {@link io.pekkoraft.singleton.GateTest}. */
+/** Start at {@link io.pekkoraft.singleton.LeaseInterceptorTest}. */
 @NullMarked
 package io.pekkoraft.singleton;
 

@@ -18,7 +18,7 @@ public final class GreetingExamples {
     for (int i = 0; i < secret.length; i++) {
       secret[i] = (byte) (i + 1);
     }
-    Place place = new Place("10.0.0.1", 7355, new Secret(secret));
+    ListenAddress place = new ListenAddress("10.0.0.1", 7355, new Secret(secret));
     Map<String, byte[]> examples = new LinkedHashMap<>();
     for (Traffic traffic : Traffic.values()) {
       examples.put(

@@ -1,6 +1,6 @@
 package io.pekkoraft.api;
 
-import io.pekkoraft.node.EpochBinding;
+import io.pekkoraft.client.EpochBinding;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,8 +1,8 @@
 package io.pekkoraft.client;
 
+import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.message.ClientEnvelope;
-import io.pekkoraft.node.RaftNode;
-import io.pekkoraft.node.TimeAndChance;
+import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +49,9 @@ public final class Clients implements Extension {
             .start(
                 Behaviors.setup(
                     context -> {
-                      Desk desk = new Desk(this, () -> context.getSelf().tell(Desk.LEAVE));
+                      ClientEndpoint desk =
+                          new ClientEndpoint(
+                              this, () -> context.getSelf().tell(ClientEndpoint.LEAVE));
                       return Behaviors.receiveMessage(
                           message -> {
                             hear(desk, message);
@@ -66,7 +68,7 @@ public final class Clients implements Extension {
     return ID.apply(system);
   }
 
-  private void hear(Desk desk, Object message) {
+  private void hear(ClientEndpoint desk, Object message) {
     if (!(message instanceof ClientEnvelope envelope)) {
       desk.leave();
     } else if (envelope.fromClient()) {

@@ -41,8 +41,9 @@ final class WireTypes {
     register(kryo, 20, PeerMessage.OtherLife.class, new ElectionSerializers.OfOtherLife());
     register(kryo, 21, PeerMessage.TimeoutNow.class, new ElectionSerializers.OfTimeoutNow());
 
-    register(kryo, 22, PeerMessage.LivesHeard.class, new NamesakeSerializers.OfLivesHeard());
-    register(kryo, 23, PeerMessage.StillHere.class, new NamesakeSerializers.OfStillHere());
+    register(
+        kryo, 22, PeerMessage.LivesHeard.class, new DuplicateProcessSerializers.OfLivesHeard());
+    register(kryo, 23, PeerMessage.StillHere.class, new DuplicateProcessSerializers.OfStillHere());
 
     register(kryo, 24, PeerMessage.Heartbeat.class, new ReplicationSerializers.OfHeartbeat());
     register(

@@ -1,8 +1,8 @@
 package io.pekkoraft.coordination;
 
-import io.pekkoraft.coordination.Proposal.Fate;
 import io.pekkoraft.coordination.TableCommand.Assign;
 import io.pekkoraft.coordination.TableCommand.Remove;
+import io.pekkoraft.coordination.TableProposal.Fate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -16,12 +16,12 @@ final class Decisions {
 
   /** A decision on its way, or whose fate is unknown. */
   private static final class Pending {
-    final Proposal proposal;
+    final TableProposal proposal;
     final @Nullable SessionId withheld;
     boolean underWay;
     boolean unsure;
 
-    Pending(Proposal proposal, @Nullable SessionId withheld) {
+    Pending(TableProposal proposal, @Nullable SessionId withheld) {
       this.proposal = proposal;
       this.withheld = withheld;
     }
@@ -37,7 +37,7 @@ final class Decisions {
 
   /** Until it is applied, what somebody else proposed in this term may be on its way. */
   void awaitAllBefore(long term) {
-    pending.put(BARRIER.name(), new Pending(new Proposal(++proposed, term, BARRIER), null));
+    pending.put(BARRIER.name(), new Pending(new TableProposal(++proposed, term, BARRIER), null));
   }
 
   boolean awaitsAllBefore() {
@@ -47,16 +47,16 @@ final class Decisions {
   /**
    * @param withheld from whom something is taken; null if it gave it back, or nobody has it
    */
-  Proposal propose(long term, TableCommand command, @Nullable SessionId withheld) {
-    Pending decision = new Pending(new Proposal(++proposed, term, command), withheld);
+  TableProposal propose(long term, TableCommand command, @Nullable SessionId withheld) {
+    Pending decision = new Pending(new TableProposal(++proposed, term, command), withheld);
     decision.underWay = true;
     pending.put(command.name(), decision);
     return decision.proposal;
   }
 
   /** Those whose fate is unknown, and the barrier: to be proposed now. */
-  List<Proposal> again() {
-    List<Proposal> proposals = new ArrayList<>();
+  List<TableProposal> again() {
+    List<TableProposal> proposals = new ArrayList<>();
     for (Pending decision : pending.values()) {
       if (!decision.underWay) {
         decision.underWay = true;
@@ -67,7 +67,7 @@ final class Decisions {
   }
 
   /** Returns false if it is not known here, as one of an earlier term. */
-  boolean settled(Proposal proposal, Fate fate) {
+  boolean settled(TableProposal proposal, Fate fate) {
     String name = proposal.command().name();
     Pending decision = pending.get(name);
     if (decision == null || !decision.proposal.equals(proposal)) {

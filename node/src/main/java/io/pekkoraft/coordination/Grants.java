@@ -3,9 +3,9 @@ package io.pekkoraft.coordination;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.coordination.Pong.Held;
 import io.pekkoraft.coordination.Pong.Refusal;
-import io.pekkoraft.coordination.Proposal.Fate;
 import io.pekkoraft.coordination.TableCommand.Assign;
 import io.pekkoraft.coordination.TableCommand.Remove;
+import io.pekkoraft.coordination.TableProposal.Fate;
 import io.pekkoraft.coordination.Wishes.Acquisition;
 import io.pekkoraft.coordination.Wishes.Instance;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ public final class Grants {
   }
 
   /** The answer to a ping, if any, and what is to be proposed now. */
-  public record Answer(@Nullable Pong pong, List<Proposal> proposals) {}
+  public record Answer(@Nullable Pong pong, List<TableProposal> proposals) {}
 
   // --- the term
 
@@ -143,7 +143,7 @@ public final class Grants {
     if (ageNanos >= present.leaseNanos() || decisions.awaitsAllBefore()) {
       return new Answer(null, List.of());
     }
-    List<Proposal> proposals = proposals(nowNanos);
+    List<TableProposal> proposals = proposals(nowNanos);
     // Whoever is deprived of something by these proposals is withheld from now on.
     Pong pong =
         decisions.isWithheld(ping.session())
@@ -242,7 +242,7 @@ public final class Grants {
    *
    * @return what is to be proposed now
    */
-  public List<Proposal> tick(long nowNanos) {
+  public List<TableProposal> tick(long nowNanos) {
     if (leadership == null) {
       return List.of();
     }
@@ -269,7 +269,7 @@ public final class Grants {
   }
 
   /** How a proposal ended. */
-  public void settled(Proposal proposal, Fate fate) {
+  public void settled(TableProposal proposal, Fate fate) {
     planned &= !decisions.settled(proposal, fate);
   }
 
@@ -325,14 +325,14 @@ public final class Grants {
 
   // --- giving
 
-  private List<Proposal> proposals(long nowNanos) {
+  private List<TableProposal> proposals(long nowNanos) {
     TableView view = table.get();
     if (leadership == null || leadership.isOver() || (planned && view == plannedView)) {
       return List.of();
     }
     planned = true;
     plannedView = view;
-    List<Proposal> proposals = new ArrayList<>();
+    List<TableProposal> proposals = new ArrayList<>();
     proposals.addAll(decisions.again());
     if (decisions.awaitsAllBefore()) {
       return proposals;
@@ -358,7 +358,7 @@ public final class Grants {
   }
 
   private void reconsider(
-      TableEntry entry, Spread spread, long nowNanos, List<Proposal> proposals) {
+      TableEntry entry, Spread spread, long nowNanos, List<TableProposal> proposals) {
     KnownSession holder = sessions.get(entry.holder());
     boolean released = holder != null && holder.hasReleased(entry);
     if (!released && !mayTake(entry, nowNanos)) {
@@ -398,7 +398,8 @@ public final class Grants {
     return null;
   }
 
-  private void giveFree(TableView view, Spread spread, long nowNanos, List<Proposal> proposals) {
+  private void giveFree(
+      TableView view, Spread spread, long nowNanos, List<TableProposal> proposals) {
     Set<String> wanted = new TreeSet<>();
     // Before all sessions have attached, the first one would get everything.
     boolean attached = isPast(nowNanos, attachUntilNanos);
@@ -419,7 +420,7 @@ public final class Grants {
   }
 
   private void propose(
-      TableCommand command, @Nullable SessionId withheld, List<Proposal> proposals) {
+      TableCommand command, @Nullable SessionId withheld, List<TableProposal> proposals) {
     proposals.add(decisions.propose(term, command, withheld));
   }
 }

@@ -17,6 +17,7 @@ import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.SnapshotWay;
 import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
+import io.pekkoraft.transport.AddressBook;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,6 +27,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +55,8 @@ public final class NodeObservers extends Setup {
    *
    * @param starter hears what the member decides, first
    */
-  static NodeObserver of(
+  @InternalApi
+  public static NodeObserver of(
       ActorSystem<?> system, GroupIdentity group, NodeId self, NodeObserver starter) {
     NodeObserver all = starter;
     Optional<NodeObservers> others = system.settings().setup().get(NodeObservers.class);
@@ -93,12 +96,14 @@ public final class NodeObservers extends Setup {
     final List<BiFunction<GroupIdentity, NodeId, NodeObserver>> all = new CopyOnWriteArrayList<>();
   }
 
-  static NodeObserver both(NodeObserver one, NodeObserver other) {
+  @InternalApi
+  public static NodeObserver both(NodeObserver one, NodeObserver other) {
     return new Both(one, other);
   }
 
   /** Members that join are put into the book, for they have to be reached. */
-  static NodeObserver of(NodeObserver usual, AddressBook book) {
+  @InternalApi
+  public static NodeObserver of(NodeObserver usual, AddressBook book) {
     return new Both(
         new NodeObserver() {
           @Override

@@ -8,6 +8,7 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.state.RaftEvent;
 import java.util.HashSet;
 import java.util.Map;

@@ -5,6 +5,8 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.persistence.Readmission;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.identity.DuplicateProcessException;
 import io.pekkoraft.state.RaftEvent;
 import java.util.List;
 
@@ -28,7 +30,7 @@ public final class Dismissed extends Role {
   }
 
   static Dismissed besideAnother(NodeContext node) {
-    return new Dismissed(node, new OtherProcessStaysException(node.self()));
+    return new Dismissed(node, new DuplicateProcessException(node.self()));
   }
 
   @Override

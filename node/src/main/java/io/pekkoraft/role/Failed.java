@@ -5,6 +5,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.role.context.NodeContext;
 import java.util.List;
 
 /**

@@ -6,6 +6,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Bundles;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.NodeCommand;
@@ -20,6 +21,10 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.read.FollowerReads;
+import io.pekkoraft.role.request.Forwards;
+import io.pekkoraft.role.snapshot.ArrivingParts;
 import io.pekkoraft.rules.AppendRule;
 import io.pekkoraft.state.RaftEvent;
 import java.util.ArrayList;
@@ -552,7 +557,7 @@ public final class Follower extends Role {
 
   /** The leader of this term, if it was heard within the time that this node would wait for it. */
   @Override
-  @Nullable NodeId leader() {
+  public @Nullable NodeId leader() {
     NodeId heard = node.contact().leaderOf(state().term());
     boolean recent = node.monotonicNanos() - node.contact().atNanos() < patienceNanos();
     return recent && !node.self().equals(heard) && !node.namesakes().isShared()

@@ -19,6 +19,23 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.leadership.LeadershipTransfer;
+import io.pekkoraft.role.leadership.PublishedLeadership;
+import io.pekkoraft.role.leadership.QuorumWatch;
+import io.pekkoraft.role.leadership.StateFromLearners;
+import io.pekkoraft.role.membership.EpochNaming;
+import io.pekkoraft.role.membership.MembershipChange;
+import io.pekkoraft.role.membership.PeerLiveness;
+import io.pekkoraft.role.membership.TrialWrite;
+import io.pekkoraft.role.membership.VersionUpgrade;
+import io.pekkoraft.role.read.LeaderReads;
+import io.pekkoraft.role.replication.CommandAdmission;
+import io.pekkoraft.role.replication.LeaderClock;
+import io.pekkoraft.role.replication.LogClock;
+import io.pekkoraft.role.replication.Replication;
+import io.pekkoraft.role.replication.TimedCommand;
+import io.pekkoraft.role.replication.TracedCommands;
 import io.pekkoraft.rules.CommitRule;
 import io.pekkoraft.state.RaftEvent;
 import io.pekkoraft.state.RaftLog;
@@ -40,9 +57,9 @@ public final class Leader extends Role {
   private final LeaderClock clock;
   private final PublishedLeadership leadership;
   private final LeadershipTransfer transfer;
-  private final Attendance attendance;
+  private final PeerLiveness attendance;
   private final MembershipChange membership;
-  private final Admission admission;
+  private final CommandAdmission admission;
   private final LeaderReads reads;
   private final StateFromLearners fromLearners;
   private final QuorumWatch quorum;
@@ -50,7 +67,7 @@ public final class Leader extends Role {
   private final LogClock logTime;
   private final TimedCommand timed;
   private final TracedCommands traced = new TracedCommands();
-  private final NextVersion version;
+  private final VersionUpgrade version;
   private final EpochNaming epoch;
   private long uncommittedBytes;
 
@@ -70,13 +87,13 @@ public final class Leader extends Role {
     this.replication = new Replication(node, clock, state().log().lastIndex() + 1);
     this.leadership = new PublishedLeadership(node, clock, byTransfer, earlierLeasesNanos);
     this.transfer = new LeadershipTransfer(node, clock, replication, leadership, this::goOn);
-    this.attendance = new Attendance(node, replication, quorum);
-    this.version = new NextVersion(node, replication, attendance);
+    this.attendance = new PeerLiveness(node, replication, quorum);
+    this.version = new VersionUpgrade(node, replication, attendance);
     this.epoch = new EpochNaming(node, replication, attendance);
     TrialWrite trial = new TrialWrite(node, replication, this::appendEmpty);
     this.membership =
         new MembershipChange(node, replication, attendance, transfer, version, trial, this::append);
-    this.admission = new Admission(node, replication);
+    this.admission = new CommandAdmission(node, replication);
     this.reads = new LeaderReads(node, replication, leadership);
     this.fromLearners = new StateFromLearners(node, replication, leadership);
     this.timed = new TimedCommand(node, replication);
@@ -480,7 +497,7 @@ public final class Leader extends Role {
   }
 
   @Override
-  NodeId leader() {
+  public NodeId leader() {
     return node.self();
   }
 

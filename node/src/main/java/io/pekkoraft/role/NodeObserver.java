@@ -10,6 +10,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
 import org.apache.pekko.annotation.ApiMayChange;

@@ -4,6 +4,7 @@ import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.rules.LeaderLease;
 import java.time.Duration;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * How a node behaves; the same on all members of a group.
@@ -174,11 +175,13 @@ public record NodeSettings(
     }
   }
 
-  long electionTimeoutNanos() {
+  @InternalApi
+  public long electionTimeoutNanos() {
     return electionTimeout.toNanos();
   }
 
-  long leaseNanos() {
+  @InternalApi
+  public long leaseNanos() {
     return LeaderLease.durationNanos(electionTimeout.toNanos(), driftBound);
   }
 }

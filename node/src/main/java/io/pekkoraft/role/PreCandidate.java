@@ -9,6 +9,7 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.rules.VoteRule;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class PreCandidate extends Role {
   private final Map<NodeId, VoteVerdict> refused = new TreeMap<>();
   private long round;
 
-  PreCandidate(NodeContext node) {
+  public PreCandidate(NodeContext node) {
     super(node);
   }
 
@@ -42,7 +43,7 @@ public final class PreCandidate extends Role {
   }
 
   @Override
-  Role enter() {
+  public Role enter() {
     String reason = "nobody was heard leading in term " + state().term();
     node.handOver().failed(reason, new Outcome.NoLeader(reason));
     return ask();

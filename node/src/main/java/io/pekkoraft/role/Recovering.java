@@ -3,6 +3,7 @@ package io.pekkoraft.role;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.state.LogRecovery;
 import io.pekkoraft.state.NodeState;
 

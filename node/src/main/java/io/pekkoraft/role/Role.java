@@ -9,6 +9,7 @@ import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.SnapshotLaterException;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.NodeCommand;
@@ -38,6 +39,8 @@ import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.read.Freshness;
 import io.pekkoraft.rules.TermRule;
 import io.pekkoraft.rules.VoteRule;
 import io.pekkoraft.state.NodeState;
@@ -701,7 +704,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand>
         .orElse("");
   }
 
-  @Nullable NodeId leader() {
+  public @Nullable NodeId leader() {
     return null;
   }
 

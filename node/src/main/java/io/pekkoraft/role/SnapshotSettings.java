@@ -2,6 +2,7 @@ package io.pekkoraft.role;
 
 import java.time.Duration;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,8 @@ public record SnapshotSettings(
     }
   }
 
-  boolean isDue(long entries, long nanos) {
+  @InternalApi
+  public boolean isDue(long entries, long nanos) {
     return entries > 0
         && ((everyEntries != null && entries >= everyEntries)
             || (every != null && nanos >= every.toNanos()));

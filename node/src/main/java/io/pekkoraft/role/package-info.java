@@ -4,8 +4,9 @@
  * io.pekkoraft.role.Follower}, {@link io.pekkoraft.role.PreCandidate}, {@link
  * io.pekkoraft.role.Candidate}, {@link io.pekkoraft.role.Leader}.
  *
- * <p>A role knows no actor: it speaks to {@link io.pekkoraft.role.NodeContext}, which stands on
- * {@link io.pekkoraft.role.NodePorts}: an actor in production, virtual time in simulations.
+ * <p>A role knows no actor: it speaks to {@link io.pekkoraft.role.context.NodeContext}, which
+ * stands on {@link io.pekkoraft.role.context.NodePorts}: an actor in production, virtual time in
+ * simulations.
  */
 @InternalApi
 @NullMarked

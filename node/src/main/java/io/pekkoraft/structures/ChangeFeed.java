@@ -101,7 +101,7 @@ final class ChangeFeed {
    * blocks, still forwards commands. So the session would last although its waiters and the holders
    * of its keys see no change any more. The member is asked only if there is a sign of that.
    */
-  void endIfMemberStopped(Life life, long pulseIndex) {
+  void endIfMemberStopped(SessionLease life, long pulseIndex) {
     long applied = changes.applied();
     boolean isBehind = origin.isHere() ? applied < lastPulseIndex : hasPollFailed;
     lastPulseIndex = pulseIndex;

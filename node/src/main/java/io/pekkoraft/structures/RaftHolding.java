@@ -16,7 +16,7 @@ import org.apache.pekko.annotation.DoNotInherit;
 @DoNotInherit
 public final class RaftHolding {
   private final RaftStructures structures;
-  private final Life life;
+  private final SessionLease life;
   private final Command release;
   private final long token;
 
@@ -26,7 +26,7 @@ public final class RaftHolding {
   private final CompletableFuture<Done> lost = new CompletableFuture<>();
   private final CompletableFuture<Done> givenBack = new CompletableFuture<>();
 
-  RaftHolding(RaftStructures structures, Life life, Command release, long token) {
+  RaftHolding(RaftStructures structures, SessionLease life, Command release, long token) {
     this.structures = structures;
     this.life = life;
     this.release = release;

@@ -118,7 +118,7 @@ public final class RaftLock {
       }
     }
 
-    private void await(Life life, TypedOutcome.Answered<Answer> queued) {
+    private void await(SessionLease life, TypedOutcome.Answered<Answer> queued) {
       long session = queued.answer().numbers().get(1);
       Following turn = new Following(() -> look(life, session, queued.index()));
       var unused =
@@ -135,7 +135,7 @@ public final class RaftLock {
                   });
     }
 
-    private void follow(Following turn, Life life) {
+    private void follow(Following turn, SessionLease life) {
       request.whenOver(
           () -> {
             turn.end();
@@ -145,7 +145,7 @@ public final class RaftLock {
       structures.follow(turn, Changes.lock(name));
     }
 
-    private CompletionStage<Boolean> look(Life life, long session, long notBefore) {
+    private CompletionStage<Boolean> look(SessionLease life, long session, long notBefore) {
       return structures
           .look(new Query(Query.Kind.LOCK, name, owner, session), notBefore)
           .thenApply(
@@ -165,7 +165,7 @@ public final class RaftLock {
               });
     }
 
-    private void held(Life life, TypedOutcome.Answered<Answer> held) {
+    private void held(SessionLease life, TypedOutcome.Answered<Answer> held) {
       request.grant(
           held.index(),
           new RaftHolding(structures, life, release, held.answer().numbers().get(0)),
@@ -173,7 +173,7 @@ public final class RaftLock {
     }
 
     /** Leaves the queue; the group may also grant the lock after the caller has stopped waiting. */
-    private void giveBackIfRefused(Life life) {
+    private void giveBackIfRefused(SessionLease life) {
       request.whenRefused(() -> life.giveBack(release));
     }
   }

@@ -8,9 +8,9 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
-import io.pekkoraft.node.Deadlines;
-import io.pekkoraft.node.Gate;
-import io.pekkoraft.node.TimeAndChance;
+import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,7 +48,7 @@ public final class RaftStructures implements AutoCloseable {
   private final Executor callbacks;
   private final String owner;
   private final AtomicLong owners = new AtomicLong();
-  private @Nullable Life life;
+  private @Nullable SessionLease life;
   private boolean isClosed;
 
   private RaftStructures(
@@ -56,11 +56,11 @@ public final class RaftStructures implements AutoCloseable {
     if (timeToLive.isNegative() || timeToLive.isZero()) {
       throw new IllegalArgumentException("a time to live has to be positive, not " + timeToLive);
     }
-    Life.driftBound(system); // so that a wrong setting is not left to the first request
+    SessionLease.driftBound(system); // so that a wrong setting is not left to the first request
     this.system = system;
     this.time = TimeAndChance.of(system);
     this.client = client;
-    this.timeToLive = Gate.bounded(timeToLive);
+    this.timeToLive = RequestQueue.bounded(timeToLive);
     this.feed = new ChangeFeed(this, system, client, here);
     this.callbacks = Completions.of(system).executor();
     this.owner = system.address().toString();
@@ -139,7 +139,7 @@ public final class RaftStructures implements AutoCloseable {
   /** Gives all back that belongs to this process, and takes no more requests. Does not block. */
   @Override
   public void close() {
-    Life present;
+    SessionLease present;
     synchronized (this) {
       isClosed = true;
       present = life;
@@ -152,12 +152,14 @@ public final class RaftStructures implements AutoCloseable {
   // --- what the structures are made with
 
   /** How a command ended, and to which session it belongs. */
-  record Said(Life life, Outcome outcome) {}
+  record Said(SessionLease life, Outcome outcome) {}
 
-  private synchronized Life life() {
-    Life present = life;
+  private synchronized SessionLease life() {
+    SessionLease present = life;
     if (present == null || (present.isOver() && !isClosed)) {
-      present = new Life(system, client.session(timeToLive), timeToLive, feed::endIfMemberStopped);
+      present =
+          new SessionLease(
+              system, client.session(timeToLive), timeToLive, feed::endIfMemberStopped);
       life = present;
       if (isClosed) {
         present.end();
@@ -208,7 +210,7 @@ public final class RaftStructures implements AutoCloseable {
 
   /** By the present session; if that is over, which is found out so, by a new one. */
   CompletionStage<Said> propose(Command command, Duration timeout) {
-    Life present = life();
+    SessionLease present = life();
     byte[] bytes;
     try {
       bytes = Layout.command(command);
@@ -223,7 +225,7 @@ public final class RaftStructures implements AutoCloseable {
               if (!(outcome instanceof Outcome.Rejected) || isClosed()) {
                 return CompletableFuture.completedFuture(new Said(present, outcome));
               }
-              Life next = life();
+              SessionLease next = life();
               return next.propose(bytes, until(deadlineNanos))
                   .thenApply(last -> new Said(next, last));
             });

@@ -119,7 +119,7 @@ final class Registration {
     return holder == session && structures.epoch() == sessionEpoch;
   }
 
-  private void hold(Life life, long revision) {
+  private void hold(SessionLease life, long revision) {
     Change remove = new Change(Change.Kind.REMOVE, key, NO_BYTES, 0, 0, false);
     RaftHolding holding = new RaftHolding(structures, life, ifAt(revision, remove), revision);
     Following guard = new Following(() -> loseIfChanged(holding));

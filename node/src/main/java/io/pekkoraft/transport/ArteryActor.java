@@ -16,7 +16,7 @@ final class ArteryActor implements Recipient {
   private final Recipient whole;
   private final Recipient parts;
   private final Frame frame;
-  private final Messages messages;
+  private final MessageFrames messages;
   private final String own;
   private final String actor;
   private final LongSupplier numbers;
@@ -38,7 +38,7 @@ final class ArteryActor implements Recipient {
       Recipient whole,
       Recipient parts,
       Frame frame,
-      Messages messages,
+      MessageFrames messages,
       String own,
       String actor,
       LongSupplier numbers) {

@@ -1,6 +1,6 @@
 package io.pekkoraft.transport;
 
-import io.pekkoraft.node.TimeAndChance;
+import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

@@ -11,7 +11,7 @@ public interface Connection {
   void send(byte[]... frame);
 
   /** The same with a message for an actor. */
-  default void send(Letter letter) {
+  default void send(OutgoingMessage letter) {
     send(letter.head(), letter.body().toArray());
   }
 

@@ -3,8 +3,8 @@ package io.pekkoraft.transport;
 import java.util.concurrent.Executor;
 
 /**
- * All that a {@link Lane} asks of the world. Everything that it hears, it hears on one thread at a
- * time, that of {@link #execute}.
+ * All that a {@link TcpTransport} asks of the world. Everything that it hears, it hears on one
+ * thread at a time, that of {@link #execute}.
  */
 public interface Connections extends Executor {
 

@@ -54,7 +54,13 @@ final class Frames {
    * @param own where it listens itself
    */
   record Hello(
-      int version, String from, long life, String to, Traffic traffic, Secret secret, Place own) {}
+      int version,
+      String from,
+      long life,
+      String to,
+      Traffic traffic,
+      Secret secret,
+      ListenAddress own) {}
 
   /** The answer: from now on both may speak. */
   record Welcome(int version, long life) {}
@@ -159,19 +165,19 @@ final class Frames {
     return HEARD_FRAME;
   }
 
-  static void write(Output output, Place place) {
+  static void write(Output output, ListenAddress place) {
     Fields.writeText(output, "host", place.host(), MAX_HOST_BYTES);
     Fields.writeCounter(output, "port", place.port());
     output.writeBytes(place.secret().bytes());
   }
 
-  static Place readPlace(Input input) {
+  static ListenAddress readPlace(Input input) {
     String host = Fields.readText(input, "host", MAX_HOST_BYTES);
     long port = Fields.readCounter(input, "port");
     if (port > MAX_PORT) {
       throw new MalformedBytesException("no port is " + port);
     }
-    return new Place(host, (int) port, new Secret(input.readBytes(Secret.BYTES)));
+    return new ListenAddress(host, (int) port, new Secret(input.readBytes(Secret.BYTES)));
   }
 
   /** Reads the fields of a greeting. */

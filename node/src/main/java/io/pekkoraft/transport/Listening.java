@@ -42,7 +42,7 @@ record Listening(String host, int port, String bindHost, int bindPort, String bi
    * @param before where it listened in its last life: that port is taken again if any will do
    * @throws IllegalStateException if it cannot; the message names the key
    */
-  ServerSocketChannel bind(@Nullable Place before) {
+  ServerSocketChannel bind(@Nullable ListenAddress before) {
     int wanted = bindPort == 0 ? port : bindPort;
     if (wanted == 0 && before != null) {
       try {

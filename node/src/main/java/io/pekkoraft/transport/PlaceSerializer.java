@@ -19,7 +19,7 @@ public final class PlaceSerializer extends FrameSerializer {
       throw notOne(value);
     }
     Fields.writeText(output, "process", statement.process(), Limits.MAX_ADDRESS_BYTES);
-    Place place = statement.place();
+    ListenAddress place = statement.place();
     Fields.writeBoolean(output, place != null);
     if (place != null) {
       Frames.write(output, place);

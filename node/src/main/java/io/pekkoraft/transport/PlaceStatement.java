@@ -10,5 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param place null if it listens nowhere: its lane is off
  * @param question true if it wants to know the same of the receiver
  */
-record PlaceStatement(String process, @Nullable Place place, boolean question)
+record PlaceStatement(String process, @Nullable ListenAddress place, boolean question)
     implements DeadLetterSuppression {}

@@ -45,7 +45,7 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
   }
 
   @Override
-  public void send(Letter letter) {
+  public void send(OutgoingMessage letter) {
     ByteBuf buffer = begin(letter.length());
     buffer.writeBytes(letter.head());
     letter.body().forEach(buffer::writeBytes);

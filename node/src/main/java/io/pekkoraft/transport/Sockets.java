@@ -26,7 +26,7 @@ final class Sockets implements Connections {
   private final Executor blocking;
   private final @Nullable Tls tls;
   private final int patienceMillis;
-  private final Names names;
+  private final HostResolver names;
 
   /**
    * @param blocking where names are looked up
@@ -34,7 +34,12 @@ final class Sockets implements Connections {
    * @param tls protects all connections; null if nothing does
    * @param patienceNanos how long connecting may take
    */
-  Sockets(EventLoop loop, Executor blocking, Names names, @Nullable Tls tls, long patienceNanos) {
+  Sockets(
+      EventLoop loop,
+      Executor blocking,
+      HostResolver names,
+      @Nullable Tls tls,
+      long patienceNanos) {
     this.loop = loop;
     this.blocking = blocking;
     this.tls = tls;

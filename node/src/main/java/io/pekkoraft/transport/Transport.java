@@ -31,7 +31,7 @@ public interface Transport {
 
   /** The transport of an actor system: one for all of its groups. */
   static Transport of(ActorSystem<?> system) {
-    return LaneExtension.ID.apply(system);
+    return TransportExtension.ID.apply(system);
   }
 
   /**
@@ -42,7 +42,7 @@ public interface Transport {
    * @throws IllegalStateException if it cannot listen as it is configured; names the key
    */
   static void open(ActorSystem<?> system, @Nullable Storage directory) {
-    LaneExtension.ID.apply(system).open(directory);
+    TransportExtension.ID.apply(system).open(directory);
   }
 
   /**

@@ -1,7 +1,7 @@
 /**
  * What carries the messages of pekko-raft from one process to another: connections of its own, the
  * lane, and Artery where there is none. Start at {@link io.pekkoraft.transport.Transport}, then
- * {@link io.pekkoraft.transport.Lane}, whose logic runs on {@link
+ * {@link io.pekkoraft.transport.TcpTransport}, whose logic runs on {@link
  * io.pekkoraft.transport.Connections}: sockets in production, a simulated network in tests.
  */
 @InternalApi

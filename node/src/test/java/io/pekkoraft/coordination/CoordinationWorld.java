@@ -2,7 +2,7 @@ package io.pekkoraft.coordination;
 
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.coordination.Grants.Answer;
-import io.pekkoraft.coordination.Proposal.Fate;
+import io.pekkoraft.coordination.TableProposal.Fate;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class CoordinationWorld {
           nanos(ELECTION_TIMEOUT), 0.1, nanos(INTERVAL), nanos(100), nanos(REBALANCE_AFTER));
 
   final CoordinationTable table = new CoordinationTable();
-  final List<Proposal> proposed = new ArrayList<>();
+  final List<TableProposal> proposed = new ArrayList<>();
   Grants grants = new Grants(SETTINGS, table::view, 0);
   long now = 1_000;
   long epoch;
@@ -87,16 +87,16 @@ final class CoordinationWorld {
 
   /** All that was proposed takes effect. */
   void commit() {
-    List<Proposal> all = List.copyOf(proposed);
+    List<TableProposal> all = List.copyOf(proposed);
     proposed.clear();
-    for (Proposal proposal : all) {
+    for (TableProposal proposal : all) {
       table.apply(++index, proposal.command().toBytes());
       grants.settled(proposal, Fate.APPLIED);
     }
   }
 
   void settle(Fate fate) {
-    List<Proposal> all = List.copyOf(proposed);
+    List<TableProposal> all = List.copyOf(proposed);
     proposed.clear();
     all.forEach(proposal -> grants.settled(proposal, fate));
   }

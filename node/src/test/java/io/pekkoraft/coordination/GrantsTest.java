@@ -12,9 +12,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
 import io.pekkoraft.api.Leadership;
-import io.pekkoraft.coordination.Proposal.Fate;
 import io.pekkoraft.coordination.TableCommand.Assign;
 import io.pekkoraft.coordination.TableCommand.Remove;
+import io.pekkoraft.coordination.TableProposal.Fate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +53,7 @@ class GrantsTest {
   void a_silent_holder_keeps_a_chained_name_for_an_election_timeout_and_the_grace() {
     assertThat(untilProposed()).isEqualTo(ELECTION_TIMEOUT + GRACE);
     assertThat(world.proposed)
-        .extracting(Proposal::term, Proposal::command)
+        .extracting(TableProposal::term, TableProposal::command)
         .containsExactly(tuple(7L, new Assign("x", token(), b.id(), "", 0)));
   }
 
@@ -225,7 +225,7 @@ class GrantsTest {
   @Test
   void outcomes_of_an_earlier_term_decide_nothing() {
     untilProposed();
-    Proposal old = world.proposed.remove(0);
+    TableProposal old = world.proposed.remove(0);
     world.lead(8);
     world.meet(b);
     untilProposed();
@@ -284,7 +284,9 @@ class GrantsTest {
     world.run(100, a, b);
     b.withdraw("x");
     untilProposed();
-    assertThat(world.proposed).extracting(Proposal::command).hasOnlyElementsOfType(Remove.class);
+    assertThat(world.proposed)
+        .extracting(TableProposal::command)
+        .hasOnlyElementsOfType(Remove.class);
   }
 
   private long token() {

@@ -26,6 +26,7 @@ import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.Placed;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.transport.RemotingCheck;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayList;

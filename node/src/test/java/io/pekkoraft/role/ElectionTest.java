@@ -19,6 +19,7 @@ import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.role.replication.ReplicationTest;
 import org.junit.jupiter.api.Test;
 
 /** Raft 5.2, thesis 6.2 and 9.6. */

@@ -1,10 +1,10 @@
 package io.pekkoraft.role;
 
-import static io.pekkoraft.role.ReplicationTest.caughtUp;
-import static io.pekkoraft.role.ReplicationTest.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static io.pekkoraft.role.RoleUnderTest.MILLI;
+import static io.pekkoraft.role.replication.ReplicationTest.caughtUp;
+import static io.pekkoraft.role.replication.ReplicationTest.heartbeatReply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Leadership;
@@ -19,13 +19,13 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.junit.jupiter.api.Test;
 
 /** What a leader lets others rely on (thesis 6.4.1); with 10 % of drift, 818 ms are a lease. */
-class LeadershipTest {
-  static Leadership leadership(RoleUnderTest leader) {
+public class LeadershipTest {
+  public static Leadership leadership(RoleUnderTest leader) {
     return Objects.requireNonNull(leader.ports.leadership());
   }
 
   /** A leader in term 2 whose own entry is applied. */
-  static RoleUnderTest leading() {
+  public static RoleUnderTest leading() {
     RoleUnderTest leader = caughtUp();
     leader.deliver(new NodeCommand.Applied(leader.state().commitIndex()));
     return leader;

@@ -16,23 +16,24 @@ import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.role.replication.ReplicationTest;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What a client is told: "not done" is certain, and a result is that of its own entry. */
-class OutcomeTest {
+public class OutcomeTest {
 
-  static final class Request implements ClientRequest {
+  public static final class Request implements ClientRequest {
     final byte[] command;
-    final List<Outcome> outcomes = new ArrayList<>();
+    public final List<Outcome> outcomes = new ArrayList<>();
     private final LogEntry.Kind kind;
     private final long onlyInTerm;
     private @Nullable ReadConsistency consistency;
     boolean mayTakeEffect;
 
-    Request(int bytes) {
+    public Request(int bytes) {
       this(bytes, 0);
     }
 
@@ -40,13 +41,13 @@ class OutcomeTest {
       this(LogEntry.Kind.COMMAND, new byte[bytes], onlyInTerm);
     }
 
-    Request(LogEntry.Kind kind, byte[] command, long onlyInTerm) {
+    public Request(LogEntry.Kind kind, byte[] command, long onlyInTerm) {
       this.kind = kind;
       this.command = command;
       this.onlyInTerm = onlyInTerm;
     }
 
-    static Request read(int bytes, ReadConsistency consistency) {
+    public static Request read(int bytes, ReadConsistency consistency) {
       Request read = new Request(bytes);
       read.consistency = consistency;
       return read;
@@ -89,7 +90,7 @@ class OutcomeTest {
     }
   }
 
-  static Request propose(RoleUnderTest node, int bytes) {
+  public static Request propose(RoleUnderTest node, int bytes) {
     Request request = new Request(bytes);
     node.deliver(new Proposals(List.of(request)));
     return request;

@@ -12,6 +12,7 @@ import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -25,45 +26,45 @@ import org.jspecify.annotations.Nullable;
  * The world of one node, written down: nothing happens by itself, the clock stands. The test kit's
  * own stands on this module, so that tests here cannot use it.
  */
-final class RecordingPorts implements NodePorts, NodeObserver {
+public final class RecordingPorts implements NodePorts, NodeObserver {
   private @Nullable Leadership leadership;
 
   /** Null while it does not lead. */
-  @Nullable Leadership leadership() {
+  public @Nullable Leadership leadership() {
     return leadership;
   }
 
-  record Write(long ticket, LogBatch batch) {}
+  public record Write(long ticket, LogBatch batch) {}
 
-  record Part(SnapshotDescriptor snapshot, long offset, int maxBytes) {}
+  public record Part(SnapshotDescriptor snapshot, long offset, int maxBytes) {}
 
   final List<Envelope> sent = new ArrayList<>();
-  final List<Write> writes = new ArrayList<>();
-  final Map<Timeout, Long> timers = new EnumMap<>(Timeout.class);
-  final List<LogEntry> applied = new ArrayList<>();
-  final List<@Nullable ClientRequest> appliedRequests = new ArrayList<>();
-  final List<ClientRequest> queried = new ArrayList<>();
-  final List<SnapshotDescriptor> restored = new ArrayList<>();
-  final List<SnapshotDescriptor> compacted = new ArrayList<>();
-  final List<Long> logRead = new ArrayList<>();
-  final List<Part> partsRead = new ArrayList<>();
-  final List<Part> partsStored = new ArrayList<>();
-  final List<IdentityRule.Verdict> dropped = new ArrayList<>();
-  final List<NodeId> fetchedFrom = new ArrayList<>();
-  final List<Long> resumedAt = new ArrayList<>();
-  final List<SnapshotWay> moved = new ArrayList<>();
-  final List<String> alarms = new ArrayList<>();
+  public final List<Write> writes = new ArrayList<>();
+  public final Map<Timeout, Long> timers = new EnumMap<>(Timeout.class);
+  public final List<LogEntry> applied = new ArrayList<>();
+  public final List<@Nullable ClientRequest> appliedRequests = new ArrayList<>();
+  public final List<ClientRequest> queried = new ArrayList<>();
+  public final List<SnapshotDescriptor> restored = new ArrayList<>();
+  public final List<SnapshotDescriptor> compacted = new ArrayList<>();
+  public final List<Long> logRead = new ArrayList<>();
+  public final List<Part> partsRead = new ArrayList<>();
+  public final List<Part> partsStored = new ArrayList<>();
+  public final List<IdentityRule.Verdict> dropped = new ArrayList<>();
+  public final List<NodeId> fetchedFrom = new ArrayList<>();
+  public final List<Long> resumedAt = new ArrayList<>();
+  public final List<SnapshotWay> moved = new ArrayList<>();
+  public final List<String> alarms = new ArrayList<>();
   final List<RaftStatus.Role> roles = new ArrayList<>();
-  final List<CommandTimes> timed = new ArrayList<>();
+  public final List<CommandTimes> timed = new ArrayList<>();
   private final Random random = new Random(7);
-  @Nullable Kept kept;
-  int snapshotsAskedFor;
-  long capturedBytesWritten;
+  public @Nullable Kept kept;
+  public int snapshotsAskedFor;
+  public long capturedBytesWritten;
   private @Nullable Long hurriedUntil;
-  int carried;
-  long now;
+  public int carried;
+  public long now;
 
-  RecordingPorts(long now) {
+  public RecordingPorts(long now) {
     this.now = now;
   }
 
@@ -139,7 +140,7 @@ final class RecordingPorts implements NodePorts, NodeObserver {
     return capturedBytesWritten;
   }
 
-  boolean snapshotsHurry() {
+  public boolean snapshotsHurry() {
     return hurriedUntil != null && hurriedUntil - now > 0;
   }
 

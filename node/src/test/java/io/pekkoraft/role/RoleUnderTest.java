@@ -29,6 +29,8 @@ import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.persistence.RecoveredLog;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.NodeIdentity;
 import io.pekkoraft.state.NodeState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,35 +46,35 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * this module cannot use the test kit's NodeUnderTest, which stands on it; they also look at the
  * role itself, send it signals and fire timers that are not armed.
  */
-final class RoleUnderTest {
-  static final NodeId A = NodeId.of("a");
-  static final NodeId B = NodeId.of("b");
-  static final NodeId C = NodeId.of("c");
-  static final GroupIdentity GROUP = new GroupIdentity("cluster", "group", 1);
-  static final long MILLI = 1_000_000;
+public final class RoleUnderTest {
+  public static final NodeId A = NodeId.of("a");
+  public static final NodeId B = NodeId.of("b");
+  public static final NodeId C = NodeId.of("c");
+  public static final GroupIdentity GROUP = new GroupIdentity("cluster", "group", 1);
+  public static final long MILLI = 1_000_000;
   static final long OWN_LIFE = 1;
 
-  static final NodeSettings SETTINGS = settings(16, 1 << 20);
+  public static final NodeSettings SETTINGS = settings(16, 1 << 20);
 
   /** What members with these settings promise a leader. */
-  static final long HOLD_OFF_NANOS = SETTINGS.electionTimeoutNanos();
+  public static final long HOLD_OFF_NANOS = SETTINGS.electionTimeoutNanos();
 
-  final RecordingPorts ports;
-  final NodeContext runtime;
+  public final RecordingPorts ports;
+  public final NodeContext runtime;
   private final Map<NodeId, Long> lives = new HashMap<>();
 
   /** What the others understand. */
-  long features = Feature.ALL;
+  public long features = Feature.ALL;
 
   private final Configuration configuration;
   private Behavior<NodeCommand> role;
   private int persisted;
 
-  RoleUnderTest(NodeSettings settings, long startNanos, String... members) {
+  public RoleUnderTest(NodeSettings settings, long startNanos, String... members) {
     this(settings, startNanos, configuration(members));
   }
 
-  RoleUnderTest(NodeSettings settings, long startNanos, Configuration configuration) {
+  public RoleUnderTest(NodeSettings settings, long startNanos, Configuration configuration) {
     this.ports = new RecordingPorts(startNanos);
     this.configuration = configuration;
     runtime =
@@ -81,17 +83,17 @@ final class RoleUnderTest {
   }
 
   /** A follower with this term and log, its life just begun. */
-  static RoleUnderTest follower(long term, LogEntry... log) {
+  public static RoleUnderTest follower(long term, LogEntry... log) {
     return recovered(new RoleUnderTest(SETTINGS, 0, "a", "b", "c"), term, log);
   }
 
-  static RoleUnderTest recovered(RoleUnderTest node, long term, LogEntry... log) {
+  public static RoleUnderTest recovered(RoleUnderTest node, long term, LogEntry... log) {
     HardState hardState = new HardState(term, null).holdingOffFor(HOLD_OFF_NANOS);
     LogBatch batch = new LogBatch(hardState, null, 0, List.of(log));
     return node.recover(List.of(batch));
   }
 
-  RoleUnderTest recover(List<LogBatch> batches) {
+  public RoleUnderTest recover(List<LogBatch> batches) {
     Founded founded = new Founded(GROUP, A, 1, configuration);
     deliver(new NodeCommand.Recovered(new RecoveredLog(founded, null, batches, false)));
     forgetSent(); // its greeting
@@ -99,7 +101,7 @@ final class RoleUnderTest {
   }
 
   /** The others have said that they know of no earlier start; all of that is on the disk. */
-  void greeted() {
+  public void greeted() {
     for (Member member : configuration.voters()) {
       if (!member.id().equals(A)) {
         from(member.id(), new Acknowledged(0, LogPosition.ZERO, LogPosition.ZERO, 0, 0));
@@ -110,12 +112,12 @@ final class RoleUnderTest {
   }
 
   /** The leader of the term after {@code term}, elected by all, its own entry on its disk. */
-  static RoleUnderTest leader(long term, LogEntry... log) {
+  public static RoleUnderTest leader(long term, LogEntry... log) {
     return recovered(new RoleUnderTest(SETTINGS, 0, "a", "b", "c"), term, log).win().persistAll();
   }
 
   /** Waits, is elected by all others; what it then writes is still on its way. */
-  RoleUnderTest win() {
+  public RoleUnderTest win() {
     elapse(2_000);
     fire(Timeout.ELECTION);
     for (Envelope asked : sentOf(PreVoteRequest.class)) {
@@ -135,7 +137,8 @@ final class RoleUnderTest {
 
   // --- moving
 
-  @SuppressWarnings("NullAway") // a role never touches the context
+  @SuppressWarnings("NullAway")
+  public // a role never touches the context
   void deliver(NodeCommand command) {
     Behavior<NodeCommand> next = ((Role) role).receive(null, command);
     if (next != Behaviors.<NodeCommand>same()) {
@@ -148,28 +151,28 @@ final class RoleUnderTest {
     ((Role) role).receiveSignal(null, signal);
   }
 
-  void from(NodeId peer, PeerMessage message) {
+  public void from(NodeId peer, PeerMessage message) {
     deliver(new Envelope(headerFrom(peer), message));
   }
 
-  Header headerFrom(NodeId peer) {
+  public Header headerFrom(NodeId peer) {
     return new Header(GROUP, peer, 1, lives.getOrDefault(peer, 100L), A, 1, OWN_LIFE, features);
   }
 
-  void restart(NodeId peer, long life) {
+  public void restart(NodeId peer, long life) {
     lives.put(peer, life);
   }
 
-  void elapse(long millis) {
+  public void elapse(long millis) {
     ports.now += millis * MILLI;
   }
 
-  void fire(Timeout timeout) {
+  public void fire(Timeout timeout) {
     deliver(timeout);
   }
 
   /** A leader's heartbeat timer fires so often, in time. */
-  void beat(int times) {
+  public void beat(int times) {
     for (int i = 0; i < times; i++) {
       elapse(SETTINGS.heartbeatInterval().toMillis());
       fire(Timeout.HEARTBEAT);
@@ -177,11 +180,11 @@ final class RoleUnderTest {
   }
 
   /** The write in flight becomes durable. */
-  void persist() {
+  public void persist() {
     deliver(new NodeCommand.Persisted(ports.writes.get(persisted++).ticket()));
   }
 
-  RoleUnderTest persistAll() {
+  public RoleUnderTest persistAll() {
     while (persisted < ports.writes.size()) {
       persist();
     }
@@ -190,19 +193,19 @@ final class RoleUnderTest {
 
   // --- looking
 
-  Role role() {
+  public Role role() {
     return (Role) role;
   }
 
-  RaftStatus.Role kind() {
+  public RaftStatus.Role kind() {
     return role().kind();
   }
 
-  NodeState state() {
+  public NodeState state() {
     return runtime.state();
   }
 
-  List<LogEntry> log() {
+  public List<LogEntry> log() {
     List<LogEntry> entries = new ArrayList<>();
     for (long i = state().log().firstIndex(); i <= state().log().lastIndex(); i++) {
       entries.add(state().log().entry(i));
@@ -210,15 +213,15 @@ final class RoleUnderTest {
     return entries;
   }
 
-  List<PeerMessage> sent() {
+  public List<PeerMessage> sent() {
     return ports.sent.stream().map(Envelope::message).toList();
   }
 
-  List<Envelope> sentOf(Class<? extends PeerMessage> type) {
+  public List<Envelope> sentOf(Class<? extends PeerMessage> type) {
     return ports.sent.stream().filter(sent -> type.isInstance(sent.message())).toList();
   }
 
-  <T extends PeerMessage> List<T> sentTo(NodeId to, Class<T> type) {
+  public <T extends PeerMessage> List<T> sentTo(NodeId to, Class<T> type) {
     return ports.sent.stream()
         .filter(sent -> sent.header().to().equals(to))
         .map(Envelope::message)
@@ -227,7 +230,7 @@ final class RoleUnderTest {
         .toList();
   }
 
-  <T extends PeerMessage> T lastTo(NodeId to, Class<T> type) {
+  public <T extends PeerMessage> T lastTo(NodeId to, Class<T> type) {
     List<T> all = sentTo(to, type);
     if (all.isEmpty()) {
       throw new AssertionError("no " + type.getSimpleName() + " to " + to + " in " + sent());
@@ -236,24 +239,24 @@ final class RoleUnderTest {
   }
 
   /** The one request that was forwarded last. */
-  Forwarded lastForwardedTo(NodeId leader) {
+  public Forwarded lastForwardedTo(NodeId leader) {
     List<Forwarded> requests = lastTo(leader, ForwardProposal.class).requests();
     return requests.get(requests.size() - 1);
   }
 
   /** How the request ended of which a member was told last. */
-  Outcome lastOutcomeTo(NodeId member) {
+  public Outcome lastOutcomeTo(NodeId member) {
     List<Answered> outcomes = lastTo(member, ForwardReply.class).outcomes();
     return outcomes.get(outcomes.size() - 1).outcome();
   }
 
-  void forgetSent() {
+  public void forgetSent() {
     ports.sent.clear();
   }
 
   // --- values
 
-  static NodeSettings settings(int maxAppendEntries, long retainedLogBytes) {
+  public static NodeSettings settings(int maxAppendEntries, long retainedLogBytes) {
     return new NodeSettings(
         Duration.ofMillis(100),
         Duration.ofMillis(1000),
@@ -267,7 +270,7 @@ final class RoleUnderTest {
         4);
   }
 
-  static Configuration configuration(String... members) {
+  public static Configuration configuration(String... members) {
     List<Member> voters = new ArrayList<>();
     for (String member : members) {
       voters.add(new Member(NodeId.of(member), 1, "pekko://" + member));
@@ -276,7 +279,7 @@ final class RoleUnderTest {
   }
 
   /** A log whose entries have these terms, from index 1 on. */
-  static LogEntry[] terms(long... terms) {
+  public static LogEntry[] terms(long... terms) {
     LogEntry[] entries = new LogEntry[terms.length];
     long hash = ChainHash.EMPTY;
     for (int i = 0; i < terms.length; i++) {
@@ -288,7 +291,7 @@ final class RoleUnderTest {
   }
 
   /** The run of {@code log} after index {@code previous} up to {@code last}. */
-  static EntrySlice slice(LogEntry[] log, int previous, int last) {
+  public static EntrySlice slice(LogEntry[] log, int previous, int last) {
     LogPosition position = previous == 0 ? LogPosition.ZERO : log[previous - 1].position();
     long hash = previous == 0 ? ChainHash.EMPTY : log[previous - 1].hash();
     return new EntrySlice(position, hash, List.of(log).subList(previous, last));

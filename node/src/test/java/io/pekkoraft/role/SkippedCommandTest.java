@@ -2,11 +2,11 @@ package io.pekkoraft.role;
 
 import static io.pekkoraft.role.LeadershipTest.leadership;
 import static io.pekkoraft.role.LeadershipTest.leading;
-import static io.pekkoraft.role.ReplicationTest.accept;
-import static io.pekkoraft.role.ReplicationTest.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.slice;
 import static io.pekkoraft.role.RoleUnderTest.terms;
+import static io.pekkoraft.role.replication.ReplicationTest.accept;
+import static io.pekkoraft.role.replication.ReplicationTest.heartbeatReply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Leadership;

@@ -16,6 +16,7 @@ import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.role.replication.ReplicationTest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -16,11 +16,12 @@ class TimeRulesTest {
   @ValueSource(longs = {0, -1_000, 5_000, Long.MAX_VALUE - 500, Long.MIN_VALUE})
   void no_vote_before_what_a_leader_was_promised_is_over(long until) {
     long others = until - 500;
-    assertThat(HoldOffRule.permits(B, A, until, others, until - 1)).isFalse();
-    assertThat(HoldOffRule.permits(B, A, until, others, until)).isTrue();
-    assertThat(HoldOffRule.permits(B, null, until, others, until - 1)).isFalse();
-    assertThat(HoldOffRule.permits(A, A, until, others, until - 1)).isTrue(); // the leader itself
-    assertThat(HoldOffRule.permits(A, A, until, others, others - 1)).isFalse();
+    assertThat(StickinessRule.permits(B, A, until, others, until - 1)).isFalse();
+    assertThat(StickinessRule.permits(B, A, until, others, until)).isTrue();
+    assertThat(StickinessRule.permits(B, null, until, others, until - 1)).isFalse();
+    assertThat(StickinessRule.permits(A, A, until, others, until - 1))
+        .isTrue(); // the leader itself
+    assertThat(StickinessRule.permits(A, A, until, others, others - 1)).isFalse();
   }
 
   @ParameterizedTest

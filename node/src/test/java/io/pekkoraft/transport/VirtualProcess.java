@@ -16,14 +16,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** One start of a process on a {@link VirtualNetwork}: a lane, and what it hears. */
-final class VirtualProcess implements Connections, Lane.Surroundings {
+final class VirtualProcess implements Connections, TcpTransport.Surroundings {
   static final long PATIENCE = 500_000_000;
   static final long MAX_WAITING = 1 << 20;
   static final int MOST_KNOWN = 20;
 
   final VirtualNetwork network;
   final String name;
-  final Place place;
+  final ListenAddress place;
 
   /** What has come by the lane, as {@code sender: text}. */
   final List<String> heard = new ArrayList<>();
@@ -54,7 +54,7 @@ final class VirtualProcess implements Connections, Lane.Surroundings {
 
   private final Deque<Runnable> missed = new ArrayDeque<>();
   private final Map<String, Long> askedNanos = new HashMap<>();
-  private final Lane lane;
+  private final TcpTransport lane;
   private boolean paused;
   private boolean over;
 
@@ -62,10 +62,10 @@ final class VirtualProcess implements Connections, Lane.Surroundings {
     this.network = network;
     this.name = name;
     int port = network.random().nextInt(1024, 65_536);
-    this.place = new Place(name, port, Secret.random(network.random()));
-    LaneSettings settings = new LaneSettings(PATIENCE, MAX_WAITING, MOST_KNOWN);
+    this.place = new ListenAddress(name, port, Secret.random(network.random()));
+    TcpSettings settings = new TcpSettings(PATIENCE, MAX_WAITING, MOST_KNOWN);
     long life = network.random().nextLong();
-    lane = new Lane(this, settings, this, address(name), life, place);
+    lane = new TcpTransport(this, settings, this, address(name), life, place);
     door = lane::accept;
     network.started(this);
   }
@@ -78,7 +78,7 @@ final class VirtualProcess implements Connections, Lane.Surroundings {
     return address.substring("pekko://shop@".length(), address.indexOf(":2551"));
   }
 
-  Lane lane() {
+  TcpTransport lane() {
     return lane;
   }
 
@@ -94,7 +94,7 @@ final class VirtualProcess implements Connections, Lane.Surroundings {
   boolean say(String to, String text, Traffic traffic) {
     boolean[] sent = new boolean[1];
     Pieces body = Pieces.of(text.getBytes(UTF_8));
-    Letter letter = new Letter("inbox", text, new byte[] {Frames.MESSAGE}, body);
+    OutgoingMessage letter = new OutgoingMessage("inbox", text, new byte[] {Frames.MESSAGE}, body);
     run(() -> sent[0] = lane.send(address(to), traffic, letter));
     return sent[0];
   }
@@ -215,7 +215,7 @@ final class VirtualProcess implements Connections, Lane.Surroundings {
   }
 
   @Override
-  public void learnt(String process, Place where) {}
+  public void learnt(String process, ListenAddress where) {}
 
   @Override
   public void forgotten(String process) {

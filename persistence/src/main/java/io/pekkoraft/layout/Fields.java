@@ -116,7 +116,9 @@ public final class Fields {
     return value == 1;
   }
 
-  /** A name ({@link io.pekkoraft.log.Names}): a byte for its length, then a byte a character. */
+  /**
+   * A name ({@link io.pekkoraft.log.NameRules}): a byte for its length, then a byte a character.
+   */
   public static void writeName(Output output, String name) {
     int length = name.length();
     if (length > Limits.MAX_NAME_BYTES) {

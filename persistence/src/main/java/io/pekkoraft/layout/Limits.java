@@ -15,7 +15,7 @@ public final class Limits {
   /** Members of a configuration. */
   public static final int MAX_MEMBERS = 255;
 
-  /** Characters of a name, see {@link io.pekkoraft.log.Names}. */
+  /** Characters of a name, see {@link io.pekkoraft.log.NameRules}. */
   public static final int MAX_NAME_BYTES = 64;
 
   /** UTF-8 bytes of a member's address. */

@@ -36,8 +36,8 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
    * @throws IllegalArgumentException if a name is not valid
    */
   public GroupIdentity {
-    Names.check("cluster name", cluster);
-    Names.check("group name", group);
+    NameRules.check("cluster name", cluster);
+    NameRules.check("group name", group);
   }
 
   /**

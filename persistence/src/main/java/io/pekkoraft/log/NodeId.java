@@ -15,7 +15,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
    * @throws IllegalArgumentException if {@code value} is not a valid name
    */
   public NodeId {
-    Names.check("node id", value);
+    NameRules.check("node id", value);
   }
 
   public static NodeId of(String value) {

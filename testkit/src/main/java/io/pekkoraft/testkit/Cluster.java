@@ -72,7 +72,7 @@ public final class Cluster extends MessagesInHand {
   /** A group none of whose members has started; its messages go as bytes. */
   static Cluster through(Simulation simulation) {
     Cluster cluster = new Cluster(simulation);
-    UnaryOperator<Envelope> codec = Surroundings.codec();
+    UnaryOperator<Envelope> codec = SwarmSetup.codec();
     simulation.network().setWire(envelope -> cluster.leaves(codec.apply(envelope)));
     return cluster;
   }

@@ -67,7 +67,7 @@ final class ElectionChecks {
   private final LeadershipChecks leaderships;
   private final Watched[] watched;
   private final HardState[] newestOnDisk;
-  private final HoldOffPromises[] promises;
+  private final StickinessPromises[] promises;
   private final Map<Long, String> leaders = new HashMap<>();
   private long highestTerm;
   private boolean heldOff = true;
@@ -79,8 +79,8 @@ final class ElectionChecks {
     this.watched = new Watched[simulation.network().room()];
     this.newestOnDisk = new HardState[watched.length];
     Arrays.fill(newestOnDisk, HardState.INITIAL);
-    this.promises = new HoldOffPromises[watched.length];
-    Arrays.setAll(promises, index -> new HoldOffPromises());
+    this.promises = new StickinessPromises[watched.length];
+    Arrays.setAll(promises, index -> new StickinessPromises());
   }
 
   /** The members are made to vote in spite of the hold-off rule. */
@@ -160,7 +160,7 @@ final class ElectionChecks {
     if (sent != Long.MIN_VALUE) {
       w.heardNanos[from.index()] = w.ranNanos;
     }
-    long promised = HoldOffPromises.of(message);
+    long promised = StickinessPromises.of(message);
     if (promised > 0) {
       long missing = Math.max(0, leader.electionTimeoutNanos() - promised);
       w.provenNanos[from.index()] = Math.max(w.provenNanos[from.index()], sent - missing);

@@ -10,7 +10,7 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.role.NodePorts;
+import io.pekkoraft.role.context.NodePorts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

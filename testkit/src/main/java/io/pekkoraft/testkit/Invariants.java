@@ -386,7 +386,7 @@ final class Invariants {
     @Override
     public void snapshotMoved(SnapshotWay way, long bytes, long nanos) {
       long parts = bytes / simulation.settings().snapshotPartBytes();
-      if (way == SnapshotWay.RECEIVED && parts >= Surroundings.MANY_PARTS) {
+      if (way == SnapshotWay.RECEIVED && parts >= SwarmSetup.MANY_PARTS) {
         simulation.counters().add(Counters.Kind.MANY_PARTS_RECEIVED);
       }
     }

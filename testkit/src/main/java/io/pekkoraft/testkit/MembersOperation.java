@@ -4,7 +4,7 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.WantedMembers;
 import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.role.MembershipAnswer;
+import io.pekkoraft.message.MembershipAnswer;
 import java.util.function.Consumer;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;

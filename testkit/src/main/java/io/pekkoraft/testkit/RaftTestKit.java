@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import io.pekkoraft.api.StateMachine;
-import io.pekkoraft.node.SettingsReader;
+import io.pekkoraft.host.SettingsReader;
 import io.pekkoraft.role.NodeSettings;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -10,7 +10,7 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.role.NodePorts;
+import io.pekkoraft.role.context.NodePorts;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;

@@ -4,7 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.role.ProtocolState;
+import io.pekkoraft.machine.ProtocolState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

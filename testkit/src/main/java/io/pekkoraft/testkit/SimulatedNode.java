@@ -10,11 +10,11 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.role.NodeContext;
-import io.pekkoraft.role.NodeIdentity;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.Recovering;
 import io.pekkoraft.role.Role;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.NodeIdentity;
 import io.pekkoraft.state.NodeState;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -206,7 +206,7 @@ public final class SimulatedNode {
     }
     simulation.counters().add(Counters.Kind.CRASH);
     simulation.note(this, "crashes");
-    SimulatedLane lane = dying.lane();
+    SimulatedTransport lane = dying.lane();
     if (lane != null) {
       lane.end();
     }

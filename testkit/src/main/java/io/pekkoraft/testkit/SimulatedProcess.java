@@ -17,7 +17,7 @@ import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.role.NodePorts;
+import io.pekkoraft.role.context.NodePorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,7 +41,7 @@ final class SimulatedProcess implements NodePorts {
   private final Map<Timeout, EventQueue.Event> timers = new EnumMap<>(Timeout.class);
   private final SimulatedStateMachine machine;
   private final List<ClientRequest> proposed = new ArrayList<>();
-  private final @Nullable SimulatedLane lane;
+  private final @Nullable SimulatedTransport lane;
   private boolean crashed;
   private @Nullable Leadership leadership;
 
@@ -70,7 +70,8 @@ final class SimulatedProcess implements NodePorts {
     this.machine = new SimulatedStateMachine(simulation, node, this);
     this.parts = new TaskQueue(task -> onDisk(simulation.diskLatency(), task));
     boolean isCopy = simulation.network().copies().isCopy(node); // it is not where its member is
-    this.lane = simulation.hasLanes() && !isCopy ? new SimulatedLane(simulation, node, this) : null;
+    this.lane =
+        simulation.hasLanes() && !isCopy ? new SimulatedTransport(simulation, node, this) : null;
   }
 
   long life() {
@@ -82,7 +83,7 @@ final class SimulatedProcess implements NodePorts {
   }
 
   /** Its connections to the others; null in a run in which there are none. */
-  @Nullable SimulatedLane lane() {
+  @Nullable SimulatedTransport lane() {
     return lane;
   }
 

@@ -393,7 +393,7 @@ public final class Simulation {
     }
     nowNanos = event.timeNanos();
     SimulatedNode node = event.node();
-    if (event.what() instanceof SimulatedLane.Errand errand) {
+    if (event.what() instanceof SimulatedTransport.Errand errand) {
       if (node == null || (node.lives(event.life()) && !node.defers(event))) {
         errand.run();
       }

@@ -156,9 +156,9 @@ final class SwarmWorld implements World {
     withLane(from, lane -> lane.silence(node(to)));
   }
 
-  private void withLane(int member, Consumer<SimulatedLane> what) {
+  private void withLane(int member, Consumer<SimulatedTransport> what) {
     SimulatedProcess process = node(member).process();
-    SimulatedLane lane = process == null ? null : process.lane();
+    SimulatedTransport lane = process == null ? null : process.lane();
     if (lane != null) {
       what.accept(lane);
     }

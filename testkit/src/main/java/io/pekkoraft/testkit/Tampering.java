@@ -1,7 +1,7 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.role.NodePorts;
+import io.pekkoraft.role.context.NodePorts;
 import java.util.function.BiFunction;
 
 /** What is broken in a simulation on purpose, to see that the invariants notice. */

@@ -2,7 +2,7 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.transport.Connection;
 import io.pekkoraft.transport.Connections;
-import io.pekkoraft.transport.Letter;
+import io.pekkoraft.transport.OutgoingMessage;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -56,7 +56,7 @@ public final class Wires implements Connections {
     void outside(long afterNanos, Runnable what);
 
     /** A message leaves by a connection; {@link Wire#carried} is to be called when it arrives. */
-    void send(Host to, Letter letter, Wire by);
+    void send(Host to, OutgoingMessage letter, Wire by);
 
     /** How many bytes of messages to there have not left yet. */
     default long waitingBytes(Host to) {
@@ -219,7 +219,7 @@ public final class Wires implements Connections {
     }
 
     @Override
-    public void send(Letter letter) {
+    public void send(OutgoingMessage letter) {
       Wire to = other;
       if (to != null && !closed) {
         owner.send(to.owner().host(), letter, this);

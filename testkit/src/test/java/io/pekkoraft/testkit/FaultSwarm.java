@@ -29,21 +29,21 @@ public final class FaultSwarm {
   private boolean clients = true;
 
   private FaultSwarm(Plan plan, String replay) {
-    Surroundings surroundings = Surroundings.of(plan.seed());
+    SwarmSetup surroundings = SwarmSetup.of(plan.seed());
     this.plan = plan;
     this.simulation =
         new Simulation(
             plan.members(),
-            Surroundings.witnesses(plan.seed(), plan.members()),
+            SwarmSetup.witnesses(plan.seed(), plan.members()),
             0,
-            surroundings.settings().with(Surroundings.autopilot(plan.seed(), plan.members())),
+            surroundings.settings().with(SwarmSetup.autopilot(plan.seed(), plan.members())),
             surroundings.drift(),
             plan.chanceSeed(),
             replay);
     this.world = new SwarmWorld(simulation);
     this.upgrade = new RollingUpgrade(simulation, world, plan.seed());
     surroundings.prepare(simulation);
-    Surroundings.chooseStates(plan.seed(), simulation);
+    SwarmSetup.chooseStates(plan.seed(), simulation);
     if (surroundings.drift() > 0) {
       simulation
           .counters()

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.role.NodePorts;
+import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.KeyValueSwarm.Variant;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients.Asker;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients.Told;

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  * of faults switched off, so that those left can go far. A plan can be written as one line,
  * changed, and run again: so a failure is shrunk.
  *
- * @param seed draws how the group is set up, see {@link Surroundings}, and with {@code chance} all
+ * @param seed draws how the group is set up, see {@link SwarmSetup}, and with {@code chance} all
  *     delays and losses
  * @param chance 0, or another number for other delays than the seed stands for
  * @param members in the group
@@ -87,7 +87,7 @@ record Plan(
     if (random.nextBoolean()) {
       add(steps, random, CONNECTIONS, random.nextLong(200, 8_000) * MICROS_PER_MS, faultMicros);
     }
-    if (!Surroundings.autopilot(seed, members).equals(AutopilotSettings.OFF)) {
+    if (!SwarmSetup.autopilot(seed, members).equals(AutopilotSettings.OFF)) {
       steps.removeIf(step -> deposes(step.kind()) && other.nextInt(RARER) > 0);
       add(steps, other, ABSENCES, 15_000 * MICROS_PER_MS, faultMicros);
     }

@@ -6,9 +6,9 @@ import io.pekkoraft.coordination.CoordinationTable;
 import io.pekkoraft.coordination.Grants;
 import io.pekkoraft.coordination.Ping;
 import io.pekkoraft.coordination.Pong;
-import io.pekkoraft.coordination.Proposal;
-import io.pekkoraft.coordination.Proposal.Fate;
 import io.pekkoraft.coordination.SessionId;
+import io.pekkoraft.coordination.TableProposal;
+import io.pekkoraft.coordination.TableProposal.Fate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -77,8 +77,8 @@ final class SimulatedCoordinator {
     }
   }
 
-  private void propose(List<Proposal> proposals) {
-    for (Proposal proposal : proposals) {
+  private void propose(List<TableProposal> proposals) {
+    for (TableProposal proposal : proposals) {
       machine.later(untilHandled() + world.takeProposalDelayNanos(), () -> propose(proposal));
     }
   }
@@ -89,7 +89,7 @@ final class SimulatedCoordinator {
     return random.nextLong(busy ? 1_000_000_000 : 1_000_000);
   }
 
-  private void propose(Proposal proposal) {
+  private void propose(TableProposal proposal) {
     world
         .simulation()
         .propose(
@@ -100,7 +100,7 @@ final class SimulatedCoordinator {
             outcome -> machine.later(0, () -> settled(proposal, outcome)));
   }
 
-  private void settled(Proposal proposal, Outcome outcome) {
+  private void settled(TableProposal proposal, Outcome outcome) {
     Fate fate =
         outcome instanceof Outcome.Committed
             ? Fate.APPLIED

@@ -5,6 +5,6 @@ public final class JoiningNode {
   private JoiningNode() {}
 
   public static void main(String[] arguments) {
-    io.pekkoraft.cli.demo.JoiningNode.main(arguments);
+    io.pekkoraft.cli.demo.DemoJoiningNode.main(arguments);
   }
 }

@@ -6,8 +6,8 @@ import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.InWords;
-import io.pekkoraft.server.health.Survey;
+import io.pekkoraft.observe.StatusTexts;
+import io.pekkoraft.server.health.HealthSurvey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +21,7 @@ final class GroupFields {
 
   private GroupFields() {}
 
-  static Map<String, Object> of(Survey survey, Map<NodeId, String> httpAddresses) {
+  static Map<String, Object> of(HealthSurvey survey, Map<NodeId, String> httpAddresses) {
     RaftStatus own = survey.own().status();
     Optional<RaftStatus> leader = survey.leader();
     Map<String, Object> group = new HashMap<>();
@@ -52,7 +52,7 @@ final class GroupFields {
         .map(
             change ->
                 Map.<String, Object>of(
-                    "ago", InWords.duration(change.ago()),
+                    "ago", StatusTexts.duration(change.ago()),
                     "times", change.times(),
                     "what", shortened(change.what(), why.status().stopped())))
         .toList();
@@ -67,7 +67,7 @@ final class GroupFields {
 
   private static Map<String, @Nullable Object> member(
       Configuration members,
-      Survey.Answer answer,
+      HealthSurvey.Answer answer,
       Optional<RaftStatus> leader,
       Map<NodeId, String> httpAddresses) {
     Member member = answer.member();

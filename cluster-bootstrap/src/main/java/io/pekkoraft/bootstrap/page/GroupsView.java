@@ -2,9 +2,9 @@ package io.pekkoraft.bootstrap.page;
 
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.ProductVersion;
+import io.pekkoraft.server.health.HealthVerdict;
 import io.pekkoraft.server.health.ServerFacts;
 import io.pekkoraft.server.health.Surveyor;
-import io.pekkoraft.server.health.Verdict;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,7 +31,7 @@ final class GroupsView {
     groups.forEach(group -> this.groups.put(group, new Surveyor(system)));
   }
 
-  private record Group(String name, Verdict verdict, Map<String, Object> fields) {}
+  private record Group(String name, HealthVerdict verdict, Map<String, Object> fields) {}
 
   CompletionStage<Map<String, Object>> look() {
     ServerFacts facts = server == null ? null : server.get();
@@ -62,14 +62,14 @@ final class GroupsView {
   private static Group notStarted(String name) {
     return new Group(
         name,
-        Verdict.NOT_STARTED,
+        HealthVerdict.NOT_STARTED,
         Map.of(
             "name",
             name,
             "reason",
             "it is not started in this process",
             "verdict",
-            Verdict.NOT_STARTED.fields()));
+            HealthVerdict.NOT_STARTED.fields()));
   }
 
   private Map<String, Object> page(List<Group> all, @Nullable ServerFacts facts) {

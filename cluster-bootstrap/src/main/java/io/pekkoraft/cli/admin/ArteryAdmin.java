@@ -10,7 +10,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.server.health.MemberReport;
 import io.pekkoraft.server.members.Members;
-import io.pekkoraft.server.members.Reply;
+import io.pekkoraft.server.members.MembersResponse;
 import io.pekkoraft.server.members.Whereabouts;
 import io.pekkoraft.server.members.WhyBody;
 import java.nio.file.Path;
@@ -99,7 +99,7 @@ final class ArteryAdmin implements Admin {
 
   @Override
   public Why why() {
-    return Why.of(new Fields(WhyBody.of(await(member.why(group, timeout)))));
+    return Why.of(new JsonFields(WhyBody.of(await(member.why(group, timeout)))));
   }
 
   @Override
@@ -160,12 +160,12 @@ final class ArteryAdmin implements Admin {
             + " its configuration; a runnable node is asked by --node");
   }
 
-  private static Fields body(CompletionStage<Reply> asked) {
-    Reply reply = await(asked);
+  private static JsonFields body(CompletionStage<MembersResponse> asked) {
+    MembersResponse reply = await(asked);
     if (!reply.isDone()) {
       throw new RequestFailedException(reply.outcome(), reply.done(), reply.detail());
     }
-    return new Fields(reply.body());
+    return new JsonFields(reply.body());
   }
 
   /** Only reads time out with an exception. A change that does is reported in its outcome. */

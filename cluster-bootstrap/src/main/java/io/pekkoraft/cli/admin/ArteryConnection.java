@@ -4,9 +4,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
-import io.pekkoraft.cluster.distant.Answer;
-import io.pekkoraft.cluster.distant.Question;
-import io.pekkoraft.cluster.distant.Questions;
+import io.pekkoraft.cluster.distant.RemoteAdmin;
+import io.pekkoraft.cluster.distant.RemoteAnswer;
+import io.pekkoraft.cluster.distant.RemoteQuestion;
 import io.pekkoraft.server.ConfigurationFile;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -71,7 +71,7 @@ public final class ArteryConnection implements AutoCloseable {
     String hostAndPort = parts.group("host") + ':' + parts.group("port");
     Config settings = transport(file).withFallback(settings(hostSeenFrom(parts)));
     return new ArteryConnection(
-        ActorSystem.create(Behaviors.empty(), Questions.SEEKER, settings),
+        ActorSystem.create(Behaviors.empty(), RemoteAdmin.SEEKER, settings),
         hostAndPort,
         wait.compareTo(ANSWERS_WITHIN) < 0 ? wait.plusNanos(1) : ANSWERS_WITHIN);
   }
@@ -178,20 +178,20 @@ public final class ArteryConnection implements AutoCloseable {
       process = presented;
       found =
           await(
-              Questions.of(system)
-                  .ask(process, new Question.Groups(), patience)
+              RemoteAdmin.of(system)
+                  .ask(process, new RemoteQuestion.Groups(), patience)
                   .toCompletableFuture());
     }
-    return new ArteryAdmin(system, process, choose((Answer.Groups) found, group), patience);
+    return new ArteryAdmin(system, process, choose((RemoteAnswer.Groups) found, group), patience);
   }
 
   /** The groups there; or, if the process has another name, its address; or why there are none. */
   private CompletableFuture<Object> first(String process) {
-    Questions questions = Questions.of(system);
+    RemoteAdmin questions = RemoteAdmin.of(system);
     CompletableFuture<Object> first = new CompletableFuture<>();
     var unusedAnswer =
         questions
-            .ask(process, new Question.Groups(), patience)
+            .ask(process, new RemoteQuestion.Groups(), patience)
             .whenComplete(
                 (groups, failure) -> {
                   if (failure == null) {
@@ -203,7 +203,7 @@ public final class ArteryConnection implements AutoCloseable {
     var unusedName = questions.presented().thenAccept(first::complete);
     var unusedIdentity =
         Patterns.ask(
-                Adapter.toClassic(system).actorSelection(process + "/system/" + Questions.NAME),
+                Adapter.toClassic(system).actorSelection(process + "/system/" + RemoteAdmin.NAME),
                 new Identify(process),
                 patience)
             .thenAccept(
@@ -243,7 +243,7 @@ public final class ArteryConnection implements AutoCloseable {
         + hostAndPort;
   }
 
-  private String choose(Answer.Groups there, String wanted) {
+  private String choose(RemoteAnswer.Groups there, String wanted) {
     List<String> names = there.names().isEmpty() ? there.all() : there.names();
     if (wanted.isEmpty() && names.size() == 1) {
       return names.get(0);

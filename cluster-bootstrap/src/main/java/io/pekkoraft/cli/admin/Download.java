@@ -2,7 +2,7 @@ package io.pekkoraft.cli.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pekkoraft.node.InWords;
+import io.pekkoraft.observe.StatusTexts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -113,7 +113,7 @@ public final class Download extends InputStream {
       } else {
         Runnable event = Deadline.in(silence).poll(events);
         if (event == null) {
-          breakOff("nothing came for " + InWords.duration(silence));
+          breakOff("nothing came for " + StatusTexts.duration(silence));
         } else {
           event.run();
         }
@@ -160,8 +160,8 @@ public final class Download extends InputStream {
   }
 
   /** Reads the whole body as a JSON object. */
-  public Fields json() {
-    return Fields.parse(new String(bytes(), UTF_8));
+  public JsonFields json() {
+    return JsonFields.parse(new String(bytes(), UTF_8));
   }
 
   @Override

@@ -49,22 +49,22 @@ public final class Group {
     known.forEach(
         node ->
             byAddress.put(node.admin().address(), new Node(node.id(), node.admin(), node.named())));
-    BlockingQueue<CompletableFuture<Answer<NodeStatus>>> answers = new LinkedBlockingQueue<>();
+    BlockingQueue<CompletableFuture<AdminReply<NodeStatus>>> answers = new LinkedBlockingQueue<>();
     Set<String> asked = new HashSet<>();
     Deadline deadline = Deadline.in(NodeClient.TIMEOUT.plus(grace));
     boolean anyAnswered = false;
     for (int received = 0; received < byAddress.size(); received++) {
       for (Node node : byAddress.values()) {
         if (asked.add(node.admin().address())) {
-          CompletableFuture<Answer<NodeStatus>> answer = Answer.later(node, Admin::status);
+          CompletableFuture<AdminReply<NodeStatus>> answer = AdminReply.later(node, Admin::status);
           var unused = answer.whenComplete((any, failure) -> answers.add(answer));
         }
       }
-      CompletableFuture<Answer<NodeStatus>> next = deadline.poll(answers);
+      CompletableFuture<AdminReply<NodeStatus>> next = deadline.poll(answers);
       if (next == null) {
         break;
       }
-      Answer<NodeStatus> answer = unlessForeign(next.join());
+      AdminReply<NodeStatus> answer = unlessForeign(next.join());
       Node node =
           byAddress.merge(
               answer.node().admin().address(), answer.node(), (now, before) -> now.with(answer));
@@ -85,7 +85,7 @@ public final class Group {
    * Treats a node as silent if it is in another group than the named ones. A member's address can
    * lead to such a node, for example a loopback address of a group that is reached by a tunnel.
    */
-  private Answer<NodeStatus> unlessForeign(Answer<NodeStatus> answer) {
+  private AdminReply<NodeStatus> unlessForeign(AdminReply<NodeStatus> answer) {
     String incarnation = answer.value().map(NodeStatus::groupIncarnation).orElse("");
     if (incarnation.isEmpty()) {
       return answer;
@@ -98,7 +98,7 @@ public final class Group {
     }
     String detail =
         "is not at " + answer.node().admin().address() + ": a node of another group answers there";
-    return new Answer<>(
+    return new AdminReply<>(
         answer.node(),
         Optional.empty(),
         Optional.of(RequestFailedException.refused(RequestFailedException.NO_ANSWER, detail)));

@@ -1,22 +1,24 @@
 package io.pekkoraft.cli.admin;
 
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.server.health.Verdict;
+import io.pekkoraft.server.health.HealthVerdict;
 import java.util.Comparator;
 import java.util.List;
 
 /** The verdict on a group, and the problems of single members. */
-public record Health(Verdict verdict, List<Problem> problems) {
+public record Health(HealthVerdict verdict, List<Problem> problems) {
 
   /** A problem that one or more members have. */
   public record Problem(List<String> members, String text) {}
 
-  static Health of(Fields json) {
-    Verdict.Level level =
-        json.text("level").equals("healthy") ? Verdict.Level.HEALTHY : Verdict.Level.DEGRADED;
+  static Health of(JsonFields json) {
+    HealthVerdict.Level level =
+        json.text("level").equals("healthy")
+            ? HealthVerdict.Level.HEALTHY
+            : HealthVerdict.Level.DEGRADED;
     return new Health(
-        new Verdict(
-            json.flag("writable") ? level : Verdict.Level.FAILING,
+        new HealthVerdict(
+            json.flag("writable") ? level : HealthVerdict.Level.FAILING,
             json.text("headline"),
             json.text("detail")),
         json.objects("problems", one -> new Problem(one.texts("members"), one.text("text"))));
@@ -26,12 +28,12 @@ public record Health(Verdict verdict, List<Problem> problems) {
   public static Health of(Survey survey) {
     if (survey.answering().isEmpty()) {
       return new Health(
-          Verdict.NO_ANSWER,
+          HealthVerdict.NO_ANSWER,
           survey.nodes().stream()
               .map(node -> new Problem(List.of(node.name()), node.failure().detail()))
               .toList());
     }
-    return Answer.ofAll(survey.leaderFirst().subList(0, 1), Admin::health).stream()
+    return AdminReply.ofAll(survey.leaderFirst().subList(0, 1), Admin::health).stream()
         .flatMap(answer -> answer.value().flatMap(health -> health).stream())
         .findFirst()
         .orElseGet(() -> derived(survey));
@@ -40,18 +42,19 @@ public record Health(Verdict verdict, List<Problem> problems) {
   private static Health derived(Survey survey) {
     List<Node> asked =
         survey.answering().stream().filter(node -> !node.says(NodeStatus::removed)).toList();
-    List<Admin.Report> reports = Answer.values(Answer.ofAll(asked, Admin::report));
-    Verdict verdict =
+    List<Admin.Report> reports = AdminReply.values(AdminReply.ofAll(asked, Admin::report));
+    HealthVerdict verdict =
         reports.stream()
             .max(
                 Comparator.comparingLong((Admin.Report report) -> report.self().term())
                     .thenComparing(report -> report.self().role() == RaftStatus.Role.LEADER))
             .map(
                 newest ->
-                    Verdict.of(newest.members(), reports.stream().map(Admin.Report::self).toList()))
+                    HealthVerdict.of(
+                        newest.members(), reports.stream().map(Admin.Report::self).toList()))
             .orElse(
-                new Verdict(
-                    Verdict.Level.FAILING,
+                new HealthVerdict(
+                    HealthVerdict.Level.FAILING,
                     "No group: writes fail",
                     "No node that answers is a member of a group."));
     return new Health(

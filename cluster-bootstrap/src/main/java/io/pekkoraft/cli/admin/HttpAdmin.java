@@ -44,11 +44,11 @@ public record HttpAdmin(NodeClient client) implements Admin {
     }
   }
 
-  private Fields get(String path) {
+  private JsonFields get(String path) {
     return client.send(client.request(path)).json();
   }
 
-  private Fields post(HttpRequest.Builder request, String body) {
+  private JsonFields post(HttpRequest.Builder request, String body) {
     return client.send(request.POST(BodyPublishers.ofString(body))).json();
   }
 
@@ -70,7 +70,7 @@ public record HttpAdmin(NodeClient client) implements Admin {
   /** The verdict also comes with the status 503. An older node has no such route. */
   @Override
   public Optional<Health> health() {
-    Fields answer = client.exchange(client.request("/health").build()).json();
+    JsonFields answer = client.exchange(client.request("/health").build()).json();
     return answer.has("writable") ? Optional.of(Health.of(answer)) : Optional.empty();
   }
 

@@ -45,14 +45,14 @@ public record Membership(List<Entry> members, boolean changing, String autopilot
     }
   }
 
-  static Membership of(Fields json) {
+  static Membership of(JsonFields json) {
     return new Membership(
         json.require("members").objects("members", Membership::entry),
         json.flag("changing"),
         json.text("autopilot"));
   }
 
-  private static Entry entry(Fields json) {
+  private static Entry entry(JsonFields json) {
     return new Entry(
         json.text("id"),
         part(json),
@@ -62,7 +62,7 @@ public record Membership(List<Entry> members, boolean changing, String autopilot
             : null);
   }
 
-  private static Part part(Fields json) {
+  private static Part part(JsonFields json) {
     if (json.flag("leads")) {
       return Part.LEADS;
     }

@@ -45,7 +45,7 @@ public record Node(
     return ((HttpAdmin) admin).client();
   }
 
-  Node with(Answer<NodeStatus> answer) {
+  Node with(AdminReply<NodeStatus> answer) {
     String known = id.isEmpty() ? answer.value().map(NodeStatus::node).orElse("") : id;
     return new Node(known, admin, named, answer.value(), answer.failure().orElse(silent()));
   }

@@ -131,7 +131,7 @@ public final class NodeClient {
     }
   }
 
-  static RequestFailedException failure(int status, Fields problem) {
+  static RequestFailedException failure(int status, JsonFields problem) {
     if (problem.has("outcome")) {
       return new RequestFailedException(
           problem.text("outcome"), problem.text("done"), problem.text("detail"));

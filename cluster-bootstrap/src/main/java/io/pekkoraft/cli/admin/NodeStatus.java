@@ -41,12 +41,12 @@ public record NodeStatus(
    * @param address for Artery
    */
   public record Peer(String id, String address, String http) {
-    static Peer of(Fields json) {
+    static Peer of(JsonFields json) {
       return new Peer(json.text("id"), json.text("address"), json.text("http"));
     }
   }
 
-  static NodeStatus of(Fields json) {
+  static NodeStatus of(JsonFields json) {
     List<Peer> peers = new ArrayList<>(json.objects("members", Peer::of));
     Peer leader = Peer.of(json.object("leader"));
     if (json.has("leader") && peers.stream().noneMatch(peer -> peer.id().equals(leader.id()))) {

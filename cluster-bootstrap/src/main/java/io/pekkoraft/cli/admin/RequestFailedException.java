@@ -1,6 +1,6 @@
 package io.pekkoraft.cli.admin;
 
-import io.pekkoraft.server.members.Reply;
+import io.pekkoraft.server.members.MembersResponse;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ public final class RequestFailedException extends RuntimeException {
   private final String outcome;
   private final String done;
 
-  /** The arguments are those of a {@link Reply}. */
+  /** The arguments are those of a {@link MembersResponse}. */
   public RequestFailedException(String outcome, String done, String detail) {
     super(detail, null, false, false);
     this.outcome = outcome;
@@ -40,7 +40,7 @@ public final class RequestFailedException extends RuntimeException {
 
   /** Returns a failure that certainly had no effect. */
   public static RequestFailedException refused(String outcome, String detail) {
-    return new RequestFailedException(outcome, Reply.NOT_DONE, detail);
+    return new RequestFailedException(outcome, MembersResponse.NOT_DONE, detail);
   }
 
   /**
@@ -49,14 +49,14 @@ public final class RequestFailedException extends RuntimeException {
   static RequestFailedException noAnswer(boolean wasSent, String advice) {
     return new RequestFailedException(
         NO_ANSWER,
-        wasSent ? Reply.MAY_BE_DONE : Reply.NOT_DONE,
+        wasSent ? MembersResponse.MAY_BE_DONE : MembersResponse.NOT_DONE,
         "does not answer" + (advice.isEmpty() ? "" : "; " + advice));
   }
 
   /** Returns the failure of a wait that was interrupted, and keeps the thread's flag set. */
   public static RequestFailedException interrupted() {
     Thread.currentThread().interrupt();
-    return new RequestFailedException("Interrupted", Reply.MAY_BE_DONE, "interrupted");
+    return new RequestFailedException("Interrupted", MembersResponse.MAY_BE_DONE, "interrupted");
   }
 
   /** Returns a fixed word for programs. */
@@ -64,7 +64,7 @@ public final class RequestFailedException extends RuntimeException {
     return outcome;
   }
 
-  /** Returns {@link Reply#done}. */
+  /** Returns {@link MembersResponse#done}. */
   public String done() {
     return done;
   }
@@ -78,17 +78,17 @@ public final class RequestFailedException extends RuntimeException {
   }
 
   public boolean mayBeDone() {
-    return done.equals(Reply.MAY_BE_DONE);
+    return done.equals(MembersResponse.MAY_BE_DONE);
   }
 
   /** Returns whether the request may succeed later, or at another node. */
   public boolean isTemporary() {
-    return TEMPORARY.contains(outcome) || done.equals(Reply.PARTLY_DONE);
+    return TEMPORARY.contains(outcome) || done.equals(MembersResponse.PARTLY_DONE);
   }
 
   /** Returns this failure as the last of several attempts, of which any may have had an effect. */
   public RequestFailedException after(@Nullable RequestFailedException earlier) {
-    return earlier != null && (earlier.mayBeDone() || done.equals(Reply.NOT_DONE))
+    return earlier != null && (earlier.mayBeDone() || done.equals(MembersResponse.NOT_DONE))
         ? new RequestFailedException(outcome, earlier.done, detail())
         : this;
   }

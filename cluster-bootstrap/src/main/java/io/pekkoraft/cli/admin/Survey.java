@@ -75,7 +75,7 @@ public record Survey(List<Node> nodes) {
   /** Returns the members, as the leader knows them, or else the first member that answers. */
   public Optional<Membership> members() {
     for (Node node : leaderFirst()) {
-      List<Membership> answer = Answer.values(Answer.ofAll(List.of(node), Admin::members));
+      List<Membership> answer = AdminReply.values(AdminReply.ofAll(List.of(node), Admin::members));
       if (!answer.isEmpty()) {
         return Optional.of(answer.get(0));
       }

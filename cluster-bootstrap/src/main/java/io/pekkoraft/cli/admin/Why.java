@@ -14,13 +14,13 @@ public record Why(
 
   /** Something that has happened, perhaps several times in a row. */
   public record Event(double secondsAgo, long times, String what) {
-    private static Event of(Fields json) {
+    private static Event of(JsonFields json) {
       return new Event(
           json.decimal(WhyBody.AGO), json.number(WhyBody.TIMES), json.text(WhyBody.WHAT));
     }
   }
 
-  static Why of(Fields json) {
+  static Why of(JsonFields json) {
     String node = json.require("node").text("node");
     return new Why(
         node,

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.server.members.Reply;
+import io.pekkoraft.server.members.MembersResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -81,8 +81,8 @@ public final class Launcher {
     if (failure instanceof RequestFailedException failed) {
       return console.fail(
           switch (failed.done()) {
-            case Reply.MAY_BE_DONE -> "outcome unknown";
-            case Reply.PARTLY_DONE -> "partly done";
+            case MembersResponse.MAY_BE_DONE -> "outcome unknown";
+            case MembersResponse.PARTLY_DONE -> "partly done";
             default -> "not done";
           },
           failed);

@@ -46,7 +46,7 @@ public final class RunClusterCommand extends Subcommand {
     requireAtMost(MAX_NODES, "--nodes", nodes);
     requireAtMost(MAX_PORT, "--port", port);
     requireAtMost(MAX_PORT, "--http-port", httpPort);
-    return new LocalCluster(this, console).run();
+    return new DemoCluster(this, console).run();
   }
 
   private static void requireAtMost(int most, String option, int value) {

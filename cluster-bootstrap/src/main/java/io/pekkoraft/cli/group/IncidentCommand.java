@@ -3,7 +3,7 @@ package io.pekkoraft.cli.group;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.cli.admin.Admin;
-import io.pekkoraft.cli.admin.Answer;
+import io.pekkoraft.cli.admin.AdminReply;
 import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Node;
 import io.pekkoraft.cli.admin.RequestFailedException;
@@ -66,7 +66,7 @@ public final class IncidentCommand extends GroupCommand {
             node -> console.say(node.name() + " gives no record: it " + node.failure().detail()));
     List<Node> members =
         survey.answering().stream().filter(node -> !survey.isNoMember(node.id())).toList();
-    for (Answer<String> answer : Answer.ofAll(members, Admin::record)) {
+    for (AdminReply<String> answer : AdminReply.ofAll(members, Admin::record)) {
       if (answer.value().isPresent()) {
         Path file =
             Files.createDirectories(directory)

@@ -1,13 +1,13 @@
 package io.pekkoraft.cli.group;
 
 import io.pekkoraft.cli.admin.Admin;
-import io.pekkoraft.cli.admin.Answer;
+import io.pekkoraft.cli.admin.AdminReply;
 import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Node;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.admin.Why;
 import io.pekkoraft.cli.command.Console;
-import io.pekkoraft.node.InWords;
+import io.pekkoraft.observe.StatusTexts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +35,8 @@ public final class WhyCommand extends GroupCommand {
   int run(Console console, Group group) {
     Survey survey = survey(group);
     List<Node> asked = asked(console, survey);
-    List<Answer<Why>> answers = Answer.ofAll(asked, Admin::why);
-    List<Why> explanations = Answer.values(answers);
+    List<AdminReply<Why>> answers = AdminReply.ofAll(asked, Admin::why);
+    List<Why> explanations = AdminReply.values(answers);
     if (explanations.isEmpty()) {
       throw answers.get(0).failure().orElseThrow().at(asked.get(0));
     }
@@ -114,7 +114,7 @@ public final class WhyCommand extends GroupCommand {
       lines.add(
           "  %s ago%s: %s"
               .formatted(
-                  InWords.duration(Duration.ofMillis((long) (event.secondsAgo() * 1000))),
+                  StatusTexts.duration(Duration.ofMillis((long) (event.secondsAgo() * 1000))),
                   event.times() == 1 ? "" : ", " + event.times() + " times",
                   event.what()));
     }

@@ -11,7 +11,7 @@ import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
 import io.pekkoraft.cli.demo.Commands;
 import io.pekkoraft.cli.options.NodeOptions;
-import io.pekkoraft.server.members.Reply;
+import io.pekkoraft.server.members.MembersResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +76,7 @@ public final class LoadCommand extends Subcommand {
       return console.fail(
           "FAILED after " + loader.acknowledged() + " keys",
           new RequestFailedException(
-              "NotWritten", Reply.MAY_BE_DONE, String.valueOf(failed.getMessage())));
+              "NotWritten", MembersResponse.MAY_BE_DONE, String.valueOf(failed.getMessage())));
     }
     double seconds = secondsSince(start);
     console.say(

@@ -1,6 +1,6 @@
 package io.pekkoraft.cli.load;
 
-import io.pekkoraft.cli.admin.Fields;
+import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.cli.admin.NodeClient;
 import java.net.HttpURLConnection;
 import java.net.http.HttpResponse;
@@ -222,7 +222,7 @@ public final class Loader {
     if (answer.statusCode() / 100 == 2) {
       return Set.of();
     }
-    Fields problem = Fields.parse(answer.body());
+    JsonFields problem = JsonFields.parse(answer.body());
     if (!problem.has("notWritten") || !problem.has("unknown")) {
       return keys;
     }

@@ -2,7 +2,7 @@ package io.pekkoraft.cli.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pekkoraft.cli.admin.Fields;
+import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.server.json.Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // printed, not compared
 record Entry(String key, byte @Nullable [] value, long revision) {
 
-  static Entry of(Fields json) {
+  static Entry of(JsonFields json) {
     byte[] value =
         json.has("base64")
             ? Base64.getDecoder().decode(json.text("base64"))

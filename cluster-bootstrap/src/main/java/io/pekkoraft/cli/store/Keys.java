@@ -2,10 +2,10 @@ package io.pekkoraft.cli.store;
 
 import io.pekkoraft.cli.admin.Deadline;
 import io.pekkoraft.cli.admin.Download;
-import io.pekkoraft.cli.admin.Fields;
+import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.admin.RequestFailedException;
-import io.pekkoraft.server.members.Reply;
+import io.pekkoraft.server.members.MembersResponse;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,7 +88,8 @@ record Keys(Store store, String map, Duration patience) {
       } catch (RequestFailedException failed) {
         throw deleted.get() == 0
             ? failed
-            : new RequestFailedException(failed.outcome(), Reply.PARTLY_DONE, failed.detail());
+            : new RequestFailedException(
+                failed.outcome(), MembersResponse.PARTLY_DONE, failed.detail());
       }
     }
     return keys.size();
@@ -106,7 +107,7 @@ record Keys(Store store, String map, Duration patience) {
     }
     String cursor = "";
     String after = "";
-    Fields page;
+    JsonFields page;
     do {
       String target =
           all() + "?prefix=" + NodeClient.encoded(prefix) + "&after=" + NodeClient.encoded(after);

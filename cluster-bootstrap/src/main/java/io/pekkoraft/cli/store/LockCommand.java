@@ -5,7 +5,7 @@ import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
 import io.pekkoraft.cli.options.NodeOptions;
-import io.pekkoraft.server.members.Reply;
+import io.pekkoraft.server.members.MembersResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,7 +117,8 @@ public final class LockCommand extends Subcommand {
       }
       if (!loss.isEmpty()) {
         console.fail(
-            "the lock was lost", new RequestFailedException("LockLost", Reply.MAY_BE_DONE, loss));
+            "the lock was lost",
+            new RequestFailedException("LockLost", MembersResponse.MAY_BE_DONE, loss));
       }
       return loss.isEmpty() ? code : LOST;
     }

@@ -2,7 +2,7 @@ package io.pekkoraft.cli.store;
 
 import io.pekkoraft.cli.admin.Deadline;
 import io.pekkoraft.cli.admin.Download;
-import io.pekkoraft.cli.admin.Fields;
+import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.command.Console;
@@ -89,7 +89,7 @@ public final class WatchCommand extends KeyCommand {
     try {
       String line;
       while (remaining > 0 && (line = lines.line()) != null) {
-        Fields change = Fields.parse(line).require("cursor");
+        JsonFields change = JsonFields.parse(line).require("cursor");
         if (change.text("outcome").equals("Forgotten")) {
           throw RequestFailedException.refused(
               "Forgotten",

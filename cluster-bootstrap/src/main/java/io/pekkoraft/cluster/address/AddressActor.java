@@ -1,7 +1,7 @@
 package io.pekkoraft.cluster.address;
 
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.AddressBook;
+import io.pekkoraft.transport.AddressBook;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
 import java.util.HashSet;

@@ -10,13 +10,13 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.Limits;
 import io.pekkoraft.layout.LogValues;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Bytes;
-import io.pekkoraft.node.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,21 +57,21 @@ final class Contents {
 
   // --- questions
 
-  static Bytes of(Question question) {
+  static Bytes of(RemoteQuestion question) {
     Output output = new Output(256, -1);
-    if (question instanceof Question.Status status) {
+    if (question instanceof RemoteQuestion.Status status) {
       output.writeByte(STATUS);
       Fields.writeName(output, status.group());
-    } else if (question instanceof Question.Why why) {
+    } else if (question instanceof RemoteQuestion.Why why) {
       output.writeByte(WHY);
       Fields.writeName(output, why.group());
-    } else if (question instanceof Question.Change change) {
+    } else if (question instanceof RemoteQuestion.Change change) {
       output.writeByte(CHANGE);
       Fields.writeName(output, change.group());
       writeTimeout(output, change.timeout());
       LogValues.writeConfiguration(output, change.expected());
       LogValues.writeConfiguration(output, change.wanted());
-    } else if (question instanceof Question.Transfer transfer) {
+    } else if (question instanceof RemoteQuestion.Transfer transfer) {
       output.writeByte(TRANSFER);
       Fields.writeName(output, transfer.group());
       writeTimeout(output, transfer.timeout());
@@ -85,19 +85,19 @@ final class Contents {
   /**
    * @throws MalformedBytesException if it is none; nothing else is thrown
    */
-  static Question question(Bytes content) {
+  static RemoteQuestion question(Bytes content) {
     return read(
         content,
         input -> {
           int kind = input.readByte();
           return switch (kind) {
-            case GROUPS -> new Question.Groups();
-            case STATUS -> new Question.Status(Fields.readName(input));
-            case WHY -> new Question.Why(Fields.readName(input));
+            case GROUPS -> new RemoteQuestion.Groups();
+            case STATUS -> new RemoteQuestion.Status(Fields.readName(input));
+            case WHY -> new RemoteQuestion.Why(Fields.readName(input));
             case CHANGE -> {
               String group = Fields.readName(input);
               Duration timeout = readTimeout(input);
-              yield new Question.Change(
+              yield new RemoteQuestion.Change(
                   group,
                   LogValues.readConfiguration(input),
                   LogValues.readConfiguration(input),
@@ -106,7 +106,7 @@ final class Contents {
             case TRANSFER -> {
               String group = Fields.readName(input);
               Duration timeout = readTimeout(input);
-              yield new Question.Transfer(group, readNodeOrNone(input), timeout);
+              yield new RemoteQuestion.Transfer(group, readNodeOrNone(input), timeout);
             }
             default -> throw new MalformedBytesException("no question has the kind " + kind);
           };
@@ -114,7 +114,7 @@ final class Contents {
   }
 
   private static void writeTimeout(Output output, Duration timeout) {
-    Fields.writeCounter(output, "timeout", Gate.bounded(timeout).toMillis());
+    Fields.writeCounter(output, "timeout", RequestQueue.bounded(timeout).toMillis());
   }
 
   private static Duration readTimeout(Input input) {
@@ -133,22 +133,22 @@ final class Contents {
 
   // --- answers
 
-  static Bytes of(Answer answer) {
+  static Bytes of(RemoteAnswer answer) {
     Output output = new Output(1024, -1);
-    if (answer instanceof Answer.Groups groups) {
+    if (answer instanceof RemoteAnswer.Groups groups) {
       output.writeByte(GROUPS);
       Fields.writeCount(output, "groups", groups.names().size(), MAX_GROUPS);
       groups.names().forEach(name -> Fields.writeName(output, name));
       Fields.writeName(output, groups.coordination());
-    } else if (answer instanceof Answer.Status status) {
+    } else if (answer instanceof RemoteAnswer.Status status) {
       output.writeByte(STATUS);
       writeStatus(output, status.status());
-    } else if (answer instanceof Answer.Why why) {
+    } else if (answer instanceof RemoteAnswer.Why why) {
       output.writeByte(EXPLANATION);
       writeExplanation(output, why.explanation());
-    } else if (answer instanceof Answer.Changed changed) {
+    } else if (answer instanceof RemoteAnswer.Changed changed) {
       write(output, changed.outcome());
-    } else if (answer instanceof Answer.Transferred transferred) {
+    } else if (answer instanceof RemoteAnswer.Transferred transferred) {
       write(output, transferred.outcome());
     }
     return new Bytes(output.toBytes());
@@ -193,50 +193,50 @@ final class Contents {
   /**
    * @throws MalformedBytesException if it is none; nothing else is thrown
    */
-  static Answer answer(Bytes content) {
+  static RemoteAnswer answer(Bytes content) {
     return read(
         content,
         input -> {
           int kind = input.readByte();
           return switch (kind) {
             case GROUPS -> readGroups(input);
-            case STATUS -> new Answer.Status(readStatus(input));
-            case EXPLANATION -> new Answer.Why(readExplanation(input));
+            case STATUS -> new RemoteAnswer.Status(readStatus(input));
+            case EXPLANATION -> new RemoteAnswer.Why(readExplanation(input));
             case CHANGED -> {
               long index = Fields.readCounter(input, "index");
-              yield new Answer.Changed(
+              yield new RemoteAnswer.Changed(
                   new MembershipOutcome.Changed(index, LogValues.readConfiguration(input)));
             }
             case NOT_CHANGED -> {
               Refusal why = Refusal.valueOf(Fields.readName(input));
-              yield new Answer.Changed(
+              yield new RemoteAnswer.Changed(
                   new MembershipOutcome.Refused(why, Fields.readReason(input)));
             }
             case CHANGE_UNKNOWN ->
-                new Answer.Changed(new MembershipOutcome.Unknown(Fields.readReason(input)));
+                new RemoteAnswer.Changed(new MembershipOutcome.Unknown(Fields.readReason(input)));
             case TRANSFERRED -> {
               NodeId leader = LogValues.readNode(input);
-              yield new Answer.Transferred(
+              yield new RemoteAnswer.Transferred(
                   new TransferOutcome.Transferred(leader, Fields.readCounter(input, "term")));
             }
             case NOT_LEADER ->
-                new Answer.Transferred(new TransferOutcome.NotLeader(readNodeOrNone(input)));
+                new RemoteAnswer.Transferred(new TransferOutcome.NotLeader(readNodeOrNone(input)));
             case TRANSFER_REFUSED ->
-                new Answer.Transferred(new TransferOutcome.Refused(Fields.readReason(input)));
+                new RemoteAnswer.Transferred(new TransferOutcome.Refused(Fields.readReason(input)));
             case TRANSFER_ABORTED ->
-                new Answer.Transferred(new TransferOutcome.Aborted(Fields.readReason(input)));
+                new RemoteAnswer.Transferred(new TransferOutcome.Aborted(Fields.readReason(input)));
             default -> throw new MalformedBytesException("no answer has the kind " + kind);
           };
         });
   }
 
-  private static Answer.Groups readGroups(Input input) {
+  private static RemoteAnswer.Groups readGroups(Input input) {
     int count = Fields.readCount(input, "groups", MAX_GROUPS, 1);
     List<String> names = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       names.add(Fields.readName(input));
     }
-    return new Answer.Groups(names, Fields.readName(input));
+    return new RemoteAnswer.Groups(names, Fields.readName(input));
   }
 
   private static void writeExplanation(Output output, Explanation explanation) {

@@ -4,8 +4,8 @@ import io.pekkoraft.message.Bytes;
 import org.apache.pekko.actor.DeadLetterSuppression;
 
 /**
- * A {@link Question} or an {@link Answer} on its way. Its own layout never changes, so that a
- * process of another version is understood so far that it can be told so.
+ * A {@link RemoteQuestion} or an {@link RemoteAnswer} on its way. Its own layout never changes, so
+ * that a process of another version is understood so far that it can be told so.
  *
  * @param process Artery address of who says it
  * @param number of the question; 0 if nobody asked

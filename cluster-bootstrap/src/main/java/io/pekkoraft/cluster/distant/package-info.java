@@ -1,6 +1,6 @@
 /**
  * What processes ask each other about their groups, for people and programs that have no member of
- * their own. Start with {@link io.pekkoraft.cluster.distant.Questions}.
+ * their own. Start with {@link io.pekkoraft.cluster.distant.RemoteAdmin}.
  */
 @InternalApi
 @NullMarked

@@ -4,7 +4,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.AddressBook;
+import io.pekkoraft.transport.AddressBook;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.pekkoraft.cluster.formation;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.AddressBook;
+import io.pekkoraft.transport.AddressBook;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

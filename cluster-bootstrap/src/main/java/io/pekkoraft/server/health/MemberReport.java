@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The facts from one member's answer that a {@link Verdict} depends on.
+ * The facts from one member's answer that a {@link HealthVerdict} depends on.
  *
  * @param leader the leader that the member knows in its term, or null
  * @param hears on a leader, the members that answer it; empty on the others

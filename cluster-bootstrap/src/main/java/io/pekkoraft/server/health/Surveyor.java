@@ -22,7 +22,7 @@ public final class Surveyor {
   private static final Duration STALLED_AFTER = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
-  private @Nullable CompletableFuture<Survey> round;
+  private @Nullable CompletableFuture<HealthSurvey> round;
 
   public Surveyor(ActorSystem<?> system) {
     this.system = system;
@@ -34,7 +34,7 @@ public final class Surveyor {
    *
    * @param local this process's member of the group
    */
-  public synchronized CompletionStage<Survey> survey(RaftGroup local) {
+  public synchronized CompletionStage<HealthSurvey> survey(RaftGroup local) {
     if (round == null || round.isDone()) {
       long start = System.nanoTime();
       round =
@@ -47,25 +47,28 @@ public final class Surveyor {
     return round.copy();
   }
 
-  private CompletionStage<Survey> askAll(Explanation own, Duration took) {
-    List<CompletableFuture<Survey.Answer>> answers =
+  private CompletionStage<HealthSurvey> askAll(Explanation own, Duration took) {
+    List<CompletableFuture<HealthSurvey.Answer>> answers =
         own.status().configuration().members().stream()
             .map(
                 member ->
                     member.id().equals(own.status().node())
-                        ? CompletableFuture.completedFuture(new Survey.Answer(member, own, took))
+                        ? CompletableFuture.completedFuture(
+                            new HealthSurvey.Answer(member, own, took))
                         : ask(own.status().group().group(), member))
             .toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .thenApply(
-            all -> new Survey(own, answers.stream().map(CompletableFuture::join).toList(), false));
+            all ->
+                new HealthSurvey(
+                    own, answers.stream().map(CompletableFuture::join).toList(), false));
   }
 
   /**
    * Members whose disks or state machines hang still answer, and report a problem. Whether writes
    * succeed all the same shows only in the leader's progress.
    */
-  private CompletionStage<Survey> checkProgress(Survey survey, RaftGroup local) {
+  private CompletionStage<HealthSurvey> checkProgress(HealthSurvey survey, RaftGroup local) {
     RaftStatus before = survey.leader().orElse(null);
     if (before == null
         || before.appliedIndex() >= before.lastIndex()
@@ -82,7 +85,7 @@ public final class Surveyor {
         .thenCompose(over -> askAgain(survey, before, local))
         .handle(
             (after, failure) ->
-                new Survey(
+                new HealthSurvey(
                     survey.own(),
                     survey.answers(),
                     failure == null
@@ -91,7 +94,8 @@ public final class Surveyor {
                         && after.appliedIndex() == before.appliedIndex()));
   }
 
-  private CompletionStage<RaftStatus> askAgain(Survey survey, RaftStatus leader, RaftGroup local) {
+  private CompletionStage<RaftStatus> askAgain(
+      HealthSurvey survey, RaftStatus leader, RaftGroup local) {
     RaftStatus own = survey.own().status();
     if (leader.node().equals(own.node())) {
       return local.status();
@@ -101,13 +105,13 @@ public final class Surveyor {
   }
 
   /** Another member may run at the address by now; its answer does not count for this one. */
-  private CompletableFuture<Survey.Answer> ask(String group, Member member) {
+  private CompletableFuture<HealthSurvey.Answer> ask(String group, Member member) {
     long start = System.nanoTime();
     return DistantMember.at(system, member.address())
         .why(group, TIMEOUT)
         .handle(
             (why, failure) ->
-                new Survey.Answer(
+                new HealthSurvey.Answer(
                     member,
                     failure == null && why.status().node().equals(member.id()) ? why : null,
                     since(start)))

@@ -4,14 +4,14 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.server.health.Verdict.Level;
+import io.pekkoraft.server.health.HealthVerdict.Level;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Derives a {@link Verdict} from the members' reports. The worst finding is the headline. */
+/** Derives a {@link HealthVerdict} from the members' reports. The worst finding is the headline. */
 final class VerdictRule {
   private final Configuration members;
   private final List<MemberReport> reports;
@@ -21,7 +21,7 @@ final class VerdictRule {
     this.reports = List.copyOf(reports);
   }
 
-  Verdict verdict() {
+  HealthVerdict verdict() {
     Optional<MemberReport> leader =
         reports.stream()
             .filter(report -> report.role() == RaftStatus.Role.LEADER)
@@ -39,16 +39,16 @@ final class VerdictRule {
   }
 
   /** The leader is out of the asker's reach, or has died less than an election timeout ago. */
-  private static Verdict withUnseenLeader(MemberReport follower) {
-    return new Verdict(
+  private static HealthVerdict withUnseenLeader(MemberReport follower) {
+    return new HealthVerdict(
         Level.DEGRADED,
         "The leader " + follower.leader() + " does not answer",
         follower.id() + " still follows it, so writes may succeed.");
   }
 
-  private Verdict withoutLeader() {
+  private HealthVerdict withoutLeader() {
     Predicate<NodeId> up = id -> says(id, MemberReport::takesPart);
-    return new Verdict(
+    return new HealthVerdict(
         Level.FAILING,
         "No leader: writes fail",
         members.isMajority(up)
@@ -56,13 +56,13 @@ final class VerdictRule {
             : tooFew(up));
   }
 
-  private Verdict withLeader(MemberReport leader) {
+  private HealthVerdict withLeader(MemberReport leader) {
     Predicate<NodeId> up = id -> id.equals(leader.id()) || leader.hears().contains(id);
     if (!members.isMajority(up)) {
-      return new Verdict(Level.FAILING, "No majority: writes fail", tooFew(up));
+      return new HealthVerdict(Level.FAILING, "No majority: writes fail", tooFew(up));
     }
     if (leader.stopped()) {
-      return new Verdict(
+      return new HealthVerdict(
           Level.FAILING,
           "Stopped: writes fail",
           "The leader " + leader.id() + " cannot apply a command, nor any that follows it.");
@@ -72,16 +72,16 @@ final class VerdictRule {
         leader.id() + " leads." + (absent.isEmpty() ? "" : " " + unavailable(absent) + ".");
     List<NodeId> full = ids(id -> says(id, MemberReport::full));
     if (!full.isEmpty() && ids(id -> up.test(id) && hasRoom(id)).isEmpty()) {
-      return new Verdict(
+      return new HealthVerdict(
           Level.FAILING,
           "Memory is full: writes fail",
           "Reads, deletions and lock releases still work. " + attendance);
     }
     if (absent.stream().anyMatch(members::isVoter)) {
-      return new Verdict(Level.DEGRADED, withMissingVoters(up), attendance);
+      return new HealthVerdict(Level.DEGRADED, withMissingVoters(up), attendance);
     }
     if (!full.isEmpty()) {
-      return new Verdict(
+      return new HealthVerdict(
           Level.DEGRADED,
           "Memory is full on " + names(full),
           "Writes succeed only through the other members. " + attendance);
@@ -89,8 +89,8 @@ final class VerdictRule {
     List<NodeId> troubled =
         ids(id -> !up.test(id) || says(id, report -> !report.problem().isEmpty()));
     return troubled.isEmpty()
-        ? new Verdict(Level.HEALTHY, "Healthy", attendance + " " + reserve(up))
-        : new Verdict(
+        ? new HealthVerdict(Level.HEALTHY, "Healthy", attendance + " " + reserve(up))
+        : new HealthVerdict(
             Level.DEGRADED,
             "Writes succeed, but "
                 + names(troubled)

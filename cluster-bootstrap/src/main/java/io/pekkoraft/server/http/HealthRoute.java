@@ -1,9 +1,9 @@
 package io.pekkoraft.server.http;
 
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.server.health.Survey;
+import io.pekkoraft.server.health.HealthSurvey;
+import io.pekkoraft.server.health.HealthVerdict;
 import io.pekkoraft.server.health.Surveyor;
-import io.pekkoraft.server.health.Verdict;
 import io.pekkoraft.server.json.Json;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/** {@code GET /health}: the {@link Verdict} on the whole group, with 503 if writes fail. */
+/** {@code GET /health}: the {@link HealthVerdict} on the whole group, with 503 if writes fail. */
 final class HealthRoute {
   private final ServedNode node;
   private final Surveyor surveyor;
@@ -27,12 +27,14 @@ final class HealthRoute {
     if (group == null) {
       Map<String, List<String>> problem =
           Map.of(node.whyNotStarted(), List.of(node.identity().node().value()));
-      return Answers.now(answer(Verdict.NOT_STARTED, Survey.fields(Verdict.NOT_STARTED, problem)));
+      return Answers.now(
+          answer(
+              HealthVerdict.NOT_STARTED, HealthSurvey.fields(HealthVerdict.NOT_STARTED, problem)));
     }
     return surveyor.survey(group).thenApply(survey -> answer(survey.verdict(), survey.fields()));
   }
 
-  private static HttpResponse answer(Verdict verdict, Map<String, Object> body) {
+  private static HttpResponse answer(HealthVerdict verdict, Map<String, Object> body) {
     return Answers.json(Json.render(body))
         .withStatus(verdict.writable() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE);
   }

@@ -1,6 +1,6 @@
 package io.pekkoraft.server.http;
 
-import io.pekkoraft.role.SessionTable;
+import io.pekkoraft.machine.SessionTable;
 
 /**
  * Divides the heap among everything that clients can make grow. The shares depend only on the size

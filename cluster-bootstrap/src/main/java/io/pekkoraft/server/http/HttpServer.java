@@ -27,9 +27,9 @@ public final class HttpServer {
     Listener listener =
         new Listener(
             system.classicSystem(),
-            settings(configured).withMaxConnections(limit + 2 * Connections.ANSWERED_BEYOND),
+            settings(configured).withMaxConnections(limit + 2 * ConnectionTable.ANSWERED_BEYOND),
             protection.engines(),
-            new Connections(api, protection, limit),
+            new ConnectionTable(api, protection, limit),
             api.limits());
     return listener
         .bind(host, port)

@@ -2,7 +2,7 @@ package io.pekkoraft.server.http;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.server.kv.NodeState;
+import io.pekkoraft.server.kv.ServerState;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -75,7 +75,7 @@ record IdempotencyKey(String text) {
    * Whether this member remembers an answer for each part of a request with this key. Proposing
    * them then changes nothing.
    */
-  boolean isAnswered(NodeState state, int parts) {
+  boolean isAnswered(ServerState state, int parts) {
     return isGiven() && IntStream.range(0, parts).mapToObj(this::ofPart).allMatch(state::knowsKey);
   }
 

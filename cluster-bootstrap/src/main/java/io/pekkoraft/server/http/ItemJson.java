@@ -20,7 +20,7 @@ import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the keys of a map as JSON, as parts for {@link Pieces}. */
+/** Writes the keys of a map as JSON, as parts for {@link AnswerChunks}. */
 final class ItemJson {
   private static final int DECODED_AT_ONCE = 4096;
 
@@ -40,11 +40,11 @@ final class ItemJson {
     String inside = object.substring(1, object.length() - 1);
     byte[] value = item.value();
     if (value == null) {
-      return Pieces.text("{" + inside + ",\"value\":null}");
+      return AnswerChunks.text("{" + inside + ",\"value\":null}");
     }
     return isText(value)
-        ? Pieces.between("{" + inside + ",\"value\":\"", Pieces.escaped(value), "\"}")
-        : Pieces.between("{\"base64\":\"", Pieces.base64(value), "\"," + inside + "}");
+        ? AnswerChunks.between("{" + inside + ",\"value\":\"", AnswerChunks.escaped(value), "\"}")
+        : AnswerChunks.between("{\"base64\":\"", AnswerChunks.base64(value), "\"," + inside + "}");
   }
 
   /** One page of the keys of a map. */
@@ -59,12 +59,12 @@ final class ItemJson {
             .flatMap(
                 i -> {
                   if (i < 0 || i == items.size()) {
-                    return Pieces.text(i < 0 ? "{\"entries\":[" : "]," + rest.substring(1));
+                    return AnswerChunks.text(i < 0 ? "{\"entries\":[" : "]," + rest.substring(1));
                   }
-                  return Pieces.between(
+                  return AnswerChunks.between(
                       i == 0 ? "" : ",", object(prefix, items.get(i), Map.of()), "");
                 });
-    return HttpEntities.create(ContentTypes.APPLICATION_JSON, Source.from(Pieces.of(parts)));
+    return HttpEntities.create(ContentTypes.APPLICATION_JSON, Source.from(AnswerChunks.of(parts)));
   }
 
   private static boolean isText(byte[] value) {

@@ -44,7 +44,7 @@ final class Listener {
   private final ActorSystem system;
   private final ServerSettings settings;
   private final @Nullable Supplier<SSLEngine> engines;
-  private final Connections connections;
+  private final ConnectionTable connections;
   private final NodeLimits limits;
   private final BidiFlow<SslTlsInbound, HttpRequest, HttpResponse, SslTlsOutbound, NotUsed> layer;
 
@@ -61,7 +61,7 @@ final class Listener {
       ActorSystem system,
       ServerSettings settings,
       @Nullable Supplier<SSLEngine> engines,
-      Connections connections,
+      ConnectionTable connections,
       NodeLimits limits) {
     this.system = system;
     this.settings = settings;

@@ -64,11 +64,13 @@ final class LocalReads {
             .takeWhile(entry -> entry != null && entry.getKey().startsWith(prefix))
             .flatMap(
                 entry ->
-                    Pieces.between(
-                        LineText.of(entry.getKey()) + '\t', Pieces.base64(entry.getValue()), "\n"));
+                    AnswerChunks.between(
+                        LineText.of(entry.getKey()) + '\t',
+                        AnswerChunks.base64(entry.getValue()),
+                        "\n"));
     return HttpResponse.create()
         .withEntity(
-            HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, Source.from(Pieces.of(lines))))
+            HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, Source.from(AnswerChunks.of(lines))))
         .addHeader(index(APPLIED_INDEX, applied));
   }
 

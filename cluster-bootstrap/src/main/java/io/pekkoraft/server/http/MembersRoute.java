@@ -4,7 +4,7 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.server.json.Json;
 import io.pekkoraft.server.json.RequestJson;
 import io.pekkoraft.server.members.Members;
-import io.pekkoraft.server.members.Reply;
+import io.pekkoraft.server.members.MembersResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +67,7 @@ final class MembersRoute {
     return ask(members, request, path, body).thenApply(MembersRoute::http);
   }
 
-  private static CompletionStage<Reply> ask(
+  private static CompletionStage<MembersResponse> ask(
       Members members, HttpRequest request, String path, byte[] body) {
     if (path.equals(TRANSFER)) {
       Map<String, String> parameters = request.getUri().query().toMap();
@@ -94,11 +94,12 @@ final class MembersRoute {
     return members.change(asked);
   }
 
-  private static CompletionStage<Reply> malformed(String why) {
-    return CompletableFuture.completedFuture(Reply.notDone("Malformed", Reply.NOT_DONE, why));
+  private static CompletionStage<MembersResponse> malformed(String why) {
+    return CompletableFuture.completedFuture(
+        MembersResponse.notDone("Malformed", MembersResponse.NOT_DONE, why));
   }
 
-  private static HttpResponse http(Reply reply) {
+  private static HttpResponse http(MembersResponse reply) {
     if (!reply.isDone()) {
       return Problem.of(reply);
     }

@@ -1,7 +1,7 @@
 package io.pekkoraft.server.http;
 
 import io.pekkoraft.server.http.Usage.Resource;
-import io.pekkoraft.server.kv.NodeState;
+import io.pekkoraft.server.kv.ServerState;
 import io.pekkoraft.structures.StructuresUsage;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -39,7 +39,7 @@ public final class NodeLimits {
     volatile long lastNanos;
   }
 
-  private final NodeState state;
+  private final ServerState state;
   private final HeapShares shares;
   private final LongSupplier nanos;
   private final MemoryBudget budget;
@@ -47,11 +47,11 @@ public final class NodeLimits {
   private final AtomicInteger connections = new AtomicInteger();
   private volatile int maxConnections = Integer.MAX_VALUE;
 
-  public NodeLimits(NodeState state, HeapShares shares) {
+  public NodeLimits(ServerState state, HeapShares shares) {
     this(state, shares, System::nanoTime);
   }
 
-  NodeLimits(NodeState state, HeapShares shares, LongSupplier nanos) {
+  NodeLimits(ServerState state, HeapShares shares, LongSupplier nanos) {
     this.state = state;
     this.shares = shares;
     this.nanos = nanos;
@@ -110,7 +110,7 @@ public final class NodeLimits {
     return state.store().view().keptBytes() + state.structures().usage().keptBytes();
   }
 
-  NodeState state() {
+  ServerState state() {
     return state;
   }
 

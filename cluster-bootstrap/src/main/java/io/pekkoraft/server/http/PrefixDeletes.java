@@ -3,8 +3,8 @@ package io.pekkoraft.server.http;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.server.json.Json;
-import io.pekkoraft.server.kv.NodeState;
 import io.pekkoraft.server.kv.PrefixDeletion;
+import io.pekkoraft.server.kv.ServerState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +62,7 @@ final class PrefixDeletes {
   }
 
   static CompletionStage<HttpResponse> delete(
-      NodeState state,
+      ServerState state,
       RaftGroup group,
       IdempotencyKey once,
       PrefixDeletion deletion,

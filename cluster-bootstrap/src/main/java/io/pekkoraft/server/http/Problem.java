@@ -2,7 +2,7 @@ package io.pekkoraft.server.http;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.server.json.Json;
-import io.pekkoraft.server.members.Reply;
+import io.pekkoraft.server.members.MembersResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,58 +33,58 @@ final class Problem {
   private Problem() {}
 
   static HttpResponse notFound(String detail) {
-    return problem(StatusCodes.NOT_FOUND, "NotFound", Reply.NOT_DONE, detail);
+    return problem(StatusCodes.NOT_FOUND, "NotFound", MembersResponse.NOT_DONE, detail);
   }
 
   static HttpResponse malformed(String detail) {
-    return problem(StatusCodes.BAD_REQUEST, "Malformed", Reply.NOT_DONE, detail);
+    return problem(StatusCodes.BAD_REQUEST, "Malformed", MembersResponse.NOT_DONE, detail);
   }
 
   static HttpResponse tooLarge(String detail) {
-    return problem(StatusCodes.CONTENT_TOO_LARGE, "TooLarge", Reply.NOT_DONE, detail);
+    return problem(StatusCodes.CONTENT_TOO_LARGE, "TooLarge", MembersResponse.NOT_DONE, detail);
   }
 
   /** A key is not as it was to be. */
   static HttpResponse notMet(String detail) {
-    return problem(StatusCodes.PRECONDITION_FAILED, "NotMet", Reply.NOT_DONE, detail);
+    return problem(StatusCodes.PRECONDITION_FAILED, "NotMet", MembersResponse.NOT_DONE, detail);
   }
 
   static HttpResponse held(String detail) {
-    return problem(StatusCodes.CONFLICT, "Held", Reply.NOT_DONE, detail);
+    return problem(StatusCodes.CONFLICT, "Held", MembersResponse.NOT_DONE, detail);
   }
 
   static HttpResponse gone(String detail) {
-    return problem(StatusCodes.GONE, "Forgotten", Reply.NOT_DONE, detail);
+    return problem(StatusCodes.GONE, "Forgotten", MembersResponse.NOT_DONE, detail);
   }
 
   static HttpResponse bodyTimedOut() {
     return problem(
         StatusCodes.REQUEST_TIMEOUT,
         "TimedOut",
-        Reply.NOT_DONE,
+        MembersResponse.NOT_DONE,
         "the request's body did not arrive in time");
   }
 
   static HttpResponse unauthorized(String detail) {
-    return problem(StatusCodes.UNAUTHORIZED, "Unauthorized", Reply.NOT_DONE, detail)
+    return problem(StatusCodes.UNAUTHORIZED, "Unauthorized", MembersResponse.NOT_DONE, detail)
         .addHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
   }
 
   static HttpResponse forbidden(String detail) {
-    return problem(StatusCodes.FORBIDDEN, "Forbidden", Reply.NOT_DONE, detail);
+    return problem(StatusCodes.FORBIDDEN, "Forbidden", MembersResponse.NOT_DONE, detail);
   }
 
   static HttpResponse methodNotAllowed(String allowed) {
     return problem(
             StatusCodes.METHOD_NOT_ALLOWED,
             "MethodNotAllowed",
-            Reply.NOT_DONE,
+            MembersResponse.NOT_DONE,
             "allowed here: " + allowed)
         .addHeader(RawHeader.create("Allow", allowed));
   }
 
   /** What a request about the members that was not done means over HTTP. */
-  static HttpResponse of(Reply reply) {
+  static HttpResponse of(MembersResponse reply) {
     StatusCode status =
         switch (reply.outcome()) {
           case "Malformed" -> StatusCodes.BAD_REQUEST;
@@ -102,7 +102,7 @@ final class Problem {
 
   /** What Pekko refuses before anybody sees the request. */
   static HttpResponse unreadable(StatusCode status, String detail) {
-    return problem(status, "Malformed", Reply.NOT_DONE, detail);
+    return problem(status, "Malformed", MembersResponse.NOT_DONE, detail);
   }
 
   /** For requests that a server which ends cannot answer any more. */
@@ -110,14 +110,14 @@ final class Problem {
     return problem(
             StatusCodes.SERVICE_UNAVAILABLE,
             "Stopping",
-            Reply.MAY_BE_DONE,
+            MembersResponse.MAY_BE_DONE,
             "this node stops: ask another one")
         .addHeader(retryAfter(SOON));
   }
 
   /** The node has no group to serve yet, or takes no part in it. */
   static HttpResponse unavailable(String outcome, String detail, Duration retryAfter) {
-    return problem(StatusCodes.SERVICE_UNAVAILABLE, outcome, Reply.NOT_DONE, detail)
+    return problem(StatusCodes.SERVICE_UNAVAILABLE, outcome, MembersResponse.NOT_DONE, detail)
         .addHeader(retryAfter(retryAfter));
   }
 
@@ -131,7 +131,7 @@ final class Problem {
     return problem(
             StatusCodes.SERVICE_UNAVAILABLE,
             "PartlyWritten",
-            Reply.PARTLY_DONE,
+            MembersResponse.PARTLY_DONE,
             detail,
             Map.of("deleted", deleted))
         .addHeader(retryAfter(SOON));
@@ -141,7 +141,7 @@ final class Problem {
     return problem(
         StatusCodes.INTERNAL_SERVER_ERROR,
         "InternalError",
-        Reply.MAY_BE_DONE,
+        MembersResponse.MAY_BE_DONE,
         "see the node's log");
   }
 
@@ -155,7 +155,7 @@ final class Problem {
       return unavailable("NoLeader", none.reason());
     }
     if (outcome instanceof Outcome.NotLeader other) {
-      return unavailable("NotLeader", Reply.leaderIs(other.leader()));
+      return unavailable("NotLeader", MembersResponse.leaderIs(other.leader()));
     }
     if (outcome instanceof Outcome.Overloaded overloaded) {
       return unavailable(
@@ -169,11 +169,14 @@ final class Problem {
     }
     if (outcome instanceof Outcome.Indeterminate unknown) {
       return problem(
-          StatusCodes.GATEWAY_TIMEOUT, "Indeterminate", Reply.MAY_BE_DONE, unknown.reason());
+          StatusCodes.GATEWAY_TIMEOUT,
+          "Indeterminate",
+          MembersResponse.MAY_BE_DONE,
+          unknown.reason());
     }
     if (outcome instanceof Outcome.TimedOut late) {
       String detail = "not even begun after " + late.after().toMillis() + " ms";
-      return problem(StatusCodes.GATEWAY_TIMEOUT, "TimedOut", Reply.NOT_DONE, detail);
+      return problem(StatusCodes.GATEWAY_TIMEOUT, "TimedOut", MembersResponse.NOT_DONE, detail);
     }
     if (outcome instanceof Outcome.TooLarge large) {
       return tooLarge(
@@ -182,7 +185,7 @@ final class Problem {
               + " bytes; pekko-raft.max-command-bytes, on all members, allows larger ones");
     }
     if (outcome instanceof Outcome.Rejected rejected) {
-      return problem(StatusCodes.CONFLICT, "Rejected", Reply.NOT_DONE, rejected.reason());
+      return problem(StatusCodes.CONFLICT, "Rejected", MembersResponse.NOT_DONE, rejected.reason());
     }
     throw new IllegalArgumentException("not a problem: " + outcome);
   }
@@ -192,7 +195,7 @@ final class Problem {
     String detail =
         "after %d ms this node has applied the log up to %d, not up to %d"
             .formatted(late.after().toMillis(), applied, wanted);
-    return problem(StatusCodes.GATEWAY_TIMEOUT, "TimedOut", Reply.NOT_DONE, detail);
+    return problem(StatusCodes.GATEWAY_TIMEOUT, "TimedOut", MembersResponse.NOT_DONE, detail);
   }
 
   /**
@@ -209,9 +212,19 @@ final class Problem {
         "written: %d, not written: %d, unknown: %d; the first that failed: %s"
             .formatted(written, notWritten.size(), unknown.size(), first);
     return unknown.isEmpty()
-        ? problem(StatusCodes.SERVICE_UNAVAILABLE, "PartlyWritten", Reply.PARTLY_DONE, detail, more)
+        ? problem(
+                StatusCodes.SERVICE_UNAVAILABLE,
+                "PartlyWritten",
+                MembersResponse.PARTLY_DONE,
+                detail,
+                more)
             .addHeader(retryAfter(SOON))
-        : problem(StatusCodes.GATEWAY_TIMEOUT, "Indeterminate", Reply.MAY_BE_DONE, detail, more);
+        : problem(
+            StatusCodes.GATEWAY_TIMEOUT,
+            "Indeterminate",
+            MembersResponse.MAY_BE_DONE,
+            detail,
+            more);
   }
 
   private static HttpHeader retryAfter(Duration after) {

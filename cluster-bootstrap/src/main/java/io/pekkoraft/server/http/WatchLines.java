@@ -1,9 +1,9 @@
 package io.pekkoraft.server.http;
 
-import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.server.json.Json;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.WatchReader;
+import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -71,7 +71,7 @@ final class WatchLines {
           : Pair.create(new Position(until, at.sentNanos(), false), List.of());
     }
     return Pair.create(
-        new Position(until, now, false), Pieces.of(changes.stream().flatMap(this::line)));
+        new Position(until, now, false), AnswerChunks.of(changes.stream().flatMap(this::line)));
   }
 
   private static Iterable<ByteString> whole(String line) {
@@ -80,7 +80,7 @@ final class WatchLines {
 
   private Stream<Supplier<String>> line(Change change) {
     Map<String, String> cursor = Map.of("cursor", change.after().toString());
-    return Pieces.between("", ItemJson.object(map + "/", change.item(), cursor), "\n");
+    return AnswerChunks.between("", ItemJson.object(map + "/", change.item(), cursor), "\n");
   }
 
   private static List<Change> changes(WatchCursor from, List<Item> items) {

@@ -1,12 +1,12 @@
 package io.pekkoraft.server.http;
 
 import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.structures.Answer.Status;
 import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.Query;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.structures.WatchReader;
+import io.pekkoraft.time.TimeAndChance;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentType;

@@ -49,7 +49,7 @@ public sealed interface KeyValueCommand {
   /** Sets the values of several keys, one after the other; all of them or none. */
   record Puts(List<Put> puts) implements KeyValueCommand {}
 
-  /** Removes several keys. Needs version 3 of {@link NodeState}. */
+  /** Removes several keys. Needs version 3 of {@link ServerState}. */
   record Deletes(List<String> keys) implements KeyValueCommand {}
 
   /**

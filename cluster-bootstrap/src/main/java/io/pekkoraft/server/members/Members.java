@@ -97,7 +97,7 @@ public final class Members {
    * has yet to join; or gives the group all of {@code members}, if the present ones are those
    * {@code expected}.
    */
-  public CompletionStage<Reply> change(Map<String, ?> asked) {
+  public CompletionStage<MembersResponse> change(Map<String, ?> asked) {
     return change(
         present -> {
           if (asked.containsKey(EXPECTED) && !isExpected(present, asked.get(EXPECTED))) {
@@ -108,7 +108,7 @@ public final class Members {
         });
   }
 
-  public CompletionStage<Reply> remove(String id) {
+  public CompletionStage<MembersResponse> remove(String id) {
     return change(
         present -> {
           NodeId member = NodeId.of(id);
@@ -119,11 +119,12 @@ public final class Members {
         });
   }
 
-  private CompletionStage<Reply> change(UnaryOperator<Configuration> wanted) {
+  private CompletionStage<MembersResponse> change(UnaryOperator<Configuration> wanted) {
     return group.status().thenCompose(status -> change(status, wanted));
   }
 
-  private CompletionStage<Reply> change(RaftStatus status, UnaryOperator<Configuration> change) {
+  private CompletionStage<MembersResponse> change(
+      RaftStatus status, UnaryOperator<Configuration> change) {
     if (!isFormed(status)) {
       return now(notFormed(status));
     }
@@ -132,26 +133,26 @@ public final class Members {
     try {
       wanted = change.apply(present);
     } catch (RefusedException refused) {
-      return now(Reply.refused(refused.outcome, String.valueOf(refused.getMessage())));
+      return now(MembersResponse.refused(refused.outcome, String.valueOf(refused.getMessage())));
     } catch (IllegalArgumentException wrong) {
-      return now(Reply.refused("Malformed", String.valueOf(wrong.getMessage())));
+      return now(MembersResponse.refused("Malformed", String.valueOf(wrong.getMessage())));
     }
     return group
         .changeMembers(present, wanted, timeout)
         .thenApply(
             outcome ->
                 outcome instanceof MembershipOutcome.Changed changed
-                    ? Reply.done(
+                    ? MembersResponse.done(
                         changed.index(), Map.of(MEMBERS, list(changed.members(), null, List.of())))
-                    : Reply.of(outcome));
+                    : MembersResponse.of(outcome));
   }
 
   private static boolean isFormed(RaftStatus status) {
     return status.group().incarnation() != 0;
   }
 
-  private static Reply notFormed(RaftStatus status) {
-    return Reply.refused("NoGroup", status.reason());
+  private static MembersResponse notFormed(RaftStatus status) {
+    return MembersResponse.refused("NoGroup", status.reason());
   }
 
   private static final class RefusedException extends IllegalArgumentException {
@@ -249,30 +250,31 @@ public final class Members {
   // --- who leads
 
   /** Hands the leadership over, to whoever is best prepared if {@code to} is empty. */
-  public CompletionStage<Reply> transfer(String to) {
+  public CompletionStage<MembersResponse> transfer(String to) {
     NodeId target;
     try {
       target = to.isEmpty() ? null : NodeId.of(to);
     } catch (IllegalArgumentException wrong) {
-      return now(Reply.refused("Malformed", String.valueOf(wrong.getMessage())));
+      return now(MembersResponse.refused("Malformed", String.valueOf(wrong.getMessage())));
     }
     return group
         .transferLeadership(target, timeout)
         .thenApply(
             outcome ->
                 outcome instanceof TransferOutcome.Transferred done
-                    ? Reply.done(null, Map.of("leader", where.describe(done.leader())))
-                    : Reply.of(outcome));
+                    ? MembersResponse.done(null, Map.of("leader", where.describe(done.leader())))
+                    : MembersResponse.of(outcome));
   }
 
   // --- telling them
 
   /** Who they are, which part each has, and how far each is if the member that is asked leads. */
-  public CompletionStage<Reply> show() {
+  public CompletionStage<MembersResponse> show() {
     return group
         .status()
         .thenApply(
-            status -> isFormed(status) ? Reply.done(null, members(status)) : notFormed(status));
+            status ->
+                isFormed(status) ? MembersResponse.done(null, members(status)) : notFormed(status));
   }
 
   private Map<String, @Nullable Object> members(RaftStatus status) {
@@ -314,7 +316,7 @@ public final class Members {
     return list;
   }
 
-  private static CompletionStage<Reply> now(Reply reply) {
+  private static CompletionStage<MembersResponse> now(MembersResponse reply) {
     return CompletableFuture.completedFuture(reply);
   }
 }

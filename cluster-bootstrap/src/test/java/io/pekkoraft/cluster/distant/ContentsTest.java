@@ -37,14 +37,14 @@ class ContentsTest {
           List.of());
   private static final Duration SOON = Duration.ofSeconds(5);
 
-  static final List<Question> QUESTIONS =
+  static final List<RemoteQuestion> QUESTIONS =
       List.of(
-          new Question.Groups(),
-          new Question.Status("stock"),
-          new Question.Change("stock", ONE, TWO, SOON),
-          new Question.Transfer("stock", A, SOON),
-          new Question.Transfer("stock", null, SOON),
-          new Question.Why("stock"));
+          new RemoteQuestion.Groups(),
+          new RemoteQuestion.Status("stock"),
+          new RemoteQuestion.Change("stock", ONE, TWO, SOON),
+          new RemoteQuestion.Transfer("stock", A, SOON),
+          new RemoteQuestion.Transfer("stock", null, SOON),
+          new RemoteQuestion.Why("stock"));
 
   private static final RaftStatus STATUS =
       new RaftStatus(
@@ -62,10 +62,10 @@ class ContentsTest {
           TWO,
           "nobody speaks");
 
-  static final List<Answer> ANSWERS =
+  static final List<RemoteAnswer> ANSWERS =
       List.of(
-          new Answer.Groups(List.of("orders", "stock"), "coordination"),
-          new Answer.Status(
+          new RemoteAnswer.Groups(List.of("orders", "stock"), "coordination"),
+          new RemoteAnswer.Status(
               new RaftStatus(
                   new GroupIdentity("shop", "stock", 5),
                   A,
@@ -86,7 +86,7 @@ class ContentsTest {
                   true,
                   Duration.ofMillis(70),
                   2)),
-          new Answer.Why(
+          new RemoteAnswer.Why(
               new Explanation(
                   STATUS,
                   List.of("b lacks 4 entries"),
@@ -94,20 +94,21 @@ class ContentsTest {
                   List.of(new Queue("log", 3, 4)),
                   List.of(new Change(Duration.ofMillis(70), 3, "b did not vote for a")),
                   List.of(new Change(Duration.ZERO, 1, "c leads")))),
-          new Answer.Changed(new MembershipOutcome.Changed(12, ONE)),
-          new Answer.Changed(new MembershipOutcome.Refused(Refusal.NOT_CAUGHT_UP, "b lacks 4")),
-          new Answer.Changed(new MembershipOutcome.Unknown("the leader died")),
-          new Answer.Transferred(new TransferOutcome.Transferred(A, 4)),
-          new Answer.Transferred(new TransferOutcome.NotLeader(null)),
-          new Answer.Transferred(new TransferOutcome.Refused("it leads already")),
-          new Answer.Transferred(new TransferOutcome.Aborted("too slow")));
+          new RemoteAnswer.Changed(new MembershipOutcome.Changed(12, ONE)),
+          new RemoteAnswer.Changed(
+              new MembershipOutcome.Refused(Refusal.NOT_CAUGHT_UP, "b lacks 4")),
+          new RemoteAnswer.Changed(new MembershipOutcome.Unknown("the leader died")),
+          new RemoteAnswer.Transferred(new TransferOutcome.Transferred(A, 4)),
+          new RemoteAnswer.Transferred(new TransferOutcome.NotLeader(null)),
+          new RemoteAnswer.Transferred(new TransferOutcome.Refused("it leads already")),
+          new RemoteAnswer.Transferred(new TransferOutcome.Aborted("too slow")));
 
   @Test
   void all_comes_back_as_it_was() {
-    for (Question question : QUESTIONS) {
+    for (RemoteQuestion question : QUESTIONS) {
       assertThat(Contents.question(Contents.of(question))).isEqualTo(question);
     }
-    for (Answer answer : ANSWERS) {
+    for (RemoteAnswer answer : ANSWERS) {
       assertThat(Contents.answer(Contents.of(answer))).isEqualTo(answer);
     }
     SentSerializer serializer = new SentSerializer();
@@ -120,8 +121,8 @@ class ContentsTest {
   @Test
   void a_long_reason_is_cut() {
     MembershipOutcome outcome = new MembershipOutcome.Unknown("ü".repeat(100_000));
-    Answer.Changed read =
-        (Answer.Changed) Contents.answer(Contents.of(new Answer.Changed(outcome)));
+    RemoteAnswer.Changed read =
+        (RemoteAnswer.Changed) Contents.answer(Contents.of(new RemoteAnswer.Changed(outcome)));
     assertThat(((MembershipOutcome.Unknown) read.outcome()).reason()).matches("ü{1000,2000}");
   }
 

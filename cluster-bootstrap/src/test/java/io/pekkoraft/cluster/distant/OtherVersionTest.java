@@ -58,13 +58,13 @@ class OtherVersionTest {
 
   private void tell(long number, boolean isAnswer) {
     Transport.of(another)
-        .recipient(address(ours), Questions.NAME)
+        .recipient(address(ours), RemoteAdmin.NAME)
         .tell(new Sent(address(another), number, OTHER, isAnswer, new Bytes(new byte[] {99})));
   }
 
   @Test
   void each_side_says_which_version_the_other_has() throws Exception {
-    Questions questions = Questions.of(ours);
+    RemoteAdmin questions = RemoteAdmin.of(ours);
     var unused =
         Transport.of(another)
             .start(
@@ -77,12 +77,12 @@ class OtherVersionTest {
                       }
                       return Behaviors.same();
                     }),
-                Questions.NAME,
+                RemoteAdmin.NAME,
                 Props.empty(),
                 Sent.class,
                 Sent::process);
 
-    assertThat(questions.ask(address(another), new Question.Groups(), SOON))
+    assertThat(questions.ask(address(another), new RemoteQuestion.Groups(), SOON))
         .failsWithin(SOON)
         .withThrowableOfType(ExecutionException.class)
         .havingCause()

@@ -15,10 +15,10 @@ public final class QuestionExamples {
     examples.put(
         "sent to a process",
         new SentSerializer().toBinary(new Sent("pekko://shop@h:1", -3, 1, true, content)));
-    for (Question question : ContentsTest.QUESTIONS) {
+    for (RemoteQuestion question : ContentsTest.QUESTIONS) {
       examples.put("question " + examples.size(), Contents.of(question).array());
     }
-    for (Answer answer : ContentsTest.ANSWERS) {
+    for (RemoteAnswer answer : ContentsTest.ANSWERS) {
       examples.put("answer " + examples.size(), Contents.of(answer).array());
     }
     return examples;

@@ -288,7 +288,7 @@ class FullNodeTest {
 
   @Test
   void a_stalled_reader_is_dropped_when_its_connection_is_needed() {
-    Connections full = new Connections(api, HttpProtection.none(), 0);
+    ConnectionTable full = new ConnectionTable(api, HttpProtection.none(), 0);
     IntSupplier newcomer =
         () ->
             Source.single(request("PUT /kv/new"))

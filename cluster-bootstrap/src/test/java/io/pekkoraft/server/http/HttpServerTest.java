@@ -303,7 +303,7 @@ class HttpServerTest {
     ActorSystem<Void> small = withLimit(2);
     try {
       port = serve(small, Duration.ofMinutes(1));
-      connect(clients, port, 2 + Connections.ANSWERED_BEYOND + 20);
+      connect(clients, port, 2 + ConnectionTable.ANSWERED_BEYOND + 20);
       List<String> answers = new ArrayList<>();
       for (Socket client : clients.subList(2, clients.size())) {
         answers.add(answered(client, "PUT /kv/k", "v"));

@@ -17,7 +17,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.kv.KeyValueStore;
-import io.pekkoraft.server.kv.NodeState;
+import io.pekkoraft.server.kv.ServerState;
 import io.pekkoraft.structures.Structures;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A group of one that commits at once, or refuses as it is told. */
 final class OneNode implements ServedNode, RaftGroup {
-  final NodeState state = new NodeState();
+  final ServerState state = new ServerState();
   final KeyValueStore store = state.store();
   volatile NodeLimits limits = new NodeLimits(state, new HeapShares(512 << 20));
   long index;

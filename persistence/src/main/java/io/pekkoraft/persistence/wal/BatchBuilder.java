@@ -73,7 +73,7 @@ final class BatchBuilder {
   private int reserve(int length) {
     int at = end;
     // Room for the padding too, so that finishing never grows the array.
-    bytes = Bytes.grow(bytes, Math.addExact(Math.addExact(at, length), SECTOR));
+    bytes = ByteFields.grow(bytes, Math.addExact(Math.addExact(at, length), SECTOR));
     end = at + length;
     records++;
     return at;

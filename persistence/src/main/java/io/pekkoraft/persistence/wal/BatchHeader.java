@@ -64,34 +64,34 @@ record BatchHeader(
   /** Writes the header and returns its checksum. */
   int encode(int version, byte[] target, int at) {
     Arrays.fill(target, at, at + BYTES, (byte) 0);
-    Bytes.putInt(target, at, MAGIC);
+    ByteFields.putInt(target, at, MAGIC);
     target[at + 4] = (byte) version;
     target[at + 5] = (byte) kind;
-    Bytes.putShort(target, at + 6, stampedSectors);
-    Bytes.putLong(target, at + 8, storeTag);
-    Bytes.putLong(target, at + 16, segment);
-    Bytes.putInt(target, at + 24, offset);
-    Bytes.putInt(target, at + 28, length);
-    Bytes.putInt(target, at + 32, bodyLength);
-    Bytes.putInt(target, at + 36, records);
-    Bytes.putInt(target, at + 40, zeroSectors);
-    Bytes.putInt(target, at + 44, bodyCrc);
-    Bytes.putLong(target, at + 48, previous.batchNumber() + 1);
-    Bytes.putLong(target, at + 56, previous.segment());
-    Bytes.putInt(target, at + 64, previous.offset());
-    Bytes.putInt(target, at + 68, previous.hash());
-    int crc = Bytes.crc32c(target, at, CRC_AT);
-    Bytes.putInt(target, at + CRC_AT, crc);
+    ByteFields.putShort(target, at + 6, stampedSectors);
+    ByteFields.putLong(target, at + 8, storeTag);
+    ByteFields.putLong(target, at + 16, segment);
+    ByteFields.putInt(target, at + 24, offset);
+    ByteFields.putInt(target, at + 28, length);
+    ByteFields.putInt(target, at + 32, bodyLength);
+    ByteFields.putInt(target, at + 36, records);
+    ByteFields.putInt(target, at + 40, zeroSectors);
+    ByteFields.putInt(target, at + 44, bodyCrc);
+    ByteFields.putLong(target, at + 48, previous.batchNumber() + 1);
+    ByteFields.putLong(target, at + 56, previous.segment());
+    ByteFields.putInt(target, at + 64, previous.offset());
+    ByteFields.putInt(target, at + 68, previous.hash());
+    int crc = ByteFields.crc32c(target, at, CRC_AT);
+    ByteFields.putInt(target, at + CRC_AT, crc);
     target[at + BYTES - 1] = HEADER_END;
     return crc;
   }
 
   /** Whether the bytes are a header as somebody wrote it, whatever it says. */
   static boolean isIntact(byte[] source, int at) {
-    return Bytes.getInt(source, at) == MAGIC
-        && Bytes.getInt(source, at + CRC_AT) == Bytes.crc32c(source, at, CRC_AT)
+    return ByteFields.getInt(source, at) == MAGIC
+        && ByteFields.getInt(source, at + CRC_AT) == ByteFields.crc32c(source, at, CRC_AT)
         && source[at + BYTES - 1] == HEADER_END
-        && Bytes.allZero(source, at + CRC_AT + 4, at + BYTES - 1);
+        && ByteFields.allZero(source, at + CRC_AT + 4, at + BYTES - 1);
   }
 
   static int version(byte[] source, int at) {
@@ -104,26 +104,26 @@ record BatchHeader(
   }
 
   static int hash(byte[] source, int at) {
-    return Bytes.getInt(source, at + CRC_AT);
+    return ByteFields.getInt(source, at + CRC_AT);
   }
 
   static BatchHeader decode(byte[] source, int at) {
     return new BatchHeader(
         source[at + 5],
-        Bytes.getLong(source, at + 8),
-        Bytes.getLong(source, at + 16),
-        Bytes.getInt(source, at + 24),
-        Bytes.getInt(source, at + 28),
-        Bytes.getInt(source, at + 32),
-        Bytes.getInt(source, at + 36),
-        Bytes.getInt(source, at + 40),
-        Bytes.getUnsignedShort(source, at + 6),
-        Bytes.getInt(source, at + 44),
+        ByteFields.getLong(source, at + 8),
+        ByteFields.getLong(source, at + 16),
+        ByteFields.getInt(source, at + 24),
+        ByteFields.getInt(source, at + 28),
+        ByteFields.getInt(source, at + 32),
+        ByteFields.getInt(source, at + 36),
+        ByteFields.getInt(source, at + 40),
+        ByteFields.getUnsignedShort(source, at + 6),
+        ByteFields.getInt(source, at + 44),
         new LogEnd(
-            Bytes.getLong(source, at + 56),
-            Bytes.getInt(source, at + 64),
-            Bytes.getInt(source, at + 68),
-            Bytes.getLong(source, at + 48) - 1));
+            ByteFields.getLong(source, at + 56),
+            ByteFields.getInt(source, at + 64),
+            ByteFields.getInt(source, at + 68),
+            ByteFields.getLong(source, at + 48) - 1));
   }
 
   /** Whether the header belongs exactly here. */

@@ -11,7 +11,7 @@ final class Composition {
   private final String directory;
   private final WalIndex index;
   private final BatchBuilder builder = new BatchBuilder();
-  private final List<Operation> operations = new ArrayList<>();
+  private final List<WalOperation> operations = new ArrayList<>();
 
   /** Numbers taken by this batch: in the index they appear only when it is durable. */
   private final Map<String, Taken> taken = new HashMap<>();
@@ -43,13 +43,13 @@ final class Composition {
   }
 
   /** Adds an operation and its records. */
-  void add(Operation operation) throws IOException {
+  void add(WalOperation operation) throws IOException {
     operations.add(operation);
     refusedWhenFull |= operation.isRefusedWhenFull();
     operation.compose(this);
   }
 
-  /** Whether any of its operations {@link Operation#isRefusedWhenFull}. */
+  /** Whether any of its operations {@link WalOperation#isRefusedWhenFull}. */
   boolean isRefusedWhenFull() {
     return refusedWhenFull;
   }
@@ -67,7 +67,7 @@ final class Composition {
     return builder;
   }
 
-  List<Operation> operations() {
+  List<WalOperation> operations() {
     return operations;
   }
 

@@ -109,7 +109,7 @@ public final class OfflineLog implements AutoCloseable {
     }
   }
 
-  private void await(Consumer<Outcome> operation) throws IOException {
+  private void await(Consumer<WalCallback> operation) throws IOException {
     boolean[] done = {false};
     @Nullable Throwable[] failure = {null};
     operation.accept(

@@ -36,14 +36,14 @@ final class Operations {
   }
 
   /** Writes events, all or none. */
-  static final class Write implements Operation {
+  static final class Write implements WalOperation {
     private final List<EventRecord> events;
     private final int bytes;
     private final int[] offsets;
-    private final Outcome outcome;
+    private final WalCallback outcome;
     private @Nullable WalException refusal;
 
-    Write(List<EventRecord> events, Outcome outcome) {
+    Write(List<EventRecord> events, WalCallback outcome) {
       this.events = events;
       this.outcome = outcome;
       this.offsets = new int[events.size()];
@@ -121,10 +121,10 @@ final class Operations {
 
   /** Deletes the events of an id up to a sequence number. */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
-  record Delete(String persistenceId, byte[] id, long sequenceNr, Outcome outcome)
-      implements Operation {
+  record Delete(String persistenceId, byte[] id, long sequenceNr, WalCallback outcome)
+      implements WalOperation {
 
-    static Delete of(String persistenceId, long sequenceNr, Outcome outcome) {
+    static Delete of(String persistenceId, long sequenceNr, WalCallback outcome) {
       byte[] id = persistenceId.getBytes(UTF_8);
       return new Delete(persistenceId, id, sequenceNr, outcome);
     }
@@ -158,7 +158,7 @@ final class Operations {
   /**
    * States who has lost something, and that segments which are not there are no part of the log.
    */
-  record Findings(Set<Long> missing, Outcome outcome) implements Operation {
+  record Findings(Set<Long> missing, WalCallback outcome) implements WalOperation {
     @Override
     public int bytes() {
       return 0;
@@ -183,7 +183,7 @@ final class Operations {
 
   /** States that an id was never used, so that it can have lost nothing. */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
-  record NeverUsed(String persistenceId, byte[] id, Outcome outcome) implements Operation {
+  record NeverUsed(String persistenceId, byte[] id, WalCallback outcome) implements WalOperation {
     @Override
     public int bytes() {
       return RecordFormat.encodedLength(id);
@@ -206,7 +206,7 @@ final class Operations {
   }
 
   /** Waits for everything queued before it. */
-  record Barrier(Outcome outcome) implements Operation {
+  record Barrier(WalCallback outcome) implements WalOperation {
     @Override
     public int bytes() {
       return 0;
@@ -226,7 +226,7 @@ final class Operations {
   }
 
   /** States that a segment is no part of the log any more. Its file goes afterwards. */
-  record Drop(long segment, LongConsumer deleteFile, Outcome outcome) implements Operation {
+  record Drop(long segment, LongConsumer deleteFile, WalCallback outcome) implements WalOperation {
     @Override
     public int bytes() {
       return RecordFormat.encodedLength(RecordFormat.NO_BYTES);
@@ -252,10 +252,10 @@ final class Operations {
 
   /** Copies some events of an old segment to the end of the log. */
   record Copy(
-      Storage storage, List<WalIndex.LiveEvent> events, List<Integer> offsets, Outcome outcome)
-      implements Operation {
+      Storage storage, List<WalIndex.LiveEvent> events, List<Integer> offsets, WalCallback outcome)
+      implements WalOperation {
 
-    Copy(Storage storage, List<WalIndex.LiveEvent> events, Outcome outcome) {
+    Copy(Storage storage, List<WalIndex.LiveEvent> events, WalCallback outcome) {
       this(storage, events, new ArrayList<>(), outcome);
     }
 

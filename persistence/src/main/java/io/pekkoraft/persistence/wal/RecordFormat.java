@@ -85,11 +85,11 @@ final class RecordFormat {
     putHeader(target, at, EVENT, length, event.id().length, event.sequenceNr(), event.timestamp());
     target[at + FLAGS_AT] =
         (byte) ((metadata == null ? 0 : HAS_METADATA) | (event.tags().length == 0 ? 0 : HAS_TAGS));
-    Bytes.putInt(target, at + SERIALIZER_AT, payload.serializerId());
-    Bytes.putInt(target, at + PAYLOAD_LENGTH_AT, payload.content().length());
-    Bytes.putShort(target, at + SERIALIZER_MANIFEST_LENGTH_AT, payload.manifest().length);
-    Bytes.putShort(target, at + MANIFEST_LENGTH_AT, event.manifest().length);
-    Bytes.putShort(target, at + WRITER_LENGTH_AT, event.writerUuid().length);
+    ByteFields.putInt(target, at + SERIALIZER_AT, payload.serializerId());
+    ByteFields.putInt(target, at + PAYLOAD_LENGTH_AT, payload.content().length());
+    ByteFields.putShort(target, at + SERIALIZER_MANIFEST_LENGTH_AT, payload.manifest().length);
+    ByteFields.putShort(target, at + MANIFEST_LENGTH_AT, event.manifest().length);
+    ByteFields.putShort(target, at + WRITER_LENGTH_AT, event.writerUuid().length);
     int to = at + HEADER_BYTES;
     to = put(event.id(), target, to);
     to = put(payload.manifest(), target, to);
@@ -97,14 +97,14 @@ final class RecordFormat {
     to = put(event.writerUuid(), target, to);
     to = payload.content().copyTo(target, to);
     if (metadata != null) {
-      Bytes.putInt(target, to, metadata.serializerId());
-      Bytes.putInt(target, to + 4, metadata.manifest().length);
-      Bytes.putInt(target, to + 8, metadata.content().length());
+      ByteFields.putInt(target, to, metadata.serializerId());
+      ByteFields.putInt(target, to + 4, metadata.manifest().length);
+      ByteFields.putInt(target, to + 8, metadata.content().length());
       to = put(metadata.manifest(), target, to + METADATA_HEADER_BYTES);
       to = metadata.content().copyTo(target, to);
     }
     if (event.tags().length > 0) {
-      Bytes.putInt(target, to, event.tags().length);
+      ByteFields.putInt(target, to, event.tags().length);
       put(event.tags(), target, to + TAGS_HEADER_BYTES);
     }
     seal(target, at, length);
@@ -129,11 +129,11 @@ final class RecordFormat {
   private static void putHeader(
       byte[] target, int at, int type, int length, int idLength, long sequenceNr, long second) {
     target[at] = (byte) type;
-    Bytes.putShort(target, at + ID_LENGTH_AT, idLength);
-    Bytes.putInt(target, at + LENGTH_AT, length);
-    Bytes.putLong(target, at + SEQUENCE_NR_AT, sequenceNr);
-    Bytes.putLong(target, at + TIMESTAMP_AT, second);
-    Bytes.putShort(target, at + WRITER_LENGTH_AT + 2, 0);
+    ByteFields.putShort(target, at + ID_LENGTH_AT, idLength);
+    ByteFields.putInt(target, at + LENGTH_AT, length);
+    ByteFields.putLong(target, at + SEQUENCE_NR_AT, sequenceNr);
+    ByteFields.putLong(target, at + TIMESTAMP_AT, second);
+    ByteFields.putShort(target, at + WRITER_LENGTH_AT + 2, 0);
   }
 
   private static int put(byte[] source, byte[] target, int at) {
@@ -143,7 +143,7 @@ final class RecordFormat {
 
   private static void seal(byte[] target, int at, int length) {
     int crcAt = at + length - CRC_BYTES;
-    Bytes.putInt(target, crcAt, Bytes.crc32c(target, at, length - CRC_BYTES));
+    ByteFields.putInt(target, crcAt, ByteFields.crc32c(target, at, length - CRC_BYTES));
   }
 
   /**
@@ -160,7 +160,7 @@ final class RecordFormat {
       return "a record's length is " + length;
     }
     int crcAt = at + length - CRC_BYTES;
-    if (Bytes.getInt(source, crcAt) != Bytes.crc32c(source, at, length - CRC_BYTES)) {
+    if (ByteFields.getInt(source, crcAt) != ByteFields.crc32c(source, at, length - CRC_BYTES)) {
       return "a record's checksum is wrong";
     }
     int type = source[at];
@@ -185,11 +185,11 @@ final class RecordFormat {
     long size =
         (long) HEADER_BYTES
             + idLength(source, at)
-            + Bytes.getUnsignedShort(source, at + SERIALIZER_MANIFEST_LENGTH_AT)
-            + Bytes.getUnsignedShort(source, at + MANIFEST_LENGTH_AT)
-            + Bytes.getUnsignedShort(source, at + WRITER_LENGTH_AT)
+            + ByteFields.getUnsignedShort(source, at + SERIALIZER_MANIFEST_LENGTH_AT)
+            + ByteFields.getUnsignedShort(source, at + MANIFEST_LENGTH_AT)
+            + ByteFields.getUnsignedShort(source, at + WRITER_LENGTH_AT)
             + CRC_BYTES;
-    int payload = Bytes.getInt(source, at + PAYLOAD_LENGTH_AT);
+    int payload = ByteFields.getInt(source, at + PAYLOAD_LENGTH_AT);
     if (payload < 0 || size + payload > length) {
       return false;
     }
@@ -199,8 +199,8 @@ final class RecordFormat {
         return false;
       }
       int header = at + (int) size - CRC_BYTES;
-      int manifest = Bytes.getInt(source, header + 4);
-      int bytes = Bytes.getInt(source, header + 8);
+      int manifest = ByteFields.getInt(source, header + 4);
+      int bytes = ByteFields.getInt(source, header + 8);
       if (manifest < 0 || bytes < 0) {
         return false;
       }
@@ -219,7 +219,7 @@ final class RecordFormat {
     int from = at + (int) size - CRC_BYTES + TAGS_HEADER_BYTES;
     int to = at + length - CRC_BYTES;
     return to > from
-        && Bytes.getInt(source, from - TAGS_HEADER_BYTES) == to - from
+        && ByteFields.getInt(source, from - TAGS_HEADER_BYTES) == to - from
         && Tags.addUp(source, from, to);
   }
 
@@ -233,20 +233,20 @@ final class RecordFormat {
   }
 
   static int length(byte[] source, int at) {
-    return Bytes.getInt(source, at + LENGTH_AT);
+    return ByteFields.getInt(source, at + LENGTH_AT);
   }
 
   private static int idLength(byte[] source, int at) {
-    return Bytes.getUnsignedShort(source, at + ID_LENGTH_AT);
+    return ByteFields.getUnsignedShort(source, at + ID_LENGTH_AT);
   }
 
   static long sequenceNr(byte[] source, int at) {
-    return Bytes.getLong(source, at + SEQUENCE_NR_AT);
+    return ByteFields.getLong(source, at + SEQUENCE_NR_AT);
   }
 
   /** The second number of a record without payload. */
   static long second(byte[] source, int at) {
-    return Bytes.getLong(source, at + TIMESTAMP_AT);
+    return ByteFields.getLong(source, at + TIMESTAMP_AT);
   }
 
   static String persistenceId(byte[] source, int at) {
@@ -259,13 +259,14 @@ final class RecordFormat {
     byte[] id = copy(source, from, idLength(source, at));
     from += id.length;
     byte[] serializerManifest =
-        copy(source, from, Bytes.getUnsignedShort(source, at + SERIALIZER_MANIFEST_LENGTH_AT));
+        copy(source, from, ByteFields.getUnsignedShort(source, at + SERIALIZER_MANIFEST_LENGTH_AT));
     from += serializerManifest.length;
-    byte[] manifest = copy(source, from, Bytes.getUnsignedShort(source, at + MANIFEST_LENGTH_AT));
+    byte[] manifest =
+        copy(source, from, ByteFields.getUnsignedShort(source, at + MANIFEST_LENGTH_AT));
     from += manifest.length;
-    byte[] writer = copy(source, from, Bytes.getUnsignedShort(source, at + WRITER_LENGTH_AT));
+    byte[] writer = copy(source, from, ByteFields.getUnsignedShort(source, at + WRITER_LENGTH_AT));
     from += writer.length;
-    byte[] bytes = copy(source, from, Bytes.getInt(source, at + PAYLOAD_LENGTH_AT));
+    byte[] bytes = copy(source, from, ByteFields.getInt(source, at + PAYLOAD_LENGTH_AT));
     from += bytes.length;
     @Nullable Payload metadata = null;
     if ((source[at + FLAGS_AT] & HAS_METADATA) != 0) {
@@ -274,25 +275,26 @@ final class RecordFormat {
     }
     byte[] tags = NO_BYTES;
     if (hasTags(source, at)) {
-      tags = copy(source, from + TAGS_HEADER_BYTES, Bytes.getInt(source, from));
+      tags = copy(source, from + TAGS_HEADER_BYTES, ByteFields.getInt(source, from));
     }
     return new EventRecord(
         new String(id, UTF_8),
         id,
         sequenceNr(source, at),
-        Bytes.getLong(source, at + TIMESTAMP_AT),
+        ByteFields.getLong(source, at + TIMESTAMP_AT),
         manifest,
         writer,
-        new Payload(Bytes.getInt(source, at + SERIALIZER_AT), serializerManifest, Pieces.of(bytes)),
+        new Payload(
+            ByteFields.getInt(source, at + SERIALIZER_AT), serializerManifest, Pieces.of(bytes)),
         metadata,
         tags);
   }
 
   private static Payload decodeMetadata(byte[] source, int at) {
     int from = at + METADATA_HEADER_BYTES;
-    byte[] manifest = copy(source, from, Bytes.getInt(source, at + 4));
-    byte[] bytes = copy(source, from + manifest.length, Bytes.getInt(source, at + 8));
-    return new Payload(Bytes.getInt(source, at), manifest, Pieces.of(bytes));
+    byte[] manifest = copy(source, from, ByteFields.getInt(source, at + 4));
+    byte[] bytes = copy(source, from + manifest.length, ByteFields.getInt(source, at + 8));
+    return new Payload(ByteFields.getInt(source, at), manifest, Pieces.of(bytes));
   }
 
   private static byte[] copy(byte[] source, int from, int length) {

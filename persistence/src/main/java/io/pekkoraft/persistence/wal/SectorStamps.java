@@ -81,10 +81,10 @@ final class SectorStamps {
       System.arraycopy(known, 0, start, SegmentFormat.HEADER_BYTES, known.length);
     }
     int trailer = start.length - TRAILER_BYTES;
-    Bytes.putLong(start, trailer, segment);
+    ByteFields.putLong(start, trailer, segment);
     int covered = start.length - Integer.BYTES - SegmentFormat.HEADER_BYTES;
-    int crc = Bytes.crc32c(start, SegmentFormat.HEADER_BYTES, covered);
-    Bytes.putInt(start, start.length - Integer.BYTES, crc);
+    int crc = ByteFields.crc32c(start, SegmentFormat.HEADER_BYTES, covered);
+    ByteFields.putInt(start, start.length - Integer.BYTES, crc);
     return start;
   }
 
@@ -92,8 +92,8 @@ final class SectorStamps {
     FileWindow window = new FileWindow(file, Math.min(STEP, size));
     for (int offset = start.length; offset < size; offset += SECTOR) {
       int at = window.load(offset, SECTOR);
-      int stamp = Bytes.crc32c(window.bytes(), at, SECTOR);
-      Bytes.putInt(start, SegmentFormat.HEADER_BYTES + offset / SECTOR * Integer.BYTES, stamp);
+      int stamp = ByteFields.crc32c(window.bytes(), at, SECTOR);
+      ByteFields.putInt(start, SegmentFormat.HEADER_BYTES + offset / SECTOR * Integer.BYTES, stamp);
     }
   }
 
@@ -163,8 +163,8 @@ final class SectorStamps {
     int crcAt = bytes.length - Integer.BYTES;
     boolean valid =
         file.read(SegmentFormat.HEADER_BYTES, bytes, 0, bytes.length) == bytes.length
-            && Bytes.getLong(bytes, bytes.length - TRAILER_BYTES) == segment
-            && Bytes.getInt(bytes, crcAt) == Bytes.crc32c(bytes, 0, crcAt);
+            && ByteFields.getLong(bytes, bytes.length - TRAILER_BYTES) == segment
+            && ByteFields.getInt(bytes, crcAt) == ByteFields.crc32c(bytes, 0, crcAt);
     return valid ? bytes : null;
   }
 
@@ -174,7 +174,7 @@ final class SectorStamps {
    * @param offset where in the segment it stands
    */
   boolean isUnwritten(byte[] bytes, int at, int length, int offset) throws IOException {
-    return Bytes.allZero(bytes, at, at + length)
+    return ByteFields.allZero(bytes, at, at + length)
         || (length == SECTOR && isAsStamped(bytes, at, offset));
   }
 
@@ -184,14 +184,14 @@ final class SectorStamps {
 
   private boolean isStamp(int sum, int offset) throws IOException {
     byte[] stamps = recycled && offset >= firstBatch ? table() : null;
-    return stamps != null && sum == Bytes.getInt(stamps, stampAt(offset));
+    return stamps != null && sum == ByteFields.getInt(stamps, stampAt(offset));
   }
 
   /** Counts the sectors between {@code from} and {@code to} that are zeros. */
   static int zeroSectors(byte[] bytes, int from, int to) {
     int count = 0;
     for (int at = from; at < to; at += SECTOR) {
-      if (Bytes.allZero(bytes, at, at + SECTOR)) {
+      if (ByteFields.allZero(bytes, at, at + SECTOR)) {
         count++;
       }
     }
@@ -217,11 +217,11 @@ final class SectorStamps {
     for (int at = from; recycled && at < to; at += SECTOR) {
       int place = offset + (at - from);
       int sum = sum(bytes, at);
-      if (isStamp(sum, place) && !Bytes.allZero(bytes, at, at + SECTOR)) {
+      if (isStamp(sum, place) && !ByteFields.allZero(bytes, at, at + SECTOR)) {
         count++;
       }
       if (sums != null) {
-        Bytes.putInt(sums, stampAt(place), sum);
+        ByteFields.putInt(sums, stampAt(place), sum);
       }
     }
     return count;
@@ -255,7 +255,7 @@ final class SectorStamps {
    */
   int bodyChecksum(byte[] bytes, int from, int length) {
     if (!recycled) {
-      return Bytes.crc32c(bytes, from, length);
+      return ByteFields.crc32c(bytes, from, length);
     }
     CRC32 crc = new CRC32();
     crc.update(bytes, from, length);

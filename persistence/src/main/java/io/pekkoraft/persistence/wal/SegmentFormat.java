@@ -57,7 +57,7 @@ final class SegmentFormat {
 
   /** The size that a segment's file should have by its header. */
   static long statedSize(byte[] header) {
-    return Bytes.getLong(header, 40);
+    return ByteFields.getLong(header, 40);
   }
 
   static byte[] encodeHeader(UUID store, long segment, int size) {
@@ -71,14 +71,14 @@ final class SegmentFormat {
   private static byte[] encodeHeader(
       int version, UUID store, long segment, int size, int firstBatch) {
     byte[] header = new byte[HEADER_BYTES];
-    Bytes.putLong(header, 0, SEGMENT_MAGIC);
-    Bytes.putShort(header, 8, version);
-    Bytes.putInt(header, 12, BatchHeader.SECTOR);
+    ByteFields.putLong(header, 0, SEGMENT_MAGIC);
+    ByteFields.putShort(header, 8, version);
+    ByteFields.putInt(header, 12, BatchHeader.SECTOR);
     putUuid(header, 16, store);
-    Bytes.putLong(header, 32, segment);
-    Bytes.putLong(header, 40, size);
-    Bytes.putInt(header, 48, firstBatch);
-    Bytes.putInt(header, HEADER_CRC_AT, Bytes.crc32c(header, 0, HEADER_CRC_AT));
+    ByteFields.putLong(header, 32, segment);
+    ByteFields.putLong(header, 40, size);
+    ByteFields.putInt(header, 48, firstBatch);
+    ByteFields.putInt(header, HEADER_CRC_AT, ByteFields.crc32c(header, 0, HEADER_CRC_AT));
     return header;
   }
 
@@ -90,7 +90,7 @@ final class SegmentFormat {
     byte[] header = new byte[HEADER_BYTES];
     boolean known = file.read(0, header, 0, HEADER_BYTES) == HEADER_BYTES && isIntact(header);
     long size = Math.min(file.size(), MOST_BYTES);
-    return known ? Math.min(size, Bytes.getLong(header, 40)) : size;
+    return known ? Math.min(size, ByteFields.getLong(header, 40)) : size;
   }
 
   /** Checks the header of segment {@code segment} and returns the id of its store. */
@@ -99,51 +99,51 @@ final class SegmentFormat {
     if (!isIntact(header)) {
       throw new WalDamagedException(file, 0, "the segment header is not valid");
     }
-    requireVersion(file, Bytes.getUnsignedShort(header, 8), RECYCLED_VERSION);
-    if (Bytes.getInt(header, 12) != BatchHeader.SECTOR) {
+    requireVersion(file, ByteFields.getUnsignedShort(header, 8), RECYCLED_VERSION);
+    if (ByteFields.getInt(header, 12) != BatchHeader.SECTOR) {
       throw new WalDamagedException(file, 12, "the sector size is not " + BatchHeader.SECTOR);
     }
-    if (Bytes.getLong(header, 32) != segment) {
+    if (ByteFields.getLong(header, 32) != segment) {
       throw new WalDamagedException(
-          file, 32, "the header is that of segment " + Bytes.getLong(header, 32));
+          file, 32, "the header is that of segment " + ByteFields.getLong(header, 32));
     }
-    if (Bytes.getLong(header, 40) != size) {
+    if (ByteFields.getLong(header, 40) != size) {
       throw new WalDamagedException(
-          file, 40, "the file has " + size + " bytes instead of " + Bytes.getLong(header, 40));
+          file, 40, "the file has " + size + " bytes instead of " + ByteFields.getLong(header, 40));
     }
-    if (isRecycled(header) && Bytes.getInt(header, 48) != SectorStamps.firstBatch(size)) {
+    if (isRecycled(header) && ByteFields.getInt(header, 48) != SectorStamps.firstBatch(size)) {
       throw new WalDamagedException(
-          file, 48, "batches cannot start at offset " + Bytes.getInt(header, 48));
+          file, 48, "batches cannot start at offset " + ByteFields.getInt(header, 48));
     }
     return getUuid(header, 16);
   }
 
   /** Whether the bytes are a segment header as somebody wrote it, whatever it says. */
   static boolean isIntact(byte[] header) {
-    return Bytes.getLong(header, 0) == SEGMENT_MAGIC
-        && Bytes.getInt(header, HEADER_CRC_AT) == Bytes.crc32c(header, 0, HEADER_CRC_AT)
-        && Bytes.allZero(header, HEADER_CRC_AT + 4, HEADER_BYTES);
+    return ByteFields.getLong(header, 0) == SEGMENT_MAGIC
+        && ByteFields.getInt(header, HEADER_CRC_AT) == ByteFields.crc32c(header, 0, HEADER_CRC_AT)
+        && ByteFields.allZero(header, HEADER_CRC_AT + 4, HEADER_BYTES);
   }
 
   static boolean isRecycled(byte[] header) {
-    return Bytes.getUnsignedShort(header, 8) == RECYCLED_VERSION;
+    return ByteFields.getUnsignedShort(header, 8) == RECYCLED_VERSION;
   }
 
   static byte[] encodeStore(UUID store) {
     byte[] bytes = new byte[STORE_FILE_BYTES];
-    Bytes.putLong(bytes, 0, STORE_MAGIC);
-    Bytes.putShort(bytes, 8, VERSION);
+    ByteFields.putLong(bytes, 0, STORE_MAGIC);
+    ByteFields.putShort(bytes, 8, VERSION);
     putUuid(bytes, 16, store);
-    Bytes.putInt(bytes, STORE_CRC_AT, Bytes.crc32c(bytes, 0, STORE_CRC_AT));
+    ByteFields.putInt(bytes, STORE_CRC_AT, ByteFields.crc32c(bytes, 0, STORE_CRC_AT));
     return bytes;
   }
 
   static UUID decodeStore(byte[] bytes) {
-    if (Bytes.getLong(bytes, 0) != STORE_MAGIC
-        || Bytes.getInt(bytes, STORE_CRC_AT) != Bytes.crc32c(bytes, 0, STORE_CRC_AT)) {
+    if (ByteFields.getLong(bytes, 0) != STORE_MAGIC
+        || ByteFields.getInt(bytes, STORE_CRC_AT) != ByteFields.crc32c(bytes, 0, STORE_CRC_AT)) {
       throw new WalDamagedException(STORE_FILE, 0, "the store file is not valid");
     }
-    requireVersion(STORE_FILE, Bytes.getUnsignedShort(bytes, 8), VERSION);
+    requireVersion(STORE_FILE, ByteFields.getUnsignedShort(bytes, 8), VERSION);
     return getUuid(bytes, 16);
   }
 
@@ -154,11 +154,11 @@ final class SegmentFormat {
   }
 
   private static void putUuid(byte[] bytes, int at, UUID uuid) {
-    Bytes.putLong(bytes, at, uuid.getMostSignificantBits());
-    Bytes.putLong(bytes, at + 8, uuid.getLeastSignificantBits());
+    ByteFields.putLong(bytes, at, uuid.getMostSignificantBits());
+    ByteFields.putLong(bytes, at + 8, uuid.getLeastSignificantBits());
   }
 
   private static UUID getUuid(byte[] bytes, int at) {
-    return new UUID(Bytes.getLong(bytes, at), Bytes.getLong(bytes, at + 8));
+    return new UUID(ByteFields.getLong(bytes, at), ByteFields.getLong(bytes, at + 8));
   }
 }

@@ -117,7 +117,7 @@ final class SegmentScanner {
     int body = at + BatchHeader.BYTES;
     int last = at + header.length() - 1;
     if (bytes[last] != BatchHeader.BATCH_END
-        || !Bytes.allZero(bytes, body + header.bodyLength(), last)) {
+        || !ByteFields.allZero(bytes, body + header.bodyLength(), last)) {
       return "the padding of the batch is not as written";
     }
     return null;
@@ -164,7 +164,7 @@ final class SegmentScanner {
     while (written > 0 && sector[at + written - 1] == 0) {
       written--;
     }
-    return written < BatchHeader.BYTES && Bytes.allZero(sector, at + written, at + SECTOR);
+    return written < BatchHeader.BYTES && ByteFields.allZero(sector, at + written, at + SECTOR);
   }
 
   private Tail tailWithoutBody(@Nullable LogEnd end, BatchHeader header, int at, String defect)
@@ -208,7 +208,7 @@ final class SegmentScanner {
     for (int offset = from; offset + SECTOR <= size; offset += SECTOR) {
       int at = window.load(offset, SECTOR);
       byte[] bytes = window.bytes();
-      if (Bytes.getInt(bytes, at) == BatchHeader.MAGIC
+      if (ByteFields.getInt(bytes, at) == BatchHeader.MAGIC
           && BatchHeader.isIntact(bytes, at)
           && BatchHeader.decode(bytes, at).standsAt(storeTag, segment, offset)) {
         return offset;

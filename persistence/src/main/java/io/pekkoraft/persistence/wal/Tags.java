@@ -34,7 +34,7 @@ final class Tags {
     byte[] encoded = new byte[size];
     int at = 0;
     for (byte[] text : texts) {
-      Bytes.putShort(encoded, at, text.length);
+      ByteFields.putShort(encoded, at, text.length);
       System.arraycopy(text, 0, encoded, at + LENGTH_BYTES, text.length);
       at += LENGTH_BYTES + text.length;
     }
@@ -45,7 +45,7 @@ final class Tags {
   static List<String> decode(byte[] encoded) {
     List<String> tags = new ArrayList<>();
     for (int at = 0; at < encoded.length; ) {
-      int length = Bytes.getUnsignedShort(encoded, at);
+      int length = ByteFields.getUnsignedShort(encoded, at);
       tags.add(new String(encoded, at + LENGTH_BYTES, length, UTF_8));
       at += LENGTH_BYTES + length;
     }
@@ -56,7 +56,7 @@ final class Tags {
   static boolean addUp(byte[] source, int from, int to) {
     int at = from;
     while (at + LENGTH_BYTES <= to) {
-      at += LENGTH_BYTES + Bytes.getUnsignedShort(source, at);
+      at += LENGTH_BYTES + ByteFields.getUnsignedShort(source, at);
     }
     return at == to;
   }

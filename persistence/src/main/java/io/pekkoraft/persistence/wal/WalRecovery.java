@@ -112,7 +112,7 @@ final class WalRecovery {
       byte[] piece = new byte[64 << 10];
       long at = SegmentFormat.HEADER_BYTES;
       int read = file.read(at, piece, 0, piece.length);
-      while (read > 0 && Bytes.allZero(piece, 0, read)) {
+      while (read > 0 && ByteFields.allZero(piece, 0, read)) {
         at += read;
         read = file.read(at, piece, 0, piece.length);
       }

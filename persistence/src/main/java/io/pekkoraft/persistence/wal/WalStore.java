@@ -114,7 +114,7 @@ final class WalStore implements AutoCloseable {
   }
 
   private void state(Set<Long> missing) {
-    Outcome stated =
+    WalCallback stated =
         failure -> {
           if (failure instanceof WalFullException) {
             writer.executors().timer().after(STATE_AGAIN_AFTER, () -> state(missing));
@@ -129,13 +129,13 @@ final class WalStore implements AutoCloseable {
   }
 
   /** Takes note that events of an id may be lost. */
-  void lose(String persistenceId, Outcome outcome) {
+  void lose(String persistenceId, WalCallback outcome) {
     index.lose(persistenceId);
     writer.submit(new Operations.Findings(Set.of(), outcome));
   }
 
   /** Takes note that an id was never used, so that it can be written whatever was lost. */
-  void neverUsed(String persistenceId, Outcome outcome) {
+  void neverUsed(String persistenceId, WalCallback outcome) {
     writer.submit(new Operations.NeverUsed(persistenceId, persistenceId.getBytes(UTF_8), outcome));
   }
 
@@ -148,17 +148,17 @@ final class WalStore implements AutoCloseable {
   }
 
   /** Writes events, all or none; {@code outcome} is told when they are durable. */
-  void write(List<EventRecord> events, Outcome outcome) {
+  void write(List<EventRecord> events, WalCallback outcome) {
     writer.submit(new Operations.Write(events, outcome));
   }
 
   /** Deletes events up to a sequence number; the highest sequence number stays what it is. */
-  void deleteTo(String persistenceId, long sequenceNr, Outcome outcome) {
+  void deleteTo(String persistenceId, long sequenceNr, WalCallback outcome) {
     writer.submit(Operations.Delete.of(persistenceId, sequenceNr, outcome));
   }
 
   /** Tells {@code outcome} when all operations submitted before have ended. */
-  void afterOutstanding(Outcome outcome) {
+  void afterOutstanding(WalCallback outcome) {
     writer.submit(new Operations.Barrier(outcome));
   }
 

@@ -35,7 +35,7 @@ final class WalWriter {
   private final Housekeeping housekeeping;
   private final NextSegment nextSegment;
 
-  private final Queue<Operation> queue = new ConcurrentLinkedQueue<>();
+  private final Queue<WalOperation> queue = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> notices = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final Runnable run = this::run;
@@ -72,7 +72,7 @@ final class WalWriter {
   }
 
   /** Queues an operation. It is completed on the writer's executor, or at once if that is over. */
-  void submit(Operation operation) {
+  void submit(WalOperation operation) {
     gate.added(operation.bytes());
     queue.add(operation);
     schedule();
@@ -168,7 +168,7 @@ final class WalWriter {
 
   private void compose() throws IOException {
     int bytes = 0;
-    Operation next = queue.peek();
+    WalOperation next = queue.peek();
     while (next != null && (batch.isEmpty() || bytes + next.bytes() <= settings.maxBatchBytes())) {
       queue.remove();
       if (isRefused(next)) {
@@ -184,7 +184,7 @@ final class WalWriter {
   }
 
   /** While there is no next segment, what is left of this one is kept for deletions. */
-  private boolean isRefused(Operation operation) {
+  private boolean isRefused(WalOperation operation) {
     int reserved = operation.isRefusedWhenFull() ? settings.reservedBytes() : 0;
     return nextSegment.lack() != null
         && !log.hasRoomFor(batch.builder().length() + operation.bytes() + reserved);
@@ -198,7 +198,7 @@ final class WalWriter {
       int offset = log.offset();
       log.append(batch.builder(), BatchHeader.DATA);
       batches.incrementAndGet();
-      for (Operation operation : batch.operations()) {
+      for (WalOperation operation : batch.operations()) {
         operation.apply(index, log.segment(), offset);
         if (operation instanceof Operations.Write write) {
           events.addAndGet(write.written());
@@ -207,7 +207,7 @@ final class WalWriter {
       armIdleTimer();
       refusing = false;
     }
-    for (Operation operation : batch.operations()) {
+    for (WalOperation operation : batch.operations()) {
       gate.removed(operation.bytes());
       operation.complete(null);
     }
@@ -256,11 +256,11 @@ final class WalWriter {
           "Write-ahead log [{}] refuses writes until there is space", storage.describe(), lack);
     }
     boolean all = !batch.isRefusedWhenFull();
-    List<Operation> operations = List.copyOf(batch.operations());
+    List<WalOperation> operations = List.copyOf(batch.operations());
     batch.reset();
     WalFullException full = new WalFullException(storage.describe(), lack);
     try {
-      for (Operation operation : operations) {
+      for (WalOperation operation : operations) {
         if (all || operation.isRefusedWhenFull()) {
           gate.removed(operation.bytes());
           operation.complete(full);
@@ -346,13 +346,13 @@ final class WalWriter {
   }
 
   private void drain(WalException reason) {
-    for (Operation operation : batch.operations()) {
+    for (WalOperation operation : batch.operations()) {
       operation.complete(reason);
     }
     batch.reset();
     notices.clear();
     gate.openForAll();
-    for (Operation next = queue.poll(); next != null; next = queue.poll()) {
+    for (WalOperation next = queue.poll(); next != null; next = queue.poll()) {
       next.complete(reason);
     }
   }

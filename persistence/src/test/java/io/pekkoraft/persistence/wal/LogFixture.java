@@ -25,7 +25,7 @@ final class LogFixture {
   private final List<Duration> delays = new ArrayList<>();
 
   /** What an operation's outcome was, once it is known. */
-  static final class Result implements Outcome {
+  static final class Result implements WalCallback {
     private boolean done;
     private @Nullable Throwable failure;
 

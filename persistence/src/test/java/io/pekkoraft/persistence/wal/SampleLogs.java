@@ -57,7 +57,7 @@ public final class SampleLogs {
         (bytes, end) -> {
           int at = SegmentFormat.HEADER_BYTES;
           bytes[at + 4] = BatchHeader.VERSION + 1;
-          Bytes.putInt(bytes, at + 72, Bytes.crc32c(bytes, at, 72));
+          ByteFields.putInt(bytes, at + 72, ByteFields.crc32c(bytes, at, 72));
         });
   }
 

@@ -31,7 +31,7 @@ final class Seals {
       put(bytes, SectorStamps.firstBatch(bytes.length) - 4, SegmentFormat.HEADER_BYTES);
     }
     for (int at = SECTOR; at + SECTOR <= bytes.length; at += SECTOR) {
-      if (Bytes.getInt(bytes, at) == BatchHeader.MAGIC) {
+      if (ByteFields.getInt(bytes, at) == BatchHeader.MAGIC) {
         batch(bytes, at, recycled);
       }
     }
@@ -39,18 +39,18 @@ final class Seals {
   }
 
   private static void batch(byte[] bytes, int at, boolean recycled) {
-    int length = Bytes.getInt(bytes, at + 32);
+    int length = ByteFields.getInt(bytes, at + 32);
     int body = at + BatchHeader.BYTES;
     if (length >= 0 && length <= bytes.length - body) {
       records(bytes, body, body + length);
       CRC32 crc = new CRC32();
       crc.update(bytes, body, length);
-      int checksum = recycled ? (int) crc.getValue() : Bytes.crc32c(bytes, body, length);
-      Bytes.putInt(bytes, at + 44, checksum);
+      int checksum = recycled ? (int) crc.getValue() : ByteFields.crc32c(bytes, body, length);
+      ByteFields.putInt(bytes, at + 44, checksum);
     }
     Arrays.fill(bytes, at + 76, at + 79, (byte) 0);
     bytes[at + 79] = BatchHeader.HEADER_END;
-    Bytes.putInt(bytes, at + 72, Bytes.crc32c(bytes, at, 72));
+    ByteFields.putInt(bytes, at + 72, ByteFields.crc32c(bytes, at, 72));
   }
 
   private static void records(byte[] bytes, int from, int to) {
@@ -67,7 +67,7 @@ final class Seals {
 
   private static void put(byte[] bytes, int at, int from) {
     if (at >= from && at + 4 <= bytes.length) {
-      Bytes.putInt(bytes, at, Bytes.crc32c(bytes, from, at - from));
+      ByteFields.putInt(bytes, at, ByteFields.crc32c(bytes, from, at - from));
     }
   }
 }

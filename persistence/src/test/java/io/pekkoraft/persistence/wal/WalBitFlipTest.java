@@ -62,7 +62,7 @@ class WalBitFlipTest {
 
   private static boolean startsBatch(byte[] bytes, int at) {
     int sector = at / BatchHeader.SECTOR * BatchHeader.SECTOR;
-    return sector + 4 <= bytes.length && Bytes.getInt(bytes, sector) == BatchHeader.MAGIC;
+    return sector + 4 <= bytes.length && ByteFields.getInt(bytes, sector) == BatchHeader.MAGIC;
   }
 
   private static int endOfContent(byte[] bytes) {

@@ -201,7 +201,7 @@ class WalDamageTest {
     byte[] segment = file(files, SEGMENT).clone();
     int at = SegmentFormat.HEADER_BYTES;
     segment[at + 4] = BatchHeader.VERSION + 1;
-    Bytes.putInt(segment, at + 72, Bytes.crc32c(segment, at, 72));
+    ByteFields.putInt(segment, at + 72, ByteFields.crc32c(segment, at, 72));
     assertThatThrownBy(() -> LogFixture.reopened(with(files, SEGMENT, segment)))
         .isInstanceOf(UnsupportedWalVersionException.class)
         .hasMessageContaining("version 3");

@@ -172,7 +172,7 @@ class WalDamagedSegmentsTest {
 
   private static boolean isOfSegment(byte[] segment, int at) {
     return BatchHeader.isIntact(segment, at)
-        && BatchHeader.decode(segment, at).segment() == Bytes.getLong(segment, 32);
+        && BatchHeader.decode(segment, at).segment() == ByteFields.getLong(segment, 32);
   }
 
   /** All of it behind some sector is gone: cut off, or zeros. */

@@ -354,7 +354,7 @@ class WalRecycleTest {
         new HashMap<>(LogFixture.reopened(torn.withSectors(0b1011)).storage.durable());
     byte[] segment = RecycledLog.bytes(wiped, torn.name()).clone();
     int end = RecycledLog.end(wiped, torn.name());
-    assertThat(Bytes.allZero(segment, end, end + SECTOR)).isTrue();
+    assertThat(ByteFields.allZero(segment, end, end + SECTOR)).isTrue();
     segment[SegmentFormat.HEADER_BYTES + 40] ^= 1;
     wiped.put(torn.name(), segment);
 

@@ -358,7 +358,7 @@ class WalSegmentsTest {
 
   private static boolean isUnused(Map<String, byte[]> files, String name) {
     byte[] bytes = Objects.requireNonNull(files.get(name));
-    return Bytes.allZero(bytes, SegmentFormat.HEADER_BYTES, bytes.length);
+    return ByteFields.allZero(bytes, SegmentFormat.HEADER_BYTES, bytes.length);
   }
 
   @Test

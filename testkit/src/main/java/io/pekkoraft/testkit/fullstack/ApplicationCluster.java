@@ -310,7 +310,7 @@ public final class ApplicationCluster implements AutoCloseable {
    * @throws IllegalStateException if it is not called by code that runs in a process
    */
   public void work(Duration duration) {
-    Life.current().takeTime(duration.toNanos());
+    MachineBoot.current().takeTime(duration.toNanos());
   }
 
   /** Virtual time since the beginning. */

@@ -30,7 +30,7 @@ public final class Disk {
   private final Machine machine;
   private final SplittableRandom random;
   private final Map<String, SimulatedDirectory> directories = new TreeMap<>();
-  private final Map<String, Life> owners = new TreeMap<>();
+  private final Map<String, MachineBoot> owners = new TreeMap<>();
   private final Map<String, BiConsumer<Machine, String>> deletions = new TreeMap<>();
   private long leastNanos;
   private long mostNanos;
@@ -362,8 +362,8 @@ public final class Disk {
     return mostNanos == 0 ? 0 : random.nextLong(leastNanos, mostNanos + 1);
   }
 
-  Storage open(String path, Life life) throws IOException {
-    Life owner = owners.get(path);
+  Storage open(String path, MachineBoot life) throws IOException {
+    MachineBoot owner = owners.get(path);
     if (owner != null && !owner.isOver()) {
       throw new DirectoryInUseException(path, "this process");
     }
@@ -376,9 +376,9 @@ public final class Disk {
   /** Somebody who has a directory open. */
   private final class Owner implements Guard {
     private final String path;
-    private final Life life;
+    private final MachineBoot life;
 
-    Owner(String path, Life life) {
+    Owner(String path, MachineBoot life) {
       this.path = path;
       this.life = life;
     }
@@ -400,7 +400,7 @@ public final class Disk {
     }
   }
 
-  private void call(Life life, String path, Call call, String file, Change change)
+  private void call(MachineBoot life, String path, Call call, String file, Change change)
       throws IOException {
     if (life.isOver()) {
       throw new PowerLost();

@@ -1,7 +1,7 @@
 package io.pekkoraft.testkit.fullstack;
 
-import io.pekkoraft.node.RemotingCheck;
-import io.pekkoraft.transport.Letter;
+import io.pekkoraft.transport.OutgoingMessage;
+import io.pekkoraft.transport.RemotingCheck;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
@@ -61,7 +61,7 @@ final class Door {
    * The same of a message that has been made bytes already. It names its process as the sender, so
    * that the receiver checks who speaks, as it does on a real connection.
    */
-  Parcel wrap(String recipient, Letter letter) {
+  Parcel wrap(String recipient, OutgoingMessage letter) {
     Serializer serializer = serialization().findSerializerFor(letter.message());
     return new Parcel(
         recipient,

@@ -6,9 +6,9 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.SessionSnapshot;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
-import io.pekkoraft.role.SessionSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,13 +78,13 @@ record DurableLog(
   }
 
   static DurableLog read(Storage journal, Storage descriptors, Storage snapshots) {
-    return of(StoredEvents.read(journal, descriptors), snapshots, false);
+    return of(DurableEvents.read(journal, descriptors), snapshots, false);
   }
 
   /**
    * @param mayBeDamaged whether a snapshot's file may be missing, or other than it was written
    */
-  static DurableLog of(StoredEvents stored, Storage snapshots, boolean mayBeDamaged) {
+  static DurableLog of(DurableEvents stored, Storage snapshots, boolean mayBeDamaged) {
     try {
       return of(stored.snapshot(), stored.events().values(), snapshots, mayBeDamaged);
     } catch (IOException e) {

@@ -4,12 +4,12 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.host.RaftNode;
+import io.pekkoraft.host.RaftNodeSettings;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.RaftNode;
-import io.pekkoraft.node.RaftNodeSettings;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.role.NodeSettings;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ final class FullStackMember {
   private Config config;
   private Supplier<? extends StateMachine> newStateMachine;
   private boolean founded;
-  private @Nullable Life life;
+  private @Nullable MachineBoot life;
   private @Nullable RaftGroup group;
   private @Nullable StateMachine stateMachine;
   private @Nullable CheckedStateMachine checked;
@@ -91,16 +91,16 @@ final class FullStackMember {
       return DurableLog.read(
           disk.durable(JOURNAL), disk.durable(DESCRIPTORS), disk.durable(SNAPSHOTS));
     }
-    StoredEvents stored = salvage(machine);
+    DurableEvents stored = salvage(machine);
     return stored == null
         ? DurableLog.unreadable()
         : DurableLog.of(stored, disk.durable(SNAPSHOTS), true);
   }
 
   /** The events on a member's disk, also behind damage; null if nothing can be read. */
-  static @Nullable StoredEvents salvage(Machine machine) {
+  static @Nullable DurableEvents salvage(Machine machine) {
     Disk disk = machine.disk();
-    return StoredEvents.salvage(
+    return DurableEvents.salvage(
         disk.durable(JOURNAL),
         disk.durable(DESCRIPTORS),
         JournalSettings.persistenceId(GROUP, NodeId.of(machine.name())));
@@ -201,7 +201,7 @@ final class FullStackMember {
 
   /** As {@link FullStackCluster#stop}. */
   void stop(Duration timeout, Runnable then) {
-    Life stopping = life;
+    MachineBoot stopping = life;
     group()
         .stop(timeout)
         .whenComplete(
@@ -209,7 +209,7 @@ final class FullStackMember {
                 machine.world().schedule(0, () -> hasStopped(stopping, late != null, then)));
   }
 
-  private void hasStopped(@Nullable Life of, boolean late, Runnable then) {
+  private void hasStopped(@Nullable MachineBoot of, boolean late, Runnable then) {
     if (machine.life() != of) {
       return; // the process has ended meanwhile
     }

@@ -1,12 +1,12 @@
 package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.VoteVerdict;
-import io.pekkoraft.node.RaftNode;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.Role;
 import io.pekkoraft.rules.IdentityRule;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * role can be looked at from outside between two of its messages. A question would be another run.
  */
 final class HeardMember implements NodeObserver {
-  private final Life life;
+  private final MachineBoot life;
   private final String group;
   private final String actorName;
   private WorldListener asked = WorldListener.NONE;
@@ -36,13 +36,13 @@ final class HeardMember implements NodeObserver {
   /** Messages that it has to drop and has not yet. */
   private final Set<PeerMessage> awaited = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  HeardMember(Life life, GroupIdentity group) {
+  HeardMember(MachineBoot life, GroupIdentity group) {
     this.life = life;
     this.group = group.group();
     this.actorName = RaftNode.actorName(group);
   }
 
-  Life life() {
+  MachineBoot life() {
     return life;
   }
 

@@ -25,16 +25,16 @@ public final class Instances {
 
   private final String name;
   private final List<Instance> begun = new ArrayList<>();
-  private final Map<Long, Life> owners = new HashMap<>();
+  private final Map<Long, MachineBoot> owners = new HashMap<>();
   private long newestToken;
   private long acts;
 
   private static final class Instance {
-    private final Life life;
+    private final MachineBoot life;
     private final long token;
     private boolean stopped;
 
-    Instance(Life life, long token) {
+    Instance(MachineBoot life, long token) {
       this.life = life;
       this.token = token;
     }
@@ -97,12 +97,12 @@ public final class Instances {
   }
 
   private Instance begins(long token) {
-    Instance instance = new Instance(Life.current(), token);
+    Instance instance = new Instance(MachineBoot.current(), token);
     begun.add(instance);
     String process = instance.life.machine().name();
     instance.world().listener().begins(instance.life.machine(), name, token);
     instance.world().note(process, name + " begins, token " + token);
-    Life owner = owners.putIfAbsent(token, instance.life);
+    MachineBoot owner = owners.putIfAbsent(token, instance.life);
     if (owner != null && owner != instance.life) {
       instance
           .world()

@@ -3,9 +3,9 @@ package io.pekkoraft.testkit.fullstack;
 import com.typesafe.config.Config;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.node.TimeAndChance;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.testkit.Wires;
+import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.ConnectionsSetup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public final class Machine {
   private final List<HeardMember> members = new ArrayList<>();
   private final List<Runnable> waiting = new ArrayList<>();
   private Predicate<String> hanging = dispatcher -> false;
-  private @Nullable Life life;
+  private @Nullable MachineBoot life;
   private @Nullable ActorSystem<?> system;
 
   Machine(VirtualWorld world, String name, String systemName, SplittableRandom random) {
@@ -81,7 +81,7 @@ public final class Machine {
     return disk;
   }
 
-  @Nullable Life life() {
+  @Nullable MachineBoot life() {
     return life;
   }
 
@@ -98,7 +98,7 @@ public final class Machine {
 
     @Override
     public @Nullable Wires wires() {
-      Life running = life;
+      MachineBoot running = life;
       return running == null ? null : running.wires();
     }
 
@@ -171,7 +171,7 @@ public final class Machine {
     if (life != null) {
       throw new IllegalStateException(name + " is running");
     }
-    Life fresh = new Life(this, world.time(), FIRST_LANE_PORT + starts++);
+    MachineBoot fresh = new MachineBoot(this, world.time(), FIRST_LANE_PORT + starts++);
     life = fresh;
     world.fault(name, "starts");
     SplittableRandom chance = random.split();
@@ -190,7 +190,7 @@ public final class Machine {
     return made;
   }
 
-  private NodeObserver member(Life starts, GroupIdentity group) {
+  private NodeObserver member(MachineBoot starts, GroupIdentity group) {
     members.removeIf(member -> member.life() != starts || member.group().equals(group.group()));
     HeardMember member = new HeardMember(starts, group);
     members.add(member);
@@ -205,7 +205,7 @@ public final class Machine {
 
   /** Runs code as this machine's: what it makes belongs to its process. */
   public void run(Runnable code) {
-    Life running = life;
+    MachineBoot running = life;
     if (running == null) {
       throw new IllegalStateException("nothing runs on " + name);
     }
@@ -279,14 +279,14 @@ public final class Machine {
 
   /** As its operating system does when a process is gone. */
   private void closeConnections() {
-    Life running = life;
+    MachineBoot running = life;
     if (running != null) {
       running.wires().closeAll();
     }
   }
 
   private void end(String how) {
-    Life running = life;
+    MachineBoot running = life;
     if (running != null) {
       world.fault(name, how);
       running.end();
@@ -342,7 +342,7 @@ public final class Machine {
 
   /** As SIGSTOP: nothing of its process runs until {@link #resume}, its clock goes on. */
   public void pause() {
-    Life running = life;
+    MachineBoot running = life;
     if (running != null && !running.isPaused()) {
       world.fault(name, "pauses");
       running.pause();
@@ -351,7 +351,7 @@ public final class Machine {
   }
 
   public void resume() {
-    Life running = life;
+    MachineBoot running = life;
     if (running != null && running.isPaused()) {
       world.fault(name, "goes on");
       resumedNanos = world.nowNanos();
@@ -367,7 +367,7 @@ public final class Machine {
 
   /** Whether it has a process that stands still. */
   public boolean isPaused() {
-    Life running = life;
+    MachineBoot running = life;
     return running != null && running.isPaused();
   }
 

@@ -2,7 +2,7 @@ package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.testkit.Wires;
-import io.pekkoraft.transport.Letter;
+import io.pekkoraft.transport.OutgoingMessage;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,7 +105,7 @@ public final class Network {
    */
   public void silence(String from, String to) {
     world.fault("network", "silence " + from + " -> " + to);
-    Life life = world.machine(from).life();
+    MachineBoot life = world.machine(from).life();
     if (life != null) {
       life.wires().silence(world.machine(to).host());
     }
@@ -114,7 +114,7 @@ public final class Network {
   /** The present connections between two machines break, and both ends hear it. */
   public void breakConnections(String one, String other) {
     world.fault("network", "break " + one + " - " + other);
-    Life life = world.machine(one).life();
+    MachineBoot life = world.machine(one).life();
     if (life != null) {
       life.wires().breakOff(world.machine(other).host());
     }
@@ -222,7 +222,7 @@ public final class Network {
 
   // --- messages
 
-  void send(Life from, ActorPath recipient, Object message, @Nullable ActorRef sender) {
+  void send(MachineBoot from, ActorPath recipient, Object message, @Nullable ActorRef sender) {
     Machine to = world.machineAt(recipient.address());
     if (to == null) {
       world.note(from.machine().name(), UNKNOWN + recipient);
@@ -243,25 +243,25 @@ public final class Network {
   }
 
   /** Where a process listens, said over Artery: no message that a test is after. */
-  private void sayWhere(Life from, Machine to, Parcel parcel) {
+  private void sayWhere(MachineBoot from, Machine to, Parcel parcel) {
     if (!isCut(from.machine(), to)) {
       time.after(Wires.DELAY_NANOS, () -> hearWhere(to.life(), parcel));
     }
   }
 
-  private static void hearWhere(@Nullable Life there, Parcel parcel) {
+  private static void hearWhere(@Nullable MachineBoot there, Parcel parcel) {
     if (there != null) {
       there.run(() -> there.door().deliver(parcel, there.door().read(parcel)));
     }
   }
 
   /** A message leaves by a connection. */
-  void send(Life from, Machine to, Letter letter, Wires.Wire by) {
+  void send(MachineBoot from, Machine to, OutgoingMessage letter, Wires.Wire by) {
     Parcel parcel = from.door().wrap(to.address() + "/system/" + letter.actor(), letter);
     send(from, new Flight(++sent, from.machine(), to, letter.message(), parcel, by));
   }
 
-  private void send(Life from, Flight flight) {
+  private void send(MachineBoot from, Flight flight) {
     Parcel parcel = flight.parcel();
     int bytes = parcel.bytes().length;
     if (bytes > SMALLEST_FRAME && bytes > mostBytes(from, flight)) {
@@ -280,7 +280,7 @@ public final class Network {
     }
   }
 
-  private static long mostBytes(Life from, Flight flight) {
+  private static long mostBytes(MachineBoot from, Flight flight) {
     return flight.wire() != null
         ? Transport.MAX_BYTES
         : from.door().frameBytes(ActorPath.fromString(flight.parcel().recipient()));
@@ -340,7 +340,7 @@ public final class Network {
   }
 
   private void arrive(Flight flight) {
-    Life life = flight.to().life();
+    MachineBoot life = flight.to().life();
     if (life == null || life.isOver()) {
       lost++;
       world.trace().add(time.nowNanos(), "nobody there", flight);
@@ -354,7 +354,7 @@ public final class Network {
     life.run(() -> deliver(life, flight));
   }
 
-  private void deliver(Life life, Flight flight) {
+  private void deliver(MachineBoot life, Flight flight) {
     try {
       world.listener().delivered(flight);
       Wires.Wire wire = flight.wire();

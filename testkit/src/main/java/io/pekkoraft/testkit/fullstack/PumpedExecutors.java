@@ -16,7 +16,7 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
  * thread of the world. Made by Pekko, from a dispatcher's {@code executor}.
  */
 public final class PumpedExecutors extends ExecutorServiceConfigurator {
-  private final Life life = Life.current();
+  private final MachineBoot life = MachineBoot.current();
 
   /** Called by Pekko. */
   public PumpedExecutors(Config config, DispatcherPrerequisites prerequisites) {
@@ -34,10 +34,10 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
   }
 
   private static class Pumped extends AbstractExecutorService {
-    final Life life;
+    final MachineBoot life;
     private boolean shutdown;
 
-    Pumped(Life life) {
+    Pumped(MachineBoot life) {
       this.life = life;
     }
 
@@ -85,7 +85,7 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
     private final String dispatcher;
     private long freeNanos;
 
-    DiskThread(Life life, String dispatcher) {
+    DiskThread(MachineBoot life, String dispatcher) {
       super(life);
       this.dispatcher = dispatcher;
     }

@@ -19,7 +19,7 @@ import scala.Option;
  * pekko.actor.provider}.
  */
 public final class SimulatedRefProvider extends LocalActorRefProvider {
-  private final Life life = Life.current();
+  private final MachineBoot life = MachineBoot.current();
   private final Address address = life.machine().address();
   private final String here = address.toString();
 
@@ -52,7 +52,7 @@ public final class SimulatedRefProvider extends LocalActorRefProvider {
 
   private ActorRef distant(String path) {
     try {
-      return new DistantRef(life, this, ActorPath.fromString(path));
+      return new RemoteRef(life, this, ActorPath.fromString(path));
     } catch (IllegalArgumentException malformed) {
       return deadLetters();
     }
@@ -69,7 +69,7 @@ public final class SimulatedRefProvider extends LocalActorRefProvider {
   public ActorRef rootGuardianAt(Address other) {
     return isHere(other)
         ? rootGuardian()
-        : new DistantRef(life, this, new RootActorPath(other, "/"));
+        : new RemoteRef(life, this, new RootActorPath(other, "/"));
   }
 
   @Override

@@ -10,18 +10,18 @@ import java.util.List;
 public final class SimulatedStorageProvider implements StorageProvider {
   @Override
   public Storage open(Path directory) throws IOException {
-    Life life = Life.current();
+    MachineBoot life = MachineBoot.current();
     return life.machine().disk().open(directory.toString(), life);
   }
 
   @Override
   public void rename(Path directory, String name) {
-    Disk disk = Life.current().machine().disk();
+    Disk disk = MachineBoot.current().machine().disk();
     disk.rename(directory.toString(), directory.resolveSibling(name).toString());
   }
 
   @Override
   public List<String> directories(Path directory) {
-    return Life.current().machine().disk().directories(directory.toString());
+    return MachineBoot.current().machine().disk().directories(directory.toString());
   }
 }

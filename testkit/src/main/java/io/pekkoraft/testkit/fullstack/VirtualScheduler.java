@@ -19,7 +19,7 @@ import scala.concurrent.duration.FiniteDuration;
 public final class VirtualScheduler extends AbstractScheduler implements Closeable {
   private static final double MAX_FREQUENCY = 1e9;
 
-  private final Life life = Life.current();
+  private final MachineBoot life = MachineBoot.current();
   private final Set<Timer> runAtTheEnd = new LinkedHashSet<>();
   private boolean closed;
 

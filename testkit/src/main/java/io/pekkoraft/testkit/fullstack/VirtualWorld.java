@@ -170,7 +170,7 @@ public final class VirtualWorld {
    * For code that runs in a process: it blocks for so long, and everything else goes on meanwhile.
    */
   public void work(Duration duration) {
-    Life.current().takeTime(duration.toNanos());
+    MachineBoot.current().takeTime(duration.toNanos());
   }
 
   /** How many mailbox runs, tasks, timers and arrivals there were. */

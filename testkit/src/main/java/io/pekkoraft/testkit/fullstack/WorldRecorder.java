@@ -8,7 +8,7 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.rules.IdentityRule;
-import io.pekkoraft.testkit.fullstack.Lane.Instance;
+import io.pekkoraft.testkit.fullstack.MachineRow.Instance;
 import io.pekkoraft.testkit.picture.Cuts;
 import io.pekkoraft.testkit.picture.MessageWords;
 import io.pekkoraft.testkit.picture.OutcomeWords;
@@ -43,8 +43,8 @@ final class WorldRecorder implements WorldListener, Recorder {
   private final VirtualWorld world;
   private final Recording recording;
   private final Cuts cuts;
-  private final Map<String, Lane> lanes = new HashMap<>();
-  private final List<Lane> inOrder = new ArrayList<>();
+  private final Map<String, MachineRow> lanes = new HashMap<>();
+  private final List<MachineRow> inOrder = new ArrayList<>();
   private final IdentityHashMap<Flight, Message> flights = new IdentityHashMap<>();
 
   /** What has come to a process that stands still. */
@@ -61,7 +61,7 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   WorldRecorder(VirtualWorld world, int maxSteps) {
     this.world = world;
-    this.recording = new Recording(List.of(), Lane.FIELDS, MessageWords.KINDS, maxSteps);
+    this.recording = new Recording(List.of(), MachineRow.FIELDS, MessageWords.KINDS, maxSteps);
     this.cuts = new Cuts(recording);
     step(Recording.WORLD, Sort.NOTE, "recording begins", null);
     for (Machine machine : world.machines()) {
@@ -88,14 +88,14 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   @Override
   public void added(Machine machine) {
-    Lane lane = new Lane(recording.addLane(machine.name()), machine);
+    MachineRow lane = new MachineRow(recording.addLane(machine.name()), machine);
     lanes.put(machine.name(), lane);
     inOrder.add(lane);
     look(lane);
   }
 
-  private Lane lane(Machine machine) {
-    Lane lane = lanes.get(machine.name());
+  private MachineRow lane(Machine machine) {
+    MachineRow lane = lanes.get(machine.name());
     if (lane == null) {
       throw new IllegalStateException("not of this world: " + machine);
     }
@@ -130,18 +130,18 @@ final class WorldRecorder implements WorldListener, Recorder {
   }
 
   /** Into the present step, which is that of the lane unless another one has changed it. */
-  private void look(Lane lane) {
+  private void look(MachineRow lane) {
     recording.state(lane.number, values(lane));
   }
 
-  private @Nullable Object[] values(Lane lane) {
+  private @Nullable Object[] values(MachineRow lane) {
     return lane.look(
         singleton -> newestTokens.getOrDefault(singleton, 0L), world.knownOnDisk(lane.machine));
   }
 
   @Override
   public void settled(Machine machine) {
-    Lane lane = lane(machine);
+    MachineRow lane = lane(machine);
     if (!machine.isRunning()) {
       ended(lane);
     }
@@ -155,7 +155,7 @@ final class WorldRecorder implements WorldListener, Recorder {
   }
 
   /** What its process had taken on comes to nothing. */
-  private void ended(Lane lane) {
+  private void ended(MachineRow lane) {
     for (Operation operation : lane.open) {
       recording.answered(nowNanos(), operation, Answer.UNKNOWN, "its process has ended");
     }
@@ -258,7 +258,7 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   @Override
   public void fault(String who, String what) {
-    Lane lane = lanes.get(who);
+    MachineRow lane = lanes.get(who);
     step(lane == null ? Recording.WORLD : lane.number, Sort.FAULT, what, null);
     if (lane == null) {
       linksChanged();
@@ -273,7 +273,7 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   @Override
   public void noted(String who, String what) {
-    Lane lane = lanes.get(who);
+    MachineRow lane = lanes.get(who);
     tell(
         lane == null ? Recording.WORLD : lane.number,
         Sort.NOTE,
@@ -287,7 +287,7 @@ final class WorldRecorder implements WorldListener, Recorder {
     if (shownGroup.isEmpty()) {
       shownGroup = member.group();
     }
-    Lane lane = lane(member.life().machine());
+    MachineRow lane = lane(member.life().machine());
     if (member.group().equals(shownGroup)) {
       lane.shows(member);
     }
@@ -296,11 +296,11 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   /** Writes down what one member decides. */
   private final class Heard implements NodeObserver {
-    private final Lane lane;
+    private final MachineRow lane;
     private final boolean shown;
     private final String prefix;
 
-    Heard(Lane lane, String group) {
+    Heard(MachineRow lane, String group) {
       this.lane = lane;
       this.shown = group.equals(shownGroup);
       this.prefix = shown ? "" : group + ": ";
@@ -353,7 +353,7 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   @Override
   public Operation asked(Machine machine, int bytes) {
-    Lane lane = lane(machine);
+    MachineRow lane = lane(machine);
     String text = "request " + ++requests;
     tell(lane.number, Sort.CLIENT, text + " is proposed, " + bytes + " bytes");
     Operation operation = recording.asked(nowNanos(), lane.number, text);
@@ -363,7 +363,7 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   @Override
   public void answered(Machine machine, @Nullable Operation operation, Outcome outcome) {
-    Lane lane = lane(machine);
+    MachineRow lane = lane(machine);
     if (operation != null && lane.open.remove(operation)) {
       String text = OutcomeWords.of(outcome);
       tell(lane.number, Sort.CLIENT, "a request is answered: " + text);
@@ -373,7 +373,7 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   @Override
   public void begins(Machine machine, String singleton, long token) {
-    Lane here = lane(machine);
+    MachineRow here = lane(machine);
     here.instances.add(new Instance(singleton, token));
     newestTokens.merge(singleton, token, Math::max);
     goOn(here.number);
@@ -382,7 +382,7 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   @Override
   public void stops(Machine machine, String singleton, long token) {
-    Lane here = lane(machine);
+    MachineRow here = lane(machine);
     here.instances.remove(new Instance(singleton, token));
     goOn(here.number);
     look(here);

@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit.incident;
 
-import io.pekkoraft.node.FlightRecord;
+import io.pekkoraft.observe.FlightRecord;
 import java.util.Arrays;
 import java.util.List;
 

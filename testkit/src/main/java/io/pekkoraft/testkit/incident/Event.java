@@ -1,9 +1,9 @@
 package io.pekkoraft.testkit.incident;
 
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.FlightRecord.Line;
-import io.pekkoraft.node.FlightRecord.Message;
-import io.pekkoraft.node.FlightRecord.Way;
+import io.pekkoraft.observe.FlightRecord.Line;
+import io.pekkoraft.observe.FlightRecord.Message;
+import io.pekkoraft.observe.FlightRecord.Way;
 import io.pekkoraft.testkit.picture.Recording;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.pekkoraft.testkit.incident;
 
 import io.pekkoraft.message.VoteVerdict;
-import io.pekkoraft.node.FlightRecord.Message;
+import io.pekkoraft.observe.FlightRecord.Message;
 import io.pekkoraft.testkit.picture.MessageWords;
 import io.pekkoraft.testkit.picture.Recording.Kind;
 import org.jspecify.annotations.Nullable;

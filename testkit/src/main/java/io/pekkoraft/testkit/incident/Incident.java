@@ -2,10 +2,10 @@ package io.pekkoraft.testkit.incident;
 
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.FlightRecord;
-import io.pekkoraft.node.FlightRecord.Decision;
-import io.pekkoraft.node.FlightRecord.Message;
-import io.pekkoraft.node.FlightRecord.Way;
+import io.pekkoraft.observe.FlightRecord;
+import io.pekkoraft.observe.FlightRecord.Decision;
+import io.pekkoraft.observe.FlightRecord.Message;
+import io.pekkoraft.observe.FlightRecord.Way;
 import io.pekkoraft.testkit.incident.RecordChecks.Violation;
 import io.pekkoraft.testkit.picture.MessageWords;
 import io.pekkoraft.testkit.picture.Recording;

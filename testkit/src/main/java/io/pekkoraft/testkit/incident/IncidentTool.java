@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit.incident;
 
-import io.pekkoraft.node.FlightRecord;
+import io.pekkoraft.observe.FlightRecord;
 import io.pekkoraft.testkit.picture.Page;
 import io.pekkoraft.testkit.picture.Recording;
 import java.io.IOException;

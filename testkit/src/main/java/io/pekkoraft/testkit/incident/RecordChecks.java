@@ -2,8 +2,8 @@ package io.pekkoraft.testkit.incident;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.VoteVerdict;
-import io.pekkoraft.node.FlightRecord.Message;
-import io.pekkoraft.node.FlightRecord.Way;
+import io.pekkoraft.observe.FlightRecord.Message;
+import io.pekkoraft.observe.FlightRecord.Way;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,7 @@
 /**
- * An incident as a picture: the records of real members ({@link io.pekkoraft.node.FlightRecord}),
- * put in one order and checked. Start reading at {@link io.pekkoraft.testkit.incident.Incident}.
+ * An incident as a picture: the records of real members ({@link
+ * io.pekkoraft.observe.FlightRecord}), put in one order and checked. Start reading at {@link
+ * io.pekkoraft.testkit.incident.Incident}.
  */
 @InternalApi
 @NullMarked

@@ -69,7 +69,7 @@ public final class LinearizabilityChecker<S, I, O> {
         case FOUND -> {}
         case NONE -> {
           return new Verdict.NotLinearizable(
-              new Explanation<>(specification, budget)
+              new ViolationReport<>(specification, budget)
                   .of(partition.getKey(), partition.getValue(), search.blockedAt()));
         }
         case GAVE_UP -> unknown = new Verdict.Unknown(search.whyGaveUp(partition.getKey()));

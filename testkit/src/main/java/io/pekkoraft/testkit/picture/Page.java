@@ -91,7 +91,7 @@ public record Page(String title, String invariant, String what, String replay) {
 
   String json(Recording recording) {
     Texts texts = new Texts();
-    Json json = new Json().open('{');
+    PictureJson json = new PictureJson().open('{');
     json.key("title").add(title).key("invariant").add(invariant);
     json.key("what").add(what).key("replay").add(replay).line();
     json.key("endNanos").add(recording.endNanos());
@@ -121,12 +121,12 @@ public record Page(String title, String invariant, String what, String replay) {
     return json.close(']').close('}').toString();
   }
 
-  private static void kind(Json json, Kind kind) {
+  private static void kind(PictureJson json, Kind kind) {
     json.line().open('[').add(kind.name()).add(kind.label()).add(kind.family());
     json.add(kind.answer() ? 1 : 0).addAll(kind.fields()).close(']');
   }
 
-  private static void values(Json json, @Nullable Object[] values) {
+  private static void values(PictureJson json, @Nullable Object[] values) {
     json.open('[');
     for (Object value : values) {
       json.add(value);
@@ -134,7 +134,7 @@ public record Page(String title, String invariant, String what, String replay) {
     json.close(']');
   }
 
-  private static void messagesAndSteps(Json json, Recording recording, Texts texts) {
+  private static void messagesAndSteps(PictureJson json, Recording recording, Texts texts) {
     IdentityHashMap<Message, Integer> numbers = new IdentityHashMap<>();
     long firstStep = recording.count() - recording.steps().size();
     json.key("messages").open('[');
@@ -148,12 +148,12 @@ public record Page(String title, String invariant, String what, String replay) {
       json.close(']');
     }
     json.close(']').line().key("steps").open('[');
-    for (Step step : recording.steps()) {
+    for (PictureStep step : recording.steps()) {
       json.line().open('[').add(step.timeNanos).add(step.lane).add(place(step.sort));
       json.add(texts.number(step.what));
       json.add(step.message == null ? -1 : numbers.getOrDefault(step.message, -1));
       json.open('[');
-      for (Step.Change change : step.changes) {
+      for (PictureStep.Change change : step.changes) {
         json.add(change.lane()).add(change.field()).add(change.value());
       }
       json.close(']').open('[');
@@ -180,14 +180,14 @@ public record Page(String title, String invariant, String what, String replay) {
     return step < firstStep ? -1 : step - firstStep;
   }
 
-  private static void operation(Json json, Operation operation, long firstStep) {
+  private static void operation(PictureJson json, Operation operation, long firstStep) {
     json.line().open('[').add(operation.lane).add(operation.what);
     json.add(operation.startNanos).add(place(operation.startStep, firstStep));
     json.add(place(operation.answer)).add(operation.outcome);
     json.add(operation.endNanos).add(place(operation.endStep, firstStep)).close(']');
   }
 
-  private static void band(Json json, Band band) {
+  private static void band(PictureJson json, Band band) {
     json.line().open('[').add(band.what).add(band.startNanos).add(band.endNanos).close(']');
   }
 }

@@ -162,7 +162,7 @@ public final class Recording {
   private final List<String> fields;
   private final List<Kind> kinds;
   private final int maxSteps;
-  private final Deque<Step> steps = new ArrayDeque<>();
+  private final Deque<PictureStep> steps = new ArrayDeque<>();
   private final List<@Nullable Object[]> present = new ArrayList<>();
   private final List<@Nullable Object[]> first = new ArrayList<>();
   private final List<Message> messages = new ArrayList<>();
@@ -223,7 +223,7 @@ public final class Recording {
    */
   public void step(long timeNanos, int lane, Sort sort, String what, @Nullable Message message) {
     endNanos = Math.max(endNanos, timeNanos);
-    steps.addLast(new Step(nextNumber++, timeNanos, lane, sort, what, message));
+    steps.addLast(new PictureStep(nextNumber++, timeNanos, lane, sort, what, message));
     if (message != null) {
       end(message, Fate.DELIVERED, timeNanos);
       message.endStep = nextNumber - 1;
@@ -233,15 +233,15 @@ public final class Recording {
     }
   }
 
-  private void forget(Step oldest) {
-    for (Step.Change change : oldest.changes) {
+  private void forget(PictureStep oldest) {
+    for (PictureStep.Change change : oldest.changes) {
       first.get(change.lane())[change.field()] = change.value();
     }
   }
 
   /** The present step, once there is one: the last that was begun. */
-  private Step step() {
-    Step last = steps.peekLast();
+  private PictureStep step() {
+    PictureStep last = steps.peekLast();
     if (last == null) {
       throw new IllegalStateException("no step has begun");
     }
@@ -261,11 +261,11 @@ public final class Recording {
    */
   public boolean state(int lane, @Nullable Object[] values) {
     @Nullable Object[] before = present.get(lane);
-    List<Step.Change> changes = step().changes;
+    List<PictureStep.Change> changes = step().changes;
     boolean changed = false;
     for (int i = 0; i < values.length; i++) {
       if (!Objects.equals(before[i], values[i])) {
-        changes.add(new Step.Change(lane, i, values[i]));
+        changes.add(new PictureStep.Change(lane, i, values[i]));
         before[i] = values[i];
         changed = true;
       }
@@ -315,7 +315,7 @@ public final class Recording {
    *     copied
    */
   public Message sent(long timeNanos, int kind, int from, int to, @Nullable Object[] values) {
-    Step last = steps.peekLast();
+    PictureStep last = steps.peekLast();
     boolean inStep = last != null && last.lane == from && last.timeNanos == timeNanos;
     Message message =
         new Message(kind, from, to, timeNanos, inStep ? nextNumber - 1 : NOT_YET, values);
@@ -422,7 +422,7 @@ public final class Recording {
     return kinds;
   }
 
-  Deque<Step> steps() {
+  Deque<PictureStep> steps() {
     return steps;
   }
 
@@ -449,7 +449,7 @@ public final class Recording {
   }
 
   long firstNanos() {
-    Step oldest = steps.peekFirst();
+    PictureStep oldest = steps.peekFirst();
     return oldest == null || oldest.number == 0 ? 0 : oldest.timeNanos;
   }
 

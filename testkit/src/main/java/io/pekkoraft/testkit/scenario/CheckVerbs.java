@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Names, time, and what is expected. */
 final class CheckVerbs {
-  private final Names names;
-  private final Members members;
+  private final ScenarioNames names;
+  private final MemberArguments members;
   private final Numbers numbers;
   private final Conditions conditions;
 
-  CheckVerbs(Names names, Members members, Numbers numbers, Conditions conditions) {
+  CheckVerbs(ScenarioNames names, MemberArguments members, Numbers numbers, Conditions conditions) {
     this.names = names;
     this.members = members;
     this.numbers = numbers;
@@ -60,12 +60,13 @@ final class CheckVerbs {
   private Step let(Words words) {
     words.expect("let");
     List<String> given = new ArrayList<>();
-    Names.Kind kind = isMemberAfterEquals(words) ? Names.Kind.MEMBER : Names.Kind.NUMBER;
+    ScenarioNames.Kind kind =
+        isMemberAfterEquals(words) ? ScenarioNames.Kind.MEMBER : ScenarioNames.Kind.NUMBER;
     while (!words.nextIs("=")) {
       given.add(names.declare(words, kind));
     }
     words.expect("=");
-    if (kind == Names.Kind.NUMBER) {
+    if (kind == ScenarioNames.Kind.NUMBER) {
       Numbers.Expression value = numbers.read(words);
       return run -> given.forEach(name -> run.nameNumber(name, value.in(run)));
     }

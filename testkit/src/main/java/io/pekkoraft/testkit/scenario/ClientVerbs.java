@@ -13,11 +13,11 @@ final class ClientVerbs {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   static final int BYTES = 16;
 
-  private final Names names;
-  private final Members members;
+  private final ScenarioNames names;
+  private final MemberArguments members;
   private final Numbers numbers;
 
-  ClientVerbs(Names names, Members members, Numbers numbers) {
+  ClientVerbs(ScenarioNames names, MemberArguments members, Numbers numbers) {
     this.names = names;
     this.numbers = numbers;
     this.members = members;
@@ -35,7 +35,7 @@ final class ClientVerbs {
 
   private Step propose(Words words) {
     words.expect("propose");
-    String name = words.nextIs("at") ? "" : names.declare(words, Names.Kind.REQUEST);
+    String name = words.nextIs("at") ? "" : names.declare(words, ScenarioNames.Kind.REQUEST);
     words.expect("at");
     Function<Run, String> member = members.one(words);
     long times = times(words);
@@ -56,7 +56,7 @@ final class ClientVerbs {
   /** A read that costs no entry. */
   private Step ask(Words words) {
     words.expect("read");
-    String name = names.declare(words, Names.Kind.REQUEST);
+    String name = names.declare(words, ScenarioNames.Kind.REQUEST);
     words.expect("at");
     Function<Run, String> member = members.one(words);
     Function<Run, ReadConsistency> consistency = consistency(words);
@@ -137,7 +137,7 @@ final class ClientVerbs {
 
   private Step transfer(Words words) {
     words.expect("transfer");
-    String name = names.declare(words, Names.Kind.TRANSFER);
+    String name = names.declare(words, ScenarioNames.Kind.TRANSFER);
     words.expect("from");
     Function<Run, String> from = members.one(words);
     Function<Run, String> to = words.skip("to") ? members.one(words) : null;

@@ -34,11 +34,11 @@ final class Conditions {
           ">", (a, b) -> a > b,
           ">=", (a, b) -> a >= b);
 
-  private final Names names;
-  private final Members members;
+  private final ScenarioNames names;
+  private final MemberArguments members;
   private final Numbers numbers;
 
-  Conditions(Names names, Members members, Numbers numbers) {
+  Conditions(ScenarioNames names, MemberArguments members, Numbers numbers) {
     this.names = names;
     this.members = members;
     this.numbers = numbers;
@@ -63,8 +63,8 @@ final class Conditions {
     if (words.skipAll("vote", "of")) {
       return vote(words);
     }
-    if (names.is(words.peek(), Names.Kind.REQUEST)) {
-      String request = names.use(words, Names.Kind.REQUEST);
+    if (names.is(words.peek(), ScenarioNames.Kind.REQUEST)) {
+      String request = names.use(words, ScenarioNames.Kind.REQUEST);
       String how = outcome(words, Outcomes.OF_REQUESTS);
       return condition(
           run -> run.requests(request).stream().allMatch(o -> Outcomes.is(o.get(), how)),
@@ -75,8 +75,8 @@ final class Conditions {
                   .toList()
                   .toString());
     }
-    if (names.is(words.peek(), Names.Kind.TRANSFER)) {
-      String transfer = names.use(words, Names.Kind.TRANSFER);
+    if (names.is(words.peek(), ScenarioNames.Kind.TRANSFER)) {
+      String transfer = names.use(words, ScenarioNames.Kind.TRANSFER);
       String how = outcome(words, Outcomes.OF_TRANSFERS);
       return condition(
           run -> Outcomes.is(run.transfer(transfer).outcome(), how),

@@ -16,9 +16,9 @@ final class FaultVerbs {
     void apply(Stage stage, String from, String to);
   }
 
-  private final Members members;
+  private final MemberArguments members;
 
-  FaultVerbs(Members members) {
+  FaultVerbs(MemberArguments members) {
     this.members = members;
   }
 

@@ -38,10 +38,10 @@ final class InjectVerb {
           PeerMessage.InstallSnapshot.class,
               List.of("index", "index-term", "length", "offset", "bytes", "sent", "transfer"));
 
-  private final Members members;
+  private final MemberArguments members;
   private final Numbers numbers;
 
-  InjectVerb(Members members, Numbers numbers) {
+  InjectVerb(MemberArguments members, Numbers numbers) {
     this.members = members;
     this.numbers = numbers;
   }

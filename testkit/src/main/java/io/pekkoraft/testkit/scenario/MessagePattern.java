@@ -27,9 +27,9 @@ final class MessagePattern {
     }
   }
 
-  private final Members members;
+  private final MemberArguments members;
 
-  MessagePattern(Members members) {
+  MessagePattern(MemberArguments members) {
     this.members = members;
   }
 

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Messages and writes that are kept back, late, lost, repeated or made up. */
 final class MessageVerbs {
-  private final Members members;
+  private final MemberArguments members;
   private final MessagePattern pattern;
   private final InjectVerb inject;
 
-  MessageVerbs(Members members, Numbers numbers, MessagePattern pattern) {
+  MessageVerbs(MemberArguments members, Numbers numbers, MessagePattern pattern) {
     this.members = members;
     this.pattern = pattern;
     this.inject = new InjectVerb(members, numbers);

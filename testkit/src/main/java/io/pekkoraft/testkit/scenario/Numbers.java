@@ -58,11 +58,11 @@ final class Numbers {
           "highest-term",
           "time");
 
-  private final Names names;
-  private final Members members;
+  private final ScenarioNames names;
+  private final MemberArguments members;
   private final MessagePattern messages;
 
-  Numbers(Names names, Members members, MessagePattern messages) {
+  Numbers(ScenarioNames names, MemberArguments members, MessagePattern messages) {
     this.names = names;
     this.members = members;
     this.messages = messages;
@@ -70,7 +70,7 @@ final class Numbers {
 
   boolean isNext(Words words) {
     return words.nextIsNumber()
-        || names.is(words.peek(), Names.Kind.NUMBER)
+        || names.is(words.peek(), ScenarioNames.Kind.NUMBER)
         || (words.peekSecond().equals("(") && !words.nextIs("others"));
   }
 
@@ -93,8 +93,8 @@ final class Numbers {
       long number = words.number("a number");
       return run -> number;
     }
-    if (names.is(words.peek(), Names.Kind.NUMBER)) {
-      String name = names.use(words, Names.Kind.NUMBER);
+    if (names.is(words.peek(), ScenarioNames.Kind.NUMBER)) {
+      String name = names.use(words, ScenarioNames.Kind.NUMBER);
       return run -> run.number(name);
     }
     if (!words.peekSecond().equals("(")) {
@@ -135,7 +135,7 @@ final class Numbers {
       case "count" -> readCount(words);
       case "counted" -> readCounted(words);
       case "shown" -> {
-        String name = names.use(words, Names.Kind.REQUEST);
+        String name = names.use(words, ScenarioNames.Kind.REQUEST);
         yield run -> shown(run, name);
       }
       case "leaders" ->
@@ -170,7 +170,7 @@ final class Numbers {
   }
 
   private Expression readCount(Words words) {
-    String request = names.use(words, Names.Kind.REQUEST);
+    String request = names.use(words, ScenarioNames.Kind.REQUEST);
     String how = Conditions.outcome(words, Outcomes.OF_REQUESTS);
     return run -> run.requests(request).stream().filter(o -> Outcomes.is(o.get(), how)).count();
   }

@@ -30,8 +30,8 @@ public final class Scenario {
 
   private final String file;
   private final String text;
-  private final Names names = new Names();
-  private final Members members = new Members(names);
+  private final ScenarioNames names = new ScenarioNames();
+  private final MemberArguments members = new MemberArguments(names);
   private final Setup setup = new Setup(names, members);
   private final Verbs verbs = new Verbs(names, members);
   private final List<Line> lines = new ArrayList<>();

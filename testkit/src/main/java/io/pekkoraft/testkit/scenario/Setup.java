@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 
 /** What a scenario says before its first step: how many members, and what they are like. */
 final class Setup {
-  private final Names names;
-  private final Members members;
+  private final ScenarioNames names;
+  private final MemberArguments members;
   private final List<String> covers = new ArrayList<>();
   private final List<Consumer<Stage>> preparations = new ArrayList<>();
   private long size = 3;
@@ -20,7 +20,7 @@ final class Setup {
   private long seeds;
   private NodeSettings settings = Cluster.SETTINGS;
 
-  Setup(Names names, Members members) {
+  Setup(ScenarioNames names, MemberArguments members) {
     this.names = names;
     this.members = members;
     names.members(size);
@@ -82,7 +82,7 @@ final class Setup {
       case "without" -> readWithout(words);
       case "liar" -> {
         words.skip("liar");
-        String liar = names.use(words, Names.Kind.MEMBER);
+        String liar = names.use(words, ScenarioNames.Kind.MEMBER);
         prepare(words, stage -> stage.lies(liar));
       }
       case "disk" -> readDisk(words);
@@ -113,7 +113,7 @@ final class Setup {
 
   private void readTimeout(Words words) {
     words.skip("timeout");
-    String member = names.use(words, Names.Kind.MEMBER);
+    String member = names.use(words, ScenarioNames.Kind.MEMBER);
     List<Duration> each = new ArrayList<>();
     do {
       each.add(words.duration());
@@ -134,10 +134,10 @@ final class Setup {
 
   private void readDisk(Words words) {
     words.expect("disk", "of");
-    String member = members.isNext(words) ? names.use(words, Names.Kind.MEMBER) : "";
+    String member = members.isNext(words) ? names.use(words, ScenarioNames.Kind.MEMBER) : "";
     if (words.skip("term")) {
       long term = words.number("a term");
-      String vote = words.skip("vote") ? names.use(words, Names.Kind.MEMBER) : null;
+      String vote = words.skip("vote") ? names.use(words, ScenarioNames.Kind.MEMBER) : null;
       prepare(words, stage -> stage.cluster().writeTerm(member, term, vote));
     } else if (words.skip("log")) {
       List<Long> terms = new ArrayList<>();

@@ -9,7 +9,7 @@ final class Verbs {
   private final ClientVerbs clients;
   private final CheckVerbs checks;
 
-  Verbs(Names names, Members members) {
+  Verbs(ScenarioNames names, MemberArguments members) {
     MessagePattern pattern = new MessagePattern(members);
     Numbers numbers = new Numbers(names, members, pattern);
     Conditions conditions = new Conditions(names, members, numbers);

@@ -99,7 +99,7 @@ final class FileFaults {
   private boolean damage(String name) {
     Machine machine = cluster.machine(name);
     boolean founded = cluster.disks().look(machine).founded();
-    StoredEvents before = FullStackMember.salvage(machine);
+    DurableEvents before = FullStackMember.salvage(machine);
     if (!founded || before == null) {
       return false;
     }
@@ -108,7 +108,7 @@ final class FileFaults {
     turnOff(machine);
     String what = DiskDamage.strike(machine.disk(), random);
     if (what != null) {
-      StoredEvents after = FullStackMember.salvage(machine);
+      DurableEvents after = FullStackMember.salvage(machine);
       boolean lost = after == null || !after.comprises(before);
       cluster.world().fault(name, what + (lost ? ": events are lost" : ""));
       struck.add(name);

@@ -109,7 +109,7 @@ final class ForeignMail {
    * @param header what is foreign in it; null if it is no message
    */
   private void arrives(Flight like, byte[] bytes, @Nullable ForeignHeader header) {
-    Life life = like.to().life();
+    MachineBoot life = like.to().life();
     Parcel way = like.parcel();
     // Without a sender: the process is believed, and the member itself has to see what is foreign.
     Parcel parcel = new Parcel(way.recipient(), null, way.serializerId(), way.manifest(), bytes);
@@ -118,7 +118,7 @@ final class ForeignMail {
     }
   }
 
-  private void read(Life life, Parcel parcel, @Nullable ForeignHeader header) {
+  private void read(MachineBoot life, Parcel parcel, @Nullable ForeignHeader header) {
     Object message;
     try {
       message = life.door().read(parcel);
@@ -137,7 +137,7 @@ final class ForeignMail {
     }
   }
 
-  private void deliver(Life life, Parcel parcel, Envelope envelope, ForeignHeader header) {
+  private void deliver(MachineBoot life, Parcel parcel, Envelope envelope, ForeignHeader header) {
     HeardMember member = life.machine().members().stream().findFirst().orElse(null);
     if (member == null || !takesPart(life, member)) {
       life.door().deliver(parcel, envelope);
@@ -148,7 +148,8 @@ final class ForeignMail {
     world.schedule(HANDLED_WITHIN_NANOS, () -> requireDrop(life, member, envelope, header));
   }
 
-  private void requireDrop(Life life, HeardMember member, Envelope envelope, ForeignHeader header) {
+  private void requireDrop(
+      MachineBoot life, HeardMember member, Envelope envelope, ForeignHeader header) {
     if (member.isDropped(envelope.message())) {
       faults.count(FullStackFault.FOREIGN_MESSAGE);
     } else if (takesPart(life, member)) {
@@ -159,7 +160,7 @@ final class ForeignMail {
   }
 
   /** Who does not take part, or is about to end, heeds no message. */
-  private boolean takesPart(Life life, HeardMember member) {
+  private boolean takesPart(MachineBoot life, HeardMember member) {
     return member.life() == life
         && !life.isOver()
         && !life.isPaused()

@@ -40,7 +40,7 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   private long number;
 
   /** Of one start of a process. */
-  private record Session(@Nullable Life life, RaftSession session) {}
+  private record Session(@Nullable MachineBoot life, RaftSession session) {}
 
   /**
    * @param reads draws what reads have to see that cost no entry; null if all go through the log
@@ -100,7 +100,7 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   }
 
   private RaftSession session(String member) {
-    Life life = cluster.machine(member).life();
+    MachineBoot life = cluster.machine(member).life();
     Session present = sessions.get(member);
     if (present == null || present.life() != life) {
       present = new Session(life, cluster.group(member).session(TIME_TO_LIVE));
@@ -133,7 +133,7 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   /** A client that has asked a process. */
   private final class Waiting {
     private final Machine machine;
-    private final @Nullable Life life;
+    private final @Nullable MachineBoot life;
     private final Told told;
     private final long askedNanos = world.nowNanos();
     private boolean answered;

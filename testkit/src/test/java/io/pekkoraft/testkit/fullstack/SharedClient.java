@@ -7,7 +7,7 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
-import io.pekkoraft.client.DistantClient;
+import io.pekkoraft.client.RemoteClient;
 import io.pekkoraft.structures.LeaderLatch;
 import io.pekkoraft.structures.RaftCounter;
 import io.pekkoraft.structures.RaftEntry;
@@ -48,7 +48,7 @@ final class SharedClient {
   private final SharedFacts facts;
   private final VirtualWorld world;
   private final Machine machine;
-  private final @Nullable Life life;
+  private final @Nullable MachineBoot life;
   private final ActorSystem<?> system;
   private final SplittableRandom random;
   private final RaftClient client;
@@ -356,7 +356,7 @@ final class SharedClient {
   }
 
   private CompletionStage<Outcome> proposeOnceOrNever(byte[] command, Duration timeout) {
-    return client instanceof DistantClient distant
+    return client instanceof RemoteClient distant
         ? distant.withoutSession().propose(command, timeout)
         : client.propose(command, timeout);
   }

@@ -5,16 +5,16 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.client.DistantClient;
+import io.pekkoraft.client.RemoteClient;
+import io.pekkoraft.host.RaftNode;
+import io.pekkoraft.host.RaftNodeSettings;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.node.AddressBook;
-import io.pekkoraft.node.RaftNode;
-import io.pekkoraft.node.RaftNodeSettings;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.structures.RaftStructures;
+import io.pekkoraft.transport.AddressBook;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -188,7 +188,7 @@ final class SharedSwarm {
     } else {
       Set<String> known = Set.of(address("a"), address("b"), address("c"));
       client =
-          new DistantClient(
+          new RemoteClient(
               system,
               GROUP.group(),
               () -> CompletableFuture.completedFuture(known),

@@ -26,7 +26,7 @@ class SlowQueryTest {
 
     @Override
     public byte[] query(byte[] query) {
-      Life.current().takeTime(5_000_000);
+      MachineBoot.current().takeTime(5_000_000);
       return query;
     }
 

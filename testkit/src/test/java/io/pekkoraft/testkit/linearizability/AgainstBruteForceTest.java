@@ -59,11 +59,11 @@ class AgainstBruteForceTest {
               .toList();
       Search<?, KeyValueRequest, KeyValueReply> search = new Search<>(specification, ofKey, 10_000);
       if (search.run() == Search.Result.NONE) {
-        long end = new Explanation<>(specification, 10_000).shortest(ofKey, search.blockedAt());
-        assertThat(definition.isLinearizable(Explanation.until(end, ofKey)))
+        long end = new ViolationReport<>(specification, 10_000).shortest(ofKey, search.blockedAt());
+        assertThat(definition.isLinearizable(ViolationReport.until(end, ofKey)))
             .as("seed %s", seed)
             .isFalse();
-        assertThat(definition.isLinearizable(Explanation.until(end - 1, ofKey)))
+        assertThat(definition.isLinearizable(ViolationReport.until(end - 1, ofKey)))
             .as("seed %s", seed)
             .isTrue();
       }

@@ -1,0 +1,316 @@
+package io.pekkoraft.cli.demo;
+
+import io.pekkoraft.cli.admin.Group;
+import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.admin.NodeStatus;
+import io.pekkoraft.cli.admin.Survey;
+import io.pekkoraft.cli.command.Console;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Runs a group on this machine, each node a process with a data directory of its own, and reports
+ * who leads. Starts nothing again by itself: what happens when a node dies is what one wants to
+ * see.
+ */
+final class DemoCluster {
+  private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
+  private static final Duration LOOK_EVERY = Duration.ofMillis(400);
+
+  /** Mostly they agree on a leader sooner. */
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+  private static final String MAX_HEAP = "512m";
+
+  private final RunClusterCommand options;
+  private final Commands commands;
+  private final Console console;
+  private final List<ChildNode> children = new ArrayList<>();
+  private final List<ChildNode> ended = new ArrayList<>();
+
+  /** Those that were no members when the group had a leader. */
+  private final List<ChildNode> outsiders = new ArrayList<>();
+
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private String told = "";
+  private volatile int exitCode;
+
+  DemoCluster(RunClusterCommand options, Console console) {
+    this.options = options;
+    this.console = console;
+    this.commands = new Commands(options.data);
+  }
+
+  /** Returns the exit code. */
+  int run() throws IOException, InterruptedException {
+    Path file = options.data.resolve(ClusterFile.NAME);
+    int count = options.fresh ? options.nodes : ClusterFile.nodes(file, options.nodes).size();
+    requireVacant(count);
+    if (options.fresh) {
+      DataFiles.wipe(options.data);
+    }
+    Files.createDirectories(options.data);
+    ClusterFile.write(file, options.nodes, options.port, options.httpPort);
+    Map<String, NodeClient> clients = ClusterFile.read(file);
+    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
+    console.say(
+        "starting " + clients.size() + " nodes, with their data in " + options.data + " ...");
+    for (String id : clients.keySet()) {
+      synchronized (children) {
+        children.add(
+            ChildNode.start(
+                id,
+                file,
+                options.data.resolve(id),
+                MAX_HEAP,
+                line -> console.say(" " + id + " | " + line)));
+      }
+    }
+    if (!awaitLeader(clients)) {
+      exitCode = stopping.getCount() == 0 ? 0 : 1;
+      return exitCode;
+    }
+    explain(clients);
+    return watch(file);
+  }
+
+  /** Before anything is written or deleted. */
+  private void requireVacant(int nodes) throws IOException {
+    Occupied occupied = Occupied.any(options, nodes);
+    if (!occupied.what().isEmpty()) {
+      throw new IOException(
+          "nothing was started or deleted, as somebody uses "
+              + String.join(", ", occupied.what())
+              + ".\n  To stop "
+              + (occupied.nodes().isEmpty() ? "them" : "the nodes that run there")
+              + ": "
+              + occupied.remedy()
+              + "\n  To start another cluster beside them:"
+              + " bin/run-cluster --data DIR --port PORT --http-port PORT");
+    }
+  }
+
+  /**
+   * True once all members that run agree on a leader; false if none runs any more. Only they know
+   * who is one: a node that was removed, and has lost its data since, gives up too.
+   */
+  private boolean awaitLeader(Map<String, NodeClient> clients) throws InterruptedException {
+    long start = System.nanoTime();
+    long allLivedAt = start;
+    String advised = "";
+    while (!pause()) {
+      Survey statuses = survey(clients);
+      long now = System.nanoTime();
+      if (children.stream().allMatch(ChildNode::isAlive)) {
+        allLivedAt = now;
+      }
+      boolean mayBeOutsider =
+          statuses.leader().isEmpty()
+              && now - allLivedAt < PATIENCE.toNanos()
+              && children.stream().anyMatch(ChildNode::isAlive);
+      for (ChildNode child : children) {
+        boolean hasEnded = !child.isAlive() && !ended.contains(child);
+        if (hasEnded && !mayBeOutsider && !statuses.isNoMember(child.id())) {
+          ended.add(child);
+          console.say("");
+          console.say(child.id() + " " + child.howItEnded() + child.why());
+          console.say("The others go on. To start it again: " + commands.runNode(child.id()));
+          console.say("");
+        }
+      }
+      if (ended.containsAll(children)) {
+        return false;
+      }
+      boolean ours =
+          children.stream()
+              .filter(child -> !ended.contains(child) && !statuses.isNoMember(child.id()))
+              .allMatch(child -> pid(statuses, child.id()) == child.pid());
+      if (ours && isAgreed(statuses, ended.stream().map(ChildNode::id).toList())) {
+        children.stream().filter(child -> statuses.isNoMember(child.id())).forEach(outsiders::add);
+        return true;
+      }
+      boolean late = now - start > PATIENCE.toNanos();
+      if (late && statuses.leader().isEmpty() && !statuses.reason().isEmpty()) {
+        report(statuses);
+      }
+      String silent =
+          statuses.named().stream()
+              .filter(node -> !node.answers())
+              .map(node -> node.name() + " " + statuses.silence(node))
+              .collect(Collectors.joining("; "));
+      if (late && !silent.isEmpty() && !silent.equals(advised)) {
+        advised = silent;
+        console.say(silent);
+      }
+    }
+    return false;
+  }
+
+  private static Survey survey(Map<String, NodeClient> clients) {
+    return Group.of(clients, NodeClient.TIMEOUT).survey();
+  }
+
+  /** Returns 0 if the node does not answer. */
+  private static long pid(Survey statuses, String id) {
+    return statuses.status(id).map(NodeStatus::pid).orElse(0L);
+  }
+
+  /** Returns whether all members follow one leader, except those that are down. */
+  private static boolean isAgreed(Survey statuses, List<String> down) {
+    String leader = statuses.leader();
+    return !leader.isEmpty()
+        && statuses.named().stream()
+            .filter(node -> !statuses.isNoMember(node.id()) && !down.contains(node.id()))
+            .allMatch(node -> node.says(status -> status.leader().equals(leader)));
+  }
+
+  /** Others may be added to the file. */
+  private int watch(Path file) throws IOException, InterruptedException {
+    while (!pause()) {
+      Survey statuses = survey(ClusterFile.read(file));
+      for (ChildNode child : children) {
+        if (ended.contains(child)) {
+          continue;
+        }
+        boolean removed = statuses.status(child.id()).map(NodeStatus::removed).orElse(false);
+        if (!child.isAlive()) {
+          ended.add(child);
+          console.say("");
+          console.say(child.id() + " " + child.howItEnded() + ". " + whatNext(child, statuses));
+        } else if (removed && outsiders.contains(child)) {
+          ended.add(child);
+          child.stop();
+          console.say(child.id() + " is stopped: it was removed from the group before");
+        }
+      }
+      report(statuses);
+    }
+    return 0;
+  }
+
+  private String whatNext(ChildNode child, Survey statuses) {
+    return statuses.isNoMember(child.id())
+        ? "It is no member of the group"
+        : "Start it again in another terminal: " + commands.runNode(child.id());
+  }
+
+  /** Says in one line who leads and how the others are, whenever that changes. */
+  private void report(Survey statuses) {
+    String leader = statuses.leader();
+    StringBuilder line =
+        new StringBuilder(
+            leader.isEmpty()
+                ? "no leader"
+                : "leader: " + leader + " (pid " + pid(statuses, leader) + ")");
+    for (Node node : statuses.named()) {
+      String role = node.status().map(NodeStatus::role).orElse("down");
+      line.append("  ")
+          .append(node.id())
+          .append(' ')
+          .append(statuses.isNoMember(node.id()) ? "no member" : role);
+    }
+    String reason = leader.isEmpty() ? statuses.reason() : "";
+    if (!line.toString().equals(told)) {
+      told = line.toString();
+      console.say("==> " + line + (reason.isEmpty() ? "" : "  (" + reason + ")"));
+    }
+  }
+
+  private void explain(Map<String, NodeClient> clients) {
+    Survey statuses = survey(clients);
+    String leader = statuses.leader();
+    console.say("");
+    List<ChildNode> members = new ArrayList<>(children);
+    members.removeAll(outsiders);
+    members.removeAll(ended);
+    for (ChildNode child : members) {
+      String url = Objects.requireNonNull(clients.get(child.id())).url();
+      console.say(
+          "  "
+              + child.id()
+              + "  pid "
+              + child.pid()
+              + "  "
+              + url
+              + "/status"
+              + (child.id().equals(leader) ? "  leads" : ""));
+    }
+    String first =
+        members.stream()
+            .map(ChildNode::id)
+            .filter(id -> !statuses.status(id).map(NodeStatus::witness).orElse(false))
+            .map(id -> Objects.requireNonNull(clients.get(id)).url())
+            .findFirst()
+            .orElseThrow();
+    console.say("");
+    console.say("Try, in another terminal:");
+    suggest("curl -X PUT --data-binary hello " + first + "/kv/greeting", "write");
+    suggest("curl " + first + "/kv/greeting", "read, linearizable");
+    suggest(commands.load(), "write about 30,000 keys and look for them on every node");
+    suggest("kill -9 " + pid(statuses, leader), "kill the leader, while bin/load runs");
+    suggest(commands.runNode(leader), "start it again");
+    suggest(
+        commands.joinNode(ClusterFile.unused(clients.keySet())),
+        "let another node join, and make it a member");
+    suggest(commands.raft("members"), "who they are; --help: add, remove, replace, transfer");
+    console.say(
+        "Ctrl-C stops these nodes, not those that bin/run-node has started again; the data stays.");
+    console.say("");
+    report(statuses);
+  }
+
+  private void suggest(String command, String what) {
+    console.say(String.format(Locale.ROOT, "  %-66s # %s", command, what));
+  }
+
+  /** True if it is time to stop. */
+  private boolean pause() throws InterruptedException {
+    return stopping.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Nodes that were started again by hand are not this program's to end. */
+  private String whoStillRuns() {
+    try {
+      Occupied occupied = Occupied.data(options.data);
+      return occupied.what().isEmpty()
+          ? ""
+          : " Nodes that bin/run-node has started still run, with their data in "
+              + String.join(", ", occupied.what())
+              + ". To stop them: "
+              + occupied.remedy();
+    } catch (IOException unknown) {
+      return " Whether other nodes still run is unknown: " + unknown;
+    }
+  }
+
+  /**
+   * The last thing that runs, however this program was told to end; only the nodes that it started
+   * are ended.
+   */
+  private void stop() {
+    stopping.countDown();
+    List<ChildNode> started;
+    synchronized (children) {
+      started = List.copyOf(children);
+    }
+    console.say("stopping the nodes ...");
+    try {
+      ChildNode.stopAll(started, STOP_PATIENCE);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    console.say("stopped." + whoStillRuns());
+    Runtime.getRuntime().halt(exitCode);
+  }
+}

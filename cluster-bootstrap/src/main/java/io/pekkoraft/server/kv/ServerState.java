@@ -1,0 +1,220 @@
+package io.pekkoraft.server.kv;
+
+import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.machine.SessionUsage;
+import io.pekkoraft.structures.Answer;
+import io.pekkoraft.structures.Command;
+import io.pekkoraft.structures.Command.Change;
+import io.pekkoraft.structures.Layout;
+import io.pekkoraft.structures.Structures;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that the runnable node keeps: a key-value store, and structures. As long as there are no
+ * structures a snapshot is that of the store alone; else a byte, 2, then theirs, then the store's.
+ */
+public final class ServerState implements StateMachine, SessionUsage {
+  /** A snapshot of the store begins with 1. */
+  private static final int WITH_STRUCTURES = 2;
+
+  private static final int STRUCTURES_VERSION = 2;
+  private static final int DELETES_MANY_VERSION = 3;
+
+  /** The objects of one item of a decoded answer. */
+  private static final int ITEM_BYTES = 100;
+
+  private static final byte[] NO_BYTES = {};
+
+  private final KeyValueStore store = new KeyValueStore();
+  private final Structures structures = new Structures();
+  private volatile int version = 1;
+  private volatile long sessionBytes;
+  private volatile long replacedBytes;
+  private volatile Predicate<String> knownKeys = key -> false;
+
+  public KeyValueStore store() {
+    return store;
+  }
+
+  public Structures structures() {
+    return structures;
+  }
+
+  /**
+   * The heap that keys, values and locks take. While a snapshot is read it is at least what they
+   * took before, so that a full node admits no more writes meanwhile. For any thread.
+   */
+  public long bytes() {
+    return Math.max(replacedBytes, store.view().bytes() + structures.usage().heapBytes());
+  }
+
+  /** The size of the remembered idempotency keys and their answers. For any thread. */
+  public long sessionBytes() {
+    return sessionBytes;
+  }
+
+  /** Whether this member remembers the answer to an idempotency key. For any thread. */
+  public boolean knowsKey(String key) {
+    return knownKeys.test(key);
+  }
+
+  @Override
+  public void sessionsUse(long bytes, Predicate<String> knowsKey) {
+    sessionBytes = bytes;
+    knownKeys = knowsKey;
+  }
+
+  /** Whether all members can delete keys in batches and by prefix. For any thread. */
+  public boolean deletesMany() {
+    return version >= DELETES_MANY_VERSION;
+  }
+
+  /**
+   * Version 2 is version 2 of the structures. Version 3 adds {@link KeyValueCommand.Deletes} and
+   * {@link PrefixDeletion}.
+   */
+  @Override
+  public int newestVersion() {
+    return DELETES_MANY_VERSION;
+  }
+
+  @Override
+  public void useVersion(int inForce) {
+    version = inForce;
+    structures.useVersion(Math.min(inForce, STRUCTURES_VERSION));
+  }
+
+  @Override
+  public boolean usesTime() {
+    return structures.usesTime();
+  }
+
+  @Override
+  public boolean appliesQuickly() {
+    return store.appliesQuickly();
+  }
+
+  @Override
+  public byte[] apply(long index, byte[] command) {
+    return store.apply(index, command);
+  }
+
+  @Override
+  public byte[] apply(CommandContext context, byte[] command) {
+    if (Structures.owns(command)) {
+      return structures.apply(context, command);
+    }
+    boolean isOfPrefix = PrefixDeletion.owns(command);
+    if ((isOfPrefix || KeyValueCommand.Codec.isDeletes(command)) && !deletesMany()) {
+      // An older member throws too, so the states stay equal. No node proposes this.
+      throw new IllegalArgumentException("a key-value command with the operation " + command[1]);
+    }
+    return isOfPrefix
+        ? delete(context, PrefixDeletion.fromBytes(command)).toBytes()
+        : store.apply(context, command);
+  }
+
+  private PrefixDeletion.Result delete(CommandContext context, PrefixDeletion deletion) {
+    if (!deletion.ofMaps()) {
+      return store.deletePrefix(context.index(), deletion.prefix(), PrefixDeletion.MAX_KEYS);
+    }
+    List<Change> removals =
+        structures.firstKeys(deletion.prefix()).stream()
+            .map(key -> new Change(Change.Kind.REMOVE, key, NO_BYTES, 0, 0, false))
+            .toList();
+    structures.apply(context, Layout.command(new Command.Update(List.of(), removals)));
+    return new PrefixDeletion.Result(
+        removals.size(), !structures.firstKeys(deletion.prefix()).isEmpty());
+  }
+
+  @Override
+  public void timer(CommandContext context, String name) {
+    structures.timer(context, name);
+  }
+
+  @Override
+  public void sessionEnded(CommandContext context, long session) {
+    structures.sessionEnded(context, session);
+  }
+
+  @Override
+  public byte[] query(byte[] query) {
+    if (BoundedQuery.owns(query)) {
+      return query(BoundedQuery.fromBytes(query));
+    }
+    return Structures.owns(query) ? structures.query(query) : store.query(query);
+  }
+
+  private byte[] query(BoundedQuery bounded) {
+    if (Structures.owns(bounded.query())) {
+      Answer answer = structures.answer(bounded.query());
+      long bytes = 0;
+      for (Answer.Item item : answer.items()) {
+        byte[] value = item.value();
+        bytes += ITEM_BYTES + 2L * item.key().length() + (value == null ? 0 : value.length);
+      }
+      return bounded.answer(bytes, () -> Layout.answer(answer));
+    }
+    KeyValueResult result = store.read(bounded.query());
+    byte[] value = result.value();
+    return bounded.answer(value == null ? 0 : value.length, result::toBytes);
+  }
+
+  @Override
+  public void writeSnapshot(OutputStream out) throws IOException {
+    try (CapturedState captured = capture()) {
+      captured.writeTo(out);
+    }
+  }
+
+  @Override
+  public CapturedState capture() {
+    return new Captured(structures.isNew() ? null : structures.capture(), store.capture());
+  }
+
+  private record Captured(@Nullable CapturedState structures, CapturedState store)
+      implements CapturedState {
+
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
+      if (structures != null) {
+        out.write(WITH_STRUCTURES);
+        structures.writeTo(out);
+      }
+      store.writeTo(out);
+    }
+
+    @Override
+    public void close() {
+      if (structures != null) {
+        structures.close();
+      }
+      store.close();
+    }
+  }
+
+  /** Lets go of the present state first, because the heap may have no room for both. */
+  @Override
+  public void restore(InputStream stream) throws IOException {
+    replacedBytes = bytes();
+    store.discard();
+    structures.clear();
+    BufferedInputStream in = new BufferedInputStream(stream, 1 << 16);
+    in.mark(1);
+    if (in.read() == WITH_STRUCTURES) {
+      structures.restore(in);
+    } else {
+      in.reset();
+    }
+    store.restore(in);
+    replacedBytes = 0;
+  }
+}

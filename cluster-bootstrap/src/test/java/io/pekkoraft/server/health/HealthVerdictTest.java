@@ -1,0 +1,186 @@
+package io.pekkoraft.server.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.server.health.HealthVerdict.Level;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** A member is a letter, and a witness a capital letter. */
+class HealthVerdictTest {
+  private static final Configuration ABC = new Configuration(members("abc"));
+
+  private static List<Member> members(String letters) {
+    return letters
+        .chars()
+        .mapToObj(
+            c -> new Member(NodeId.of(Character.toString(c)), 1, "", Character.isUpperCase(c)))
+        .toList();
+  }
+
+  private static MemberReport leader(String id, long term, String hears) {
+    Set<NodeId> heard = members(hears).stream().map(Member::id).collect(Collectors.toSet());
+    return new MemberReport(
+        NodeId.of(id), Role.LEADER, term, NodeId.of(id), heard, false, false, "");
+  }
+
+  private static MemberReport follower(String id, long term, String leader) {
+    return new MemberReport(
+        NodeId.of(id), Role.FOLLOWER, term, NodeId.of(leader), Set.of(), false, false, "");
+  }
+
+  private static MemberReport leaderless(String id, Role role) {
+    return new MemberReport(NodeId.of(id), role, 1, null, Set.of(), false, false, "no leader");
+  }
+
+  private static MemberReport with(MemberReport r, boolean stopped, boolean full) {
+    return new MemberReport(
+        r.id(), r.role(), r.term(), r.leader(), r.hears(), stopped, full, "a problem");
+  }
+
+  private static MemberReport full(MemberReport report) {
+    return with(report, false, true);
+  }
+
+  private static void assertVerdict(
+      Level level, String sentence, Configuration members, MemberReport... reports) {
+    HealthVerdict verdict = HealthVerdict.of(members, List.of(reports));
+    assertThat(verdict.sentence()).isEqualTo(sentence);
+    assertThat(verdict.level()).isEqualTo(level);
+    assertThat(verdict.writable()).isEqualTo(level != Level.FAILING);
+  }
+
+  @Test
+  void the_leader_alone_can_tell_that_all_members_answer() {
+    assertVerdict(
+        Level.HEALTHY, "Healthy. a leads. All 3 voters answer.", ABC, leader("a", 1, "bc"));
+  }
+
+  @Test
+  void a_healthy_group_says_when_it_has_no_reserve() {
+    assertVerdict(
+        Level.HEALTHY,
+        "Healthy. a leads. It is the only voter, so its loss stops writes.",
+        new Configuration(members("a")),
+        leader("a", 1, ""));
+    assertVerdict(
+        Level.HEALTHY,
+        "Healthy. a leads. All voters answer, but the loss of one stops writes.",
+        new Configuration(members("ab")),
+        leader("a", 1, "b"));
+  }
+
+  @Test
+  void a_voter_that_the_leader_does_not_hear_is_missing_even_if_it_answers_us() {
+    assertVerdict(
+        Level.DEGRADED,
+        "2 of 3: one more loss stops writes. a leads. c is unavailable.",
+        ABC,
+        leader("a", 1, "b"),
+        leaderless("c", Role.PRE_CANDIDATE));
+    assertVerdict(
+        Level.DEGRADED,
+        "4 of 5: writes survive another loss. a leads. e is unavailable.",
+        new Configuration(members("abcde")),
+        leader("a", 1, "bcd"));
+  }
+
+  @Test
+  void a_learner_is_missed_but_not_counted() {
+    Configuration withLearner = new Configuration(members("abc"), members("d"));
+    assertVerdict(
+        Level.DEGRADED,
+        "Writes succeed, but d needs attention. a leads. d is unavailable.",
+        withLearner,
+        leader("a", 1, "bc"));
+    assertVerdict(
+        Level.FAILING,
+        "No majority: writes fail. 1 of 3 voters is available and 2 are needed. b and c are"
+            + " unavailable.",
+        withLearner,
+        leader("a", 1, "d"));
+  }
+
+  @Test
+  void a_joint_configuration_needs_both_majorities() {
+    assertVerdict(
+        Level.FAILING,
+        "No majority: writes fail. 3 of 5 voters are available and a majority of both the old and"
+            + " the new voters is needed. d and e are unavailable.",
+        new Configuration(members("ade"), members("abc"), List.of()),
+        leader("a", 1, "bc"));
+  }
+
+  @Test
+  void without_a_leader_writes_fail_and_a_failed_member_does_not_count() {
+    assertVerdict(
+        Level.FAILING,
+        "No leader: writes fail. 1 of 3 voters is available and 2 are needed. b and c are"
+            + " unavailable.",
+        ABC,
+        leaderless("a", Role.PRE_CANDIDATE),
+        leaderless("b", Role.FAILED));
+    assertVerdict(
+        Level.FAILING,
+        "No leader: writes fail. A majority of the voters answers, but has not elected a leader"
+            + " yet.",
+        ABC,
+        leaderless("a", Role.PRE_CANDIDATE),
+        follower("b", 1, "a"));
+    assertThat(HealthVerdict.of(ABC, List.of()).writable()).isFalse();
+  }
+
+  @Test
+  void the_leader_of_the_newest_term_counts_even_if_it_is_out_of_our_reach() {
+    assertVerdict(
+        Level.DEGRADED,
+        "2 of 3: one more loss stops writes. b leads. a is unavailable.",
+        ABC,
+        leader("a", 1, "bc"),
+        leader("b", 2, "c"));
+    assertVerdict(
+        Level.DEGRADED,
+        "The leader b does not answer. c still follows it, so writes may succeed.",
+        ABC,
+        leader("a", 1, ""),
+        follower("c", 2, "b"));
+  }
+
+  @Test
+  void a_stopped_leader_stops_writes_and_a_stopped_follower_does_not() {
+    assertVerdict(
+        Level.FAILING,
+        "Stopped: writes fail. The leader a cannot apply a command, nor any that follows it.",
+        ABC,
+        with(leader("a", 1, "bc"), true, false));
+    assertVerdict(
+        Level.DEGRADED,
+        "Writes succeed, but b needs attention. a leads.",
+        ABC,
+        leader("a", 1, "bc"),
+        with(follower("b", 1, "a"), true, false));
+  }
+
+  @Test
+  void writes_fail_when_every_member_that_takes_requests_is_full() {
+    assertVerdict(
+        Level.FAILING,
+        "Memory is full: writes fail. Reads, deletions and lock releases still work. a leads.",
+        new Configuration(members("abW")),
+        full(leader("a", 1, "bW")),
+        full(follower("b", 1, "a")),
+        follower("W", 1, "a"));
+    assertVerdict(
+        Level.DEGRADED,
+        "Memory is full on a. Writes succeed only through the other members. a leads.",
+        ABC,
+        full(leader("a", 1, "bc")),
+        follower("b", 1, "a"));
+  }
+}

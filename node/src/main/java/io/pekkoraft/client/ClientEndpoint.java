@@ -1,0 +1,242 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.message.Bundles;
+import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.ClientEnvelope;
+import io.pekkoraft.message.ClientMessage;
+import io.pekkoraft.message.ClientMessage.Look;
+import io.pekkoraft.message.ClientMessage.Outcomes;
+import io.pekkoraft.message.ClientMessage.Part;
+import io.pekkoraft.message.ClientMessage.Request;
+import io.pekkoraft.message.ClientMessage.Requests;
+import io.pekkoraft.message.ClientMessage.View;
+import io.pekkoraft.message.ForwardedOnce;
+import io.pekkoraft.message.PeerMessage.Answered;
+import io.pekkoraft.transport.Transport;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where clients in other processes ask this one's members. A request is taken in like one of this
+ * process; answers leave together. Used by one actor, but for what says otherwise.
+ */
+final class ClientEndpoint {
+  /** Tells the actor to call {@link #leave}. */
+  static final Object LEAVE = new Object();
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClientEndpoint.class);
+
+  /** Clients that are remembered though they wait for nothing. */
+  private static final int MOST_KNOWN = 1_000;
+
+  private static final int MAX_BYTES = 256 << 10;
+
+  /** A larger answer goes in parts. */
+  private static final int PART_BYTES = 4 << 20;
+
+  /** What waits for a connection has a limit too. */
+  private static final int MAX_RESULT_BYTES = 32 << 20;
+
+  private record Name(String process, long client) {}
+
+  private static final class Visitor {
+    final Name name;
+    final Transport.Recipient back;
+    final Set<Long> waiting = new HashSet<>();
+
+    Visitor(Name name, Transport.Recipient back) {
+      this.name = name;
+      this.back = back;
+    }
+  }
+
+  private record Leaving(Visitor to, Answered answered) {}
+
+  private final Clients clients;
+  private final Runnable signal;
+  private final ForwardedOnce once = new ForwardedOnce(MOST_KNOWN);
+  private final Queue<Leaving> leaving = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean signalled = new AtomicBoolean();
+
+  private final Map<Name, Visitor> visitors =
+      new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Name, Visitor> eldest) {
+          return size() > MOST_KNOWN && eldest.getValue().waiting.isEmpty();
+        }
+      };
+
+  /**
+   * @param signal sends {@link #LEAVE} to the actor; called by any thread
+   */
+  ClientEndpoint(Clients clients, Runnable signal) {
+    this.clients = clients;
+    this.signal = signal;
+  }
+
+  void hear(ClientEnvelope envelope) {
+    Visitor visitor;
+    try {
+      visitor =
+          visitors.computeIfAbsent(
+              new Name(envelope.process(), envelope.client()),
+              name -> new Visitor(name, clients.at(name.process())));
+    } catch (IllegalArgumentException noAddress) {
+      LOG.debug("{} cannot be answered: {}", envelope.process(), noAddress.toString());
+      return;
+    }
+    ClientMessage message = envelope.message();
+    if (message instanceof Requests requests) {
+      onRequests(visitor, requests);
+    } else if (message instanceof Look look) {
+      onLook(visitor, look);
+    } else { // it speaks another version: that of this one is all it is told
+      visitor.back.tell(
+          new ClientEnvelope(
+              clients.own(), visitor.name.client(), false, ClientEnvelope.VERSION, null));
+    }
+  }
+
+  /**
+   * Requests for another epoch never reach the member. The client is told which epoch this is: it
+   * knows which of them may be sent again, and which are bound to the other one.
+   */
+  private void onRequests(Visitor visitor, Requests requests) {
+    String group = requests.group();
+    ServedMember member = clients.member(group);
+    if (member == null) {
+      refuse(visitor, requests, nobody(group));
+    } else if (requests.epoch() != 0 && requests.epoch() != member.epoch()) {
+      refuse(visitor, requests, "the member at " + clients.own() + " belongs to another epoch");
+      onLook(visitor, new Look(group, List.of()));
+    } else {
+      requests.all().forEach(request -> take(visitor, request, member::submit));
+    }
+  }
+
+  private void refuse(Visitor visitor, Requests requests, String why) {
+    CompletionStage<Outcome> refusal = CompletableFuture.completedFuture(new Outcome.NoLeader(why));
+    requests.all().forEach(request -> take(visitor, request, any -> refusal));
+  }
+
+  private void take(
+      Visitor visitor, Request request, Function<Request, CompletionStage<Outcome>> serve) {
+    if (once.isFirst(visitor.name, visitor.name.client(), request.id())) {
+      visitor.waiting.add(request.id());
+      var unused =
+          serve.apply(request).thenAccept(outcome -> answered(visitor, request.id(), outcome));
+    }
+  }
+
+  private String nobody(String group) {
+    return "no member of the group '" + group + "' runs at " + clients.own();
+  }
+
+  private void onLook(Visitor visitor, Look look) {
+    List<Long> unknown =
+        look.waiting().stream().filter(id -> !visitor.waiting.contains(id)).toList();
+    ServedMember member = clients.member(look.group());
+    ServedMember withheld = clients.withheldMember(look.group());
+    if (withheld != null) { // it takes no requests, but a MemberLookup needs the addresses
+      withheld.look(
+          view -> say(visitor, new View(0, 0, "", nobody(look.group()), addresses(view), unknown)));
+    } else if (member == null) {
+      say(visitor, new View(0, 0, "", nobody(look.group()), List.of(), unknown));
+    } else {
+      member.look(
+          view ->
+              say(
+                  visitor,
+                  new View(
+                      view.term(),
+                      view.commitIndex(),
+                      view.leader(),
+                      view.reason(),
+                      view.members(),
+                      unknown,
+                      view.epoch())));
+    }
+  }
+
+  /** The members, and the leader even if it is not among them. */
+  private static List<String> addresses(View view) {
+    return Stream.concat(view.members().stream(), Stream.of(view.leader()))
+        .filter(address -> !address.isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  /** On any thread. */
+  private void say(Visitor visitor, ClientMessage message) {
+    visitor.back.tell(new ClientEnvelope(clients.own(), visitor.name.client(), false, message));
+  }
+
+  // --- answers
+
+  /** On any thread. */
+  private void answered(Visitor visitor, long request, Outcome outcome) {
+    leaving.add(new Leaving(visitor, new Answered(request, outcome)));
+    if (signalled.compareAndSet(false, true)) {
+      signal.run();
+    }
+  }
+
+  void leave() {
+    signalled.set(false);
+    Map<Visitor, List<Answered>> all = new LinkedHashMap<>();
+    for (Leaving next = leaving.poll(); next != null; next = leaving.poll()) {
+      Answered answered = next.answered();
+      next.to().waiting.remove(answered.requestId());
+      if (answered.outcome() instanceof Outcome.Committed large
+          && large.result().length > PART_BYTES
+          && large.result().length <= MAX_RESULT_BYTES) {
+        sendInParts(next.to(), answered.requestId(), large);
+      } else {
+        all.computeIfAbsent(next.to(), first -> new ArrayList<>()).add(sendable(answered));
+      }
+    }
+    all.forEach(
+        (visitor, some) ->
+            Bundles.send(
+                some,
+                Answered::carriedBytes,
+                MAX_BYTES,
+                together -> say(visitor, new Outcomes(together))));
+  }
+
+  private void sendInParts(Visitor visitor, long request, Outcome.Committed answer) {
+    byte[] result = answer.result();
+    for (int from = 0; from < result.length; from += PART_BYTES) {
+      byte[] part = Arrays.copyOfRange(result, from, Math.min(result.length, from + PART_BYTES));
+      say(visitor, new Part(request, answer.index(), result.length, from, new Bytes(part)));
+    }
+  }
+
+  private static Answered sendable(Answered answered) {
+    return answered.outcome() instanceof Outcome.Committed large
+            && large.result().length > MAX_RESULT_BYTES
+        ? new Answered(
+            answered.requestId(),
+            new Outcome.Indeterminate(
+                "the answer, of entry %d, has %d bytes, and a client in another process gets %d at most"
+                    .formatted(large.index(), large.result().length, MAX_RESULT_BYTES)))
+        : answered;
+  }
+}

@@ -1,0 +1,279 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.callback.Completions;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/** A session of this process. It is opened by its first command. */
+public final class LocalRaftSession implements RaftSession {
+  /** So often in its time to live the group is told that somebody is there. */
+  private static final int WORDS = 3;
+
+  private static final Outcome READY = new Outcome.Committed(0, new byte[0]);
+
+  private final ActorSystem<?> system;
+  private final TimeAndChance time;
+  private final Completions completions;
+  private final RequestQueue gate;
+  private final Duration timeToLive;
+  private final EpochBinding ofView;
+  private final SessionWindow window = new SessionWindow();
+
+  /** The index of the entry that opened it; 0 if none has. */
+  private long id;
+
+  /** The epoch of that entry. */
+  private EpochBinding epoch = EpochBinding.NONE;
+
+  private @Nullable CompletableFuture<Outcome> opening;
+  private boolean closed;
+
+  /** The group was told that nobody uses it any more. */
+  private boolean ended;
+
+  /** Why the group no longer has this session; null as long as it may. */
+  private volatile @Nullable Outcome over;
+
+  /**
+   * @param ofView the epoch of the client that it belongs to
+   */
+  public LocalRaftSession(
+      ActorSystem<?> system, RequestQueue gate, Duration timeToLive, EpochBinding ofView) {
+    if (timeToLive.isNegative() || timeToLive.isZero()) {
+      throw new IllegalArgumentException("a session has to live for some time, not " + timeToLive);
+    }
+    this.system = system;
+    this.time = TimeAndChance.of(system);
+    this.completions = Completions.of(system);
+    this.gate = gate;
+    this.timeToLive = RequestQueue.bounded(timeToLive);
+    this.ofView = ofView;
+  }
+
+  /** Whether a command may be proposed now, without waiting for the answer to an earlier one. */
+  public synchronized boolean hasRoom() {
+    return !closed && window.hasRoom();
+  }
+
+  @Override
+  public synchronized long id() {
+    return id;
+  }
+
+  @Override
+  public synchronized long epoch() {
+    return epoch.epoch();
+  }
+
+  @Override
+  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    // The caller gets a stage of its own: to cancel the inner one would skip the bookkeeping.
+    return completions.handOver(propose(command, timeout, ofView).thenApply(outcome -> outcome));
+  }
+
+  /**
+   * For the library: the stage is completed by its own threads.
+   *
+   * @param ofCommand the epoch of the view that proposes the command
+   */
+  public CompletionStage<Outcome> propose(
+      byte[] command, Duration timeout, EpochBinding ofCommand) {
+    Objects.requireNonNull(command, "command");
+    if (timeout.isZero() || timeout.isNegative()) {
+      return CompletableFuture.completedFuture(new Outcome.TimedOut(timeout));
+    }
+    long number;
+    synchronized (this) {
+      if (closed) {
+        return CompletableFuture.completedFuture(
+            new Outcome.Rejected("this session was closed; open another"));
+      }
+      if (window.isFull()) {
+        return CompletableFuture.completedFuture(new Outcome.Overloaded(gate.retryAfter()));
+      }
+      number = window.add();
+    }
+    return RetriedRequest.until(
+            system, gate, timeout, left -> ask(number, command, ofCommand, left))
+        .whenComplete((outcome, failure) -> answered(number));
+  }
+
+  private CompletionStage<Outcome> ask(
+      long number, byte[] command, EpochBinding ofCommand, Duration left) {
+    CompletableFuture<Outcome> ready;
+    synchronized (this) {
+      Outcome refusal = over;
+      if (refusal != null) {
+        return CompletableFuture.completedFuture(refusal);
+      } else if (id == 0) {
+        ready = open(left).copy();
+      } else if (window.maySend(number)) {
+        return send(number, command, ofCommand, left);
+      } else {
+        ready = window.turn(number).thenApply(turn -> READY);
+      }
+    }
+    long askedNanos = time.monotonicNanos();
+    return Deadlines.complete(system, ready, left, () -> new Outcome.TimedOut(left))
+        .thenCompose(
+            gate.tracer()
+                .carried(
+                    outcome ->
+                        outcome instanceof Outcome.Committed
+                            ? ask(
+                                number,
+                                command,
+                                ofCommand,
+                                left.minusNanos(time.monotonicNanos() - askedNanos))
+                            : CompletableFuture.completedFuture(
+                                outcome instanceof Outcome.Indeterminate unknown
+                                    ? new Outcome.NoLeader(
+                                        "no session was opened: " + unknown.reason())
+                                    : outcome)));
+  }
+
+  private CompletionStage<Outcome> send(
+      long number, byte[] command, EpochBinding ofCommand, Duration left) {
+    SessionRequest request =
+        new SessionRequest.Command(id, number, window.firstUnanswered(), command);
+    return gate.submitOnce(request, left, inOwnEpoch().and(ofCommand::admits))
+        .thenApply(
+            outcome -> {
+              if (outcome instanceof Outcome.Overloaded) {
+                synchronized (this) {
+                  window.refused(number);
+                }
+              }
+              return outcome;
+            });
+  }
+
+  /** Ends the session for good when a request of it meets another epoch. */
+  private LongPredicate inOwnEpoch() {
+    EpochBinding own = epoch;
+    return present -> {
+      boolean isOwn = own.admits(present);
+      if (!isOwn) {
+        over = EpochBinding.refusal(present);
+      }
+      return isOwn;
+    };
+  }
+
+  /** All that wait for it share one. */
+  private CompletableFuture<Outcome> open(Duration timeout) {
+    CompletableFuture<Outcome> present = opening;
+    if (present == null || present.isDone()) {
+      EpochBinding servedIn = new EpochBinding(gate.isDistant() ? 0 : gate.epoch());
+      LongPredicate inView = ofView::admits;
+      present =
+          gate.submitOnce(
+                  new SessionRequest.Open(timeToLive.toNanos()),
+                  timeout,
+                  inView.and(servedIn::admits))
+              .thenApply(outcome -> opened(outcome, servedIn))
+              .toCompletableFuture();
+      opening = present;
+    }
+    return present;
+  }
+
+  private synchronized Outcome opened(Outcome outcome, EpochBinding servedIn) {
+    if (outcome instanceof Outcome.Committed committed && id == 0) {
+      id = committed.index();
+      epoch = servedIn;
+      liveOn();
+    }
+    return outcome;
+  }
+
+  private void answered(long number) {
+    List<CompletableFuture<Void>> turns;
+    synchronized (this) {
+      turns = window.answered(number);
+      endIfOver();
+    }
+    if (!turns.isEmpty()) { // not on this stack: each of them may end at once, and release the next
+      system.executionContext().execute(() -> turns.forEach(turn -> turn.complete(null)));
+    }
+  }
+
+  // --- the group is told that somebody is there
+
+  private void liveOn() {
+    try {
+      system
+          .scheduler()
+          .scheduleOnce(timeToLive.dividedBy(WORDS), this::keepAlive, system.executionContext());
+    } catch (IllegalStateException schedulerIsShutDown) {
+      // so nobody is there any more
+    }
+  }
+
+  private synchronized void keepAlive() {
+    if (ended || gate.isClosed()) {
+      return;
+    }
+    var unused =
+        isOver(timeToLive)
+            .thenAccept(
+                isOver -> {
+                  if (!isOver) {
+                    liveOn();
+                  }
+                });
+  }
+
+  /**
+   * Asks the group whether this session has ended, which keeps it alive if it has not. A command
+   * may be rejected for several reasons, this question for that one only.
+   *
+   * @return completed with false also if there is no answer in time
+   */
+  public synchronized CompletionStage<Boolean> isOver(Duration timeout) {
+    if (over != null || id == 0) {
+      return CompletableFuture.completedFuture(over != null);
+    }
+    SessionRequest word = new SessionRequest.KeepAlive(id, window.firstUnanswered());
+    LongPredicate inEpoch = inOwnEpoch();
+    Function<Outcome, Outcome> noted =
+        outcome -> {
+          if (outcome instanceof Outcome.Rejected) {
+            over = outcome;
+          }
+          return outcome;
+        };
+    return RetriedRequest.until(
+            system, gate, timeout, left -> gate.submitOnce(word, left, inEpoch).thenApply(noted))
+        .thenApply(outcome -> over != null);
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    endIfOver();
+  }
+
+  private void endIfOver() {
+    if (closed && !ended && window.isEmpty() && id != 0) {
+      SessionRequest end = new SessionRequest.Close(id);
+      LongPredicate inEpoch = inOwnEpoch();
+      ended = true;
+      var unused =
+          RetriedRequest.until(
+              system, gate, timeToLive, left -> gate.submitOnce(end, left, inEpoch));
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.machine.SessionTable;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Numbers the commands of a session, and decides which of them may be sent. The group keeps every
+ * answer from the lowest unanswered number on, and has limited room for them. So commands that are
+ * too far ahead of that number wait here: the group would refuse them, with a log entry each time.
+ * Not safe for use by several threads.
+ */
+final class SessionWindow {
+
+  /** A window that was narrowed grows by one with so many answers. */
+  private static final int ANSWERS_TO_GROW = 4;
+
+  private final TreeSet<Long> unanswered = new TreeSet<>();
+  private final NavigableMap<Long, CompletableFuture<Void>> held = new TreeMap<>();
+  private long nextNumber = 1;
+  private long width = SessionTable.MAX_ANSWERS;
+  private long answers;
+
+  boolean isEmpty() {
+    return unanswered.isEmpty();
+  }
+
+  /** Whether no more commands may wait for their answers. */
+  boolean isFull() {
+    return unanswered.size() >= SessionTable.MAX_ANSWERS;
+  }
+
+  /** Whether the group can keep the answer to one more command. */
+  boolean hasRoom() {
+    return nextNumber - firstUnanswered() < SessionTable.MAX_ANSWERS;
+  }
+
+  /** The number of a new command. */
+  long add() {
+    unanswered.add(nextNumber);
+    return nextNumber++;
+  }
+
+  long firstUnanswered() {
+    return unanswered.isEmpty() ? nextNumber : unanswered.first();
+  }
+
+  boolean maySend(long number) {
+    return number - firstUnanswered() < width;
+  }
+
+  /** For a command that may not be sent yet; {@link #answered} returns it when it may. */
+  CompletableFuture<Void> turn(long number) {
+    return held.computeIfAbsent(number, first -> new CompletableFuture<>());
+  }
+
+  /** There was no room for this command, so there is none for those behind it. */
+  void refused(long number) {
+    width = Math.max(1, Math.min(width, number - firstUnanswered()));
+  }
+
+  /**
+   * This command will not be sent again.
+   *
+   * @return the turns that have come, for the caller to complete
+   */
+  List<CompletableFuture<Void>> answered(long number) {
+    unanswered.remove(number);
+    held.remove(number);
+    if (++answers % ANSWERS_TO_GROW == 0 && width < SessionTable.MAX_ANSWERS) {
+      width++;
+    }
+    if (held.isEmpty()) {
+      return List.of();
+    }
+    var due = held.headMap(firstUnanswered() + width);
+    List<CompletableFuture<Void>> turns = List.copyOf(due.values());
+    due.clear();
+    return turns;
+  }
+}

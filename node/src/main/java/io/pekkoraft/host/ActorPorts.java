@@ -1,0 +1,227 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.observe.FlightRecorder;
+import io.pekkoraft.observe.SnapshotsUnderWay;
+import io.pekkoraft.persistence.Journal;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodePorts;
+import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.Transport.Recipient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/** {@link NodePorts} on Pekko: every answer comes back as a message to the node's actor. */
+final class ActorPorts implements NodePorts {
+  private final TimerScheduler<NodeCommand> timers;
+  private final Peers peers;
+  private final Journal journal;
+  private final StateMachinePort stateMachine;
+  private final ActorRef<Supplier<NodeCommand>> snapshotWriter;
+  private final ActorRef<SnapshotPartsActor.Command> snapshotParts;
+  private final SnapshotBudget budget;
+  private final SnapshotPace pace;
+  private final TimeAndChance time;
+  private final RandomGenerator random;
+  private final long features;
+  private final NodeObserver observer;
+  private final RequestTracer tracer;
+  private final AtomicReference<@Nullable Leadership> leadership;
+  private final FlightRecorder recorder;
+  private final SnapshotsUnderWay snapshots;
+
+  ActorPorts(
+      TimerScheduler<NodeCommand> timers,
+      Peers peers,
+      Journal journal,
+      StateMachinePort stateMachine,
+      ActorRef<Supplier<NodeCommand>> snapshotWriter,
+      ActorRef<SnapshotPartsActor.Command> snapshotParts,
+      SnapshotBudget budget,
+      SnapshotPace pace,
+      TimeAndChance time,
+      RandomGenerator random,
+      long features,
+      NodeObserver observer,
+      RequestTracer tracer,
+      AtomicReference<@Nullable Leadership> leadership,
+      FlightRecorder recorder) {
+    this.timers = timers;
+    this.peers = peers;
+    this.journal = journal;
+    this.stateMachine = stateMachine;
+    this.snapshotWriter = snapshotWriter;
+    this.snapshotParts = snapshotParts;
+    this.budget = budget;
+    this.pace = pace;
+    this.time = time;
+    this.random = random;
+    this.features = features;
+    this.observer = observer;
+    this.tracer = tracer;
+    this.leadership = leadership;
+    this.recorder = recorder;
+    this.snapshots = new SnapshotsUnderWay(time::monotonicNanos, observer);
+  }
+
+  @Override
+  public long features() {
+    return features;
+  }
+
+  @Override
+  public void transmit(Envelope envelope) {
+    recorder.sent(envelope);
+    snapshots.sent(envelope);
+    Recipient peer = peers.get(envelope.header().to());
+    if (peer != null) {
+      peer.tell(envelope);
+    }
+  }
+
+  @Override
+  public void heard(Envelope envelope, boolean isLetIn, long committedIndex) {
+    recorder.heard(envelope, isLetIn, committedIndex);
+    if (isLetIn) {
+      snapshots.heard(envelope);
+    }
+  }
+
+  @Override
+  public void write(long ticket, LogBatch batch) {
+    journal.write(ticket, batch);
+  }
+
+  /**
+   * Old files go when the journal has the descriptor: until then, recovery may want the one before.
+   */
+  @Override
+  public void compact(SnapshotDescriptor snapshot, Kept kept) {
+    snapshotParts.tell(new SnapshotPartsActor.Keep(kept.snapshots()));
+    journal.compact(snapshot, kept.firstIndex());
+  }
+
+  @Override
+  public void readLog(long firstIndex, long maxBytes) {
+    journal.read(firstIndex, maxBytes);
+  }
+
+  @Override
+  public void arm(Timeout timer, long afterNanos) {
+    timers.startSingleTimer(timer, timer, Duration.ofNanos(afterNanos));
+  }
+
+  @Override
+  public void cancel(Timeout timer) {
+    timers.cancel(timer);
+  }
+
+  @Override
+  public long monotonicNanos() {
+    return time.monotonicNanos();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public int version() {
+    return stateMachine.version();
+  }
+
+  @Override
+  public long storedIndex() {
+    return stateMachine.storedIndex();
+  }
+
+  @Override
+  public void apply(List<LogEntry> entries, List<@Nullable ClientRequest> requests) {
+    budget.load(time.monotonicNanos());
+    stateMachine.ask(new StateMachineActor.Apply(entries, requests));
+  }
+
+  @Override
+  public void query(List<ClientRequest> reads) {
+    budget.load(time.monotonicNanos());
+    stateMachine.ask(new StateMachineActor.Query(reads));
+  }
+
+  @Override
+  public void carryOutEffects() {
+    stateMachine.ask(new StateMachineActor.CarryOut());
+  }
+
+  @Override
+  public void takeSnapshot() {
+    stateMachine.ask(new StateMachineActor.TakeSnapshot(snapshotWriter, false));
+  }
+
+  @Override
+  public void takeSnapshotToSend() {
+    stateMachine.ask(new StateMachineActor.TakeSnapshot(snapshotWriter, true));
+  }
+
+  @Override
+  public long capturedBytesWritten() {
+    return pace.writtenBytes();
+  }
+
+  @Override
+  public void hurrySnapshots(long forNanos) {
+    budget.hurry(time.monotonicNanos() + forNanos);
+  }
+
+  @Override
+  public void restore(SnapshotDescriptor snapshot) {
+    stateMachine.ask(new StateMachineActor.Restore(snapshot));
+  }
+
+  @Override
+  public void handlerReturned() {
+    stateMachine.proceed();
+  }
+
+  @Override
+  public void readSnapshotPart(
+      NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
+    snapshotParts.tell(new SnapshotPartsActor.Read(follower, snapshot, offset, maxBytes));
+  }
+
+  @Override
+  public void storeSnapshotPart(SnapshotDescriptor snapshot, long offset, Bytes bytes) {
+    snapshotParts.tell(new SnapshotPartsActor.Store(snapshot, offset, bytes));
+  }
+
+  @Override
+  public void leading(@Nullable Leadership now) {
+    leadership.set(now);
+  }
+
+  @Override
+  public RequestTracer tracer() {
+    return tracer;
+  }
+
+  @Override
+  public NodeObserver observer() {
+    return observer;
+  }
+}

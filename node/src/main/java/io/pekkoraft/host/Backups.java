@@ -1,0 +1,124 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.persistence.snapshot.BackupFile;
+import io.pekkoraft.persistence.snapshot.BackupHeader;
+import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
+import io.pekkoraft.persistence.snapshot.SnapshotFile;
+import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import io.pekkoraft.time.TimeAndChance;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
+
+/** Makes backups of a member's snapshots, on threads that may wait for the disk. */
+final class Backups {
+  /** A newer snapshot may take the place of one before it is opened. */
+  private static final int ATTEMPTS = 5;
+
+  /** The member's. */
+  interface Snapshots {
+
+    /**
+     * @param leastIndex an entry that the snapshot has to hold
+     * @param unreadable the one that was given before, if its file was damaged or gone
+     */
+    CompletionStage<SnapshotDescriptor> take(
+        long leastIndex, @Nullable SnapshotDescriptor unreadable);
+  }
+
+  private final ActorSystem<?> system;
+  private final GroupIdentity group;
+  private final SnapshotFiles files;
+
+  Backups(ActorSystem<?> system, GroupIdentity group, SnapshotFiles files) {
+    this.system = system;
+    this.group = group;
+    this.files = files;
+  }
+
+  private Executor mayBlock() {
+    return system.dispatchers().lookup(DispatcherSelector.blocking());
+  }
+
+  /**
+   * Opens a backup that holds all that was confirmed before this call.
+   *
+   * @param barrier a linearizable read that has just begun
+   */
+  CompletionStage<InputStream> open(CompletionStage<Outcome> barrier, Snapshots snapshots) {
+    Instant now =
+        Instant.EPOCH
+            .plus(TimeAndChance.of(system).timeOfDayMicros(), ChronoUnit.MICROS)
+            .truncatedTo(ChronoUnit.SECONDS);
+    return barrier.thenCompose(
+        read ->
+            read instanceof Outcome.Committed done
+                ? open(snapshots, done.index(), now, null, ATTEMPTS)
+                : CompletableFuture.failedFuture(new IOException(whyNotCurrent(read))));
+  }
+
+  private static String whyNotCurrent(Outcome read) {
+    return read instanceof Outcome.MemberFailed failed
+        ? "no backup: " + failed.reason()
+        : "no backup: a majority has not confirmed that this member has all writes (%s). For a possibly stale one, use bin/raft backup --stale or RaftGroup.staleBackup"
+            .formatted(read);
+  }
+
+  /** Opens a backup of what this member has applied, which is marked as possibly stale. */
+  CompletionStage<InputStream> openStale(Snapshots snapshots) {
+    return open(snapshots, 0, BackupHeader.STALE, null, ATTEMPTS);
+  }
+
+  private CompletionStage<InputStream> open(
+      Snapshots snapshots,
+      long leastIndex,
+      Instant time,
+      @Nullable SnapshotDescriptor unreadable,
+      int attempts) {
+    return snapshots
+        .take(leastIndex, unreadable)
+        .thenComposeAsync(
+            snapshot -> {
+              try {
+                return CompletableFuture.completedFuture(
+                    BackupFile.of(BackupHeader.of(group, snapshot, time), state(snapshot)));
+              } catch (SnapshotDamagedException gone) {
+                return attempts > 1
+                    ? open(snapshots, leastIndex, time, snapshot, attempts - 1)
+                    : CompletableFuture.failedFuture(gone);
+              } catch (IOException failed) {
+                return CompletableFuture.failedFuture(failed);
+              }
+            },
+            mayBlock());
+  }
+
+  private InputStream state(SnapshotDescriptor snapshot) throws IOException {
+    return files.openVerified(
+        new SnapshotFile(snapshot.file(), snapshot.length(), snapshot.contentHash()));
+  }
+
+  CompletionStage<Long> save(CompletionStage<InputStream> backup, Path file) {
+    return backup.thenApplyAsync(
+        bytes -> {
+          try (bytes) {
+            return BackupFile.save(bytes, file).last().index();
+          } catch (IOException failed) {
+            throw new CompletionException(failed);
+          }
+        },
+        mayBlock());
+  }
+}

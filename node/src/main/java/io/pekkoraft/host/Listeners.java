@@ -1,0 +1,198 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.api.GroupEvent;
+import io.pekkoraft.api.GroupEvent.LeaderChanged;
+import io.pekkoraft.api.GroupEvent.LeadershipGranted;
+import io.pekkoraft.api.GroupEvent.LeadershipRevoked;
+import io.pekkoraft.api.GroupEvent.MemberFailed;
+import io.pekkoraft.api.GroupEvent.MembersChanged;
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.role.NodeObserver;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells listeners of the application what becomes of a member. Each hears everything in order, one
+ * event after the other, as fast as it can: nobody waits for it. Safe to use from any thread.
+ */
+public final class Listeners implements NodeObserver {
+  private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
+  private static final String DISPATCHER = "pekko-raft.listener-dispatcher";
+
+  /** Who is so far behind does not listen. */
+  static final int MOST_WAITING = 10_000;
+
+  private final Executor executor;
+  private final List<Listening> all = new ArrayList<>();
+  private LeaderChanged leader = new LeaderChanged(null, 0);
+  private @Nullable LeadershipGranted granted;
+  private @Nullable MembersChanged members;
+  private @Nullable MemberFailed failed;
+
+  /**
+   * @param executor runs the listeners, which may block
+   */
+  public Listeners(Executor executor) {
+    this.executor = executor;
+  }
+
+  /** Those of one member of {@code system}, over all of its starts. */
+  public static Listeners in(ActorSystem<?> system) {
+    return new Listeners(system.dispatchers().lookup(DispatcherSelector.fromConfig(DISPATCHER)));
+  }
+
+  /**
+   * {@link io.pekkoraft.api.RaftGroup#subscribe}.
+   *
+   * @return ends it
+   */
+  public synchronized Runnable add(Consumer<? super GroupEvent> listener) {
+    Listening added = new Listening(Objects.requireNonNull(listener, "listener"));
+    all.add(added);
+    if (members != null) {
+      added.tell(members);
+    }
+    if (leader.leader() != null) {
+      added.tell(leader);
+    }
+    if (granted != null) {
+      added.tell(granted);
+    }
+    if (failed != null) {
+      added.tell(failed);
+    }
+    return () -> remove(added);
+  }
+
+  private synchronized void remove(Listening listening) {
+    listening.waiting.clear();
+    all.remove(listening);
+  }
+
+  private void tell(GroupEvent event) {
+    List.copyOf(all).forEach(listening -> listening.tell(event));
+  }
+
+  private synchronized @Nullable GroupEvent next(Listening listening) {
+    GroupEvent next = listening.waiting.poll();
+    listening.isRunning = next != null;
+    return next;
+  }
+
+  /** One listener; guarded by the lock of all. */
+  private final class Listening implements Runnable {
+    final Consumer<? super GroupEvent> listener;
+    final Deque<GroupEvent> waiting = new ArrayDeque<>();
+    boolean isRunning;
+
+    Listening(Consumer<? super GroupEvent> listener) {
+      this.listener = listener;
+    }
+
+    void tell(GroupEvent event) {
+      waiting.add(event);
+      if (waiting.size() > MOST_WAITING) {
+        LOG.error("{} is {} events behind, and is told nothing more", listener, MOST_WAITING);
+        remove(this);
+      } else if (!isRunning) {
+        try {
+          isRunning = true;
+          executor.execute(this);
+        } catch (RejectedExecutionException ended) {
+          LOG.debug("the actor system has ended before {} could be told", listener, ended);
+        }
+      }
+    }
+
+    @Override
+    public void run() {
+      for (GroupEvent event = next(this); event != null; event = next(this)) {
+        try {
+          listener.accept(event);
+        } catch (Throwable e) {
+          UserCode.rethrowIfFatal(e);
+          LOG.error("a listener threw when it was told {}", event, e);
+        }
+      }
+    }
+  }
+
+  // --- what the member decides
+
+  @Override
+  public synchronized void leading(@Nullable Leadership leadership) {
+    LeadershipGranted before = granted;
+    granted = leadership == null ? null : new LeadershipGranted(leadership);
+    if (before != null) {
+      tell(new LeadershipRevoked(before.leadership().term()));
+    }
+    if (granted != null) {
+      tell(granted);
+    }
+  }
+
+  @Override
+  public synchronized void leaderKnown(NodeId known, long term) {
+    failed = null;
+    leads(known, term);
+  }
+
+  /** The member is gone. */
+  public synchronized void ended() {
+    leading(null);
+    leads(null, leader.term());
+  }
+
+  /** Whoever follows goes on knowing its leader only in the same term. */
+  @Override
+  public synchronized void roleChanged(Role from, Role to, long term, String reason) {
+    if (to != Role.LEADER && (to != Role.FOLLOWER || from == Role.LEADER || term > leader.term())) {
+      leads(null, term);
+    }
+  }
+
+  private void leads(@Nullable NodeId known, long term) {
+    boolean isNews =
+        !Objects.equals(known, leader.leader()) || (known != null && term != leader.term());
+    if (isNews) {
+      leader = new LeaderChanged(known, term);
+      tell(leader);
+    }
+  }
+
+  @Override
+  public synchronized void membersChanged(Configuration now) {
+    if (members == null || !members.members().equals(now)) {
+      members = new MembersChanged(now);
+      tell(members);
+    }
+  }
+
+  @Override
+  public void failed(String reason, Throwable cause) {
+    failed(reason);
+  }
+
+  /** The member cannot take part, or not any more. */
+  public synchronized void failed(String reason) {
+    if (failed == null) {
+      failed = new MemberFailed(reason);
+      tell(failed);
+    }
+  }
+}

@@ -1,0 +1,336 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.Explanation.Queue;
+import io.pekkoraft.api.GroupEvent;
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.callback.Completions;
+import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.client.LocalRaftSession;
+import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.client.RetriedRequest;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.MembershipAnswer;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.ReadAnswer;
+import io.pekkoraft.observe.DecisionHistory;
+import io.pekkoraft.observe.FlightRecorder;
+import io.pekkoraft.observe.StatusTexts;
+import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.AddressBook;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/** The handle of a member that runs here. */
+final class LocalRaftGroup implements RaftGroup {
+  private static final String STOPPED = "this member has stopped";
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+
+  /** So many requests are asked about. */
+  private static final int REQUESTS_SHOWN = 5;
+
+  /** Far from overflowing, and more than a transfer or the patience with a snapshot needs. */
+  private static final Duration LONGEST = Duration.ofHours(1);
+
+  /** A snapshot that was asked for gives way to requests for this share of its timeout. */
+  private static final int PATIENT_SHARE = 4;
+
+  private final ActorSystem<?> system;
+  private final TimeAndChance time;
+  private final Completions completions;
+  private final RequestQueue gate;
+  private final ActorRef<NodeCommand> node;
+  private final DecisionHistory history;
+  private final FlightRecorder recorder;
+  private final LastStatus last;
+  private final AtomicReference<@Nullable Leadership> leadership;
+  private final Listeners listeners;
+  private final OrderedStop stop;
+  private final AddressBook book;
+  private final Backups backups;
+
+  /**
+   * @param last what is answered when the node's actor does not
+   * @param leadership where the node's actor puts it
+   */
+  LocalRaftGroup(
+      ActorSystem<?> system,
+      RequestQueue gate,
+      ActorRef<NodeCommand> node,
+      DecisionHistory history,
+      FlightRecorder recorder,
+      LastStatus last,
+      AtomicReference<@Nullable Leadership> leadership,
+      Listeners listeners,
+      OrderedStop stop,
+      AddressBook book,
+      Backups backups) {
+    this.book = book;
+    this.backups = backups;
+    this.system = system;
+    this.time = TimeAndChance.of(system);
+    this.completions = Completions.of(system);
+    this.leadership = leadership;
+    this.listeners = listeners;
+    this.stop = stop;
+    this.gate = gate;
+    this.node = node;
+    this.history = history;
+    this.recorder = recorder;
+    this.last = last;
+  }
+
+  @Override
+  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    return completions.handOver(gate.submit(command, timeout));
+  }
+
+  @Override
+  public CompletionStage<Outcome> proposeInTerm(long term, byte[] command, Duration timeout) {
+    return completions.handOver(gate.submit(command, timeout, term));
+  }
+
+  @Override
+  public CompletionStage<ReadOutcome> read(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    return completions.handOver(
+        gate.submitRead(query, consistency, timeout).thenApply(ReadAnswer::read));
+  }
+
+  @Override
+  public long epoch() {
+    return gate.epoch();
+  }
+
+  @Override
+  public RaftSession session(Duration timeToLive) {
+    return new LocalRaftSession(system, gate, timeToLive, EpochBinding.NONE);
+  }
+
+  @Override
+  public CompletionStage<Outcome> proposeOnce(
+      String key, Duration remembered, byte[] command, Duration timeout) {
+    SessionRequest request =
+        SessionRequest.Keyed.of(key, RequestQueue.bounded(remembered), command);
+    return completions.handOver(
+        RetriedRequest.until(system, gate, timeout, left -> gate.submitOnce(request, left)));
+  }
+
+  @Override
+  public CompletionStage<Outcome> skip(long index, long chainHash, Duration timeout) {
+    return completions.handOver(gate.submitSkip(new SkippedEntry(index, chainHash), timeout));
+  }
+
+  @Override
+  public CompletionStage<MembershipOutcome> changeMembers(
+      Configuration expected, Configuration wanted, Duration timeout) {
+    return completions.handOver(
+        gate.submitMembers(expected, book.completed(wanted), timeout)
+            .thenApply(MembershipAnswer::read));
+  }
+
+  @Override
+  public @Nullable Leadership leadership() {
+    return leadership.get();
+  }
+
+  @Override
+  public CompletionStage<TransferOutcome> transferLeadership(
+      @Nullable NodeId to, Duration timeout) {
+    CompletableFuture<TransferOutcome> answer = new CompletableFuture<>();
+    Duration atMost = timeout.compareTo(LONGEST) < 0 ? RequestQueue.bounded(timeout) : LONGEST;
+    long deadline = time.monotonicNanos() + atMost.toNanos();
+    node.tell(new NodeCommand.TransferLeadership(to, deadline, answer::complete));
+    stop.ifEndedBefore(answer, () -> answer.complete(new TransferOutcome.Aborted(STOPPED)));
+    return completions.handOver(
+        Deadlines.complete(
+            system,
+            answer,
+            atMost,
+            () ->
+                new TransferOutcome.Aborted(
+                    "no new leader was heard within " + atMost.toMillis() + " ms")));
+  }
+
+  @Override
+  public CompletionStage<Long> snapshot(Duration timeout) {
+    return completions.handOver(take(false, 0, null, timeout).thenApply(SnapshotDescriptor::index));
+  }
+
+  @Override
+  public CompletionStage<InputStream> backup(Duration timeout) {
+    return completions.handOver(
+        backups.open(
+            RetriedRequest.until(system, gate, timeout, gate::submitReadBarrier), within(timeout)));
+  }
+
+  @Override
+  public CompletionStage<InputStream> staleBackup(Duration timeout) {
+    return completions.handOver(backups.openStale(within(timeout)));
+  }
+
+  @Override
+  public CompletionStage<Long> staleBackup(Path file, Duration timeout) {
+    return completions.handOver(backups.save(staleBackup(timeout), file));
+  }
+
+  /** All snapshots of one backup share its timeout, which begins now. */
+  private Backups.Snapshots within(Duration timeout) {
+    long deadline = time.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
+    return (leastIndex, unreadable) ->
+        take(
+            true,
+            leastIndex,
+            unreadable,
+            Duration.ofNanos(Math.max(0, deadline - time.monotonicNanos())));
+  }
+
+  @Override
+  public CompletionStage<Long> backup(Path file, Duration timeout) {
+    return completions.handOver(backups.save(backup(timeout), file));
+  }
+
+  private CompletionStage<SnapshotDescriptor> take(
+      boolean withState,
+      long leastIndex,
+      @Nullable SnapshotDescriptor unreadable,
+      Duration timeout) {
+    CompletableFuture<SnapshotDescriptor> answer = new CompletableFuture<>();
+    Duration atMost = timeout.compareTo(LONGEST) < 0 ? RequestQueue.bounded(timeout) : LONGEST;
+    Consumer<String> refused =
+        why -> answer.completeExceptionally(new IOException("no snapshot: " + why));
+    node.tell(
+        new NodeCommand.TakeSnapshot(
+            withState,
+            unreadable,
+            atMost.toNanos() / PATIENT_SHARE,
+            answer::complete,
+            refused,
+            leastIndex));
+    stop.ifEndedBefore(answer, () -> refused.accept(STOPPED));
+    return Deadlines.fail(
+        system,
+        answer,
+        timeout,
+        "no snapshot within " + RequestQueue.bounded(timeout).toMillis() + " ms");
+  }
+
+  @Override
+  public Runnable subscribe(Consumer<? super GroupEvent> listener) {
+    return listeners.add(listener);
+  }
+
+  @Override
+  public CompletionStage<Done> stop(Duration timeout) {
+    return stop.begin(this, timeout);
+  }
+
+  @Override
+  public CompletionStage<Explanation> why() {
+    List<ClientRequest> unanswered = gate.unanswered();
+    List<ClientRequest> oldest = unanswered.subList(0, Math.min(REQUESTS_SHOWN, unanswered.size()));
+    CompletableFuture<Explanation> answer = new CompletableFuture<>();
+    node.tell(
+        new NodeCommand.Explain(
+            oldest,
+            explained -> {
+              RaftStatus status = explained.status();
+              last.update(status);
+              List<String> requests = new ArrayList<>();
+              for (int i = 0; i < oldest.size(); i++) {
+                if (!oldest.get(i).isDone()) {
+                  requests.add(waits(oldest.get(i), explained.awaited().get(i), status));
+                }
+              }
+              answer.complete(explained(status, unanswered.size(), requests, explained.queues()));
+            }));
+    return orIfSilent(
+        answer,
+        () ->
+            explained(
+                last.silent(),
+                unanswered.size(),
+                oldest.stream().map(request -> waits(request, "this member", null)).toList(),
+                List.of()));
+  }
+
+  @Override
+  public String record() {
+    return recorder.read().toText();
+  }
+
+  /**
+   * @param awaited as {@link NodeCommand.Explain} has it
+   */
+  private String waits(ClientRequest request, String awaited, @Nullable RaftStatus status) {
+    String what = awaited;
+    if (awaited.isEmpty() && gate.isWaiting(request)) {
+      what = "this member, which is busy";
+    } else if (awaited.isEmpty() && status != null) {
+      what =
+          "the state machine, which has applied %d of %d entries"
+              .formatted(status.appliedIndex(), status.commitIndex());
+    }
+    return "a %s has waited %s for %s"
+        .formatted(
+            request.consistency() == null ? "command" : "read",
+            StatusTexts.duration(Duration.ofNanos(request.waitedNanos())),
+            what);
+  }
+
+  private Explanation explained(
+      RaftStatus status, int unanswered, List<String> oldest, List<Queue> ofNode) {
+    List<String> requests = new ArrayList<>(oldest);
+    if (unanswered > oldest.size()) {
+      requests.add((unanswered - oldest.size()) + " more requests wait");
+    }
+    List<Queue> queues = new ArrayList<>(ofNode);
+    queues.add(0, new Queue("requests", unanswered, gate.limit()));
+    return new Explanation(
+        status, StatusTexts.members(status), requests, queues, history.votes(), history.changes());
+  }
+
+  @Override
+  public CompletionStage<RaftStatus> status() {
+    CompletableFuture<RaftStatus> answer = new CompletableFuture<>();
+    Consumer<RaftStatus> replyTo =
+        status -> {
+          last.update(status);
+          answer.complete(status);
+        };
+    node.tell(new NodeCommand.GetStatus(replyTo));
+    return orIfSilent(answer, last::silent);
+  }
+
+  private <T> CompletionStage<T> orIfSilent(CompletableFuture<T> answer, Supplier<T> lastKnown) {
+    stop.ifEndedBefore(answer, () -> answer.complete(lastKnown.get()));
+    return completions.handOver(Deadlines.complete(system, answer, STATUS_TIMEOUT, lastKnown));
+  }
+}

@@ -1,0 +1,61 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.client.ServedMember;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.ClientMessage;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.transport.AddressBook;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** A member that runs here, as clients in other processes see it. */
+record MemberForClients(RequestQueue gate, ActorRef<NodeCommand> node, AddressBook book)
+    implements ServedMember {
+
+  @Override
+  public long epoch() {
+    return gate.epoch();
+  }
+
+  @Override
+  public CompletionStage<Outcome> submit(ClientMessage.Request request) {
+    return gate.submit(request);
+  }
+
+  @Override
+  public void look(Consumer<ClientMessage.View> replyTo) {
+    node.tell(new NodeCommand.GetStatus(status -> replyTo.accept(view(status))));
+  }
+
+  /** A member that takes no part still names the others: a client may know nobody else. */
+  private ClientMessage.View view(RaftStatus status) {
+    NodeId leader = status.leader();
+    Configuration members = status.configuration();
+    boolean isPart = !status.removed() && status.role() != RaftStatus.Role.FAILED;
+    return new ClientMessage.View(
+        isPart ? status.term() : 0,
+        status.commitIndex(),
+        isPart && leader != null ? address(members, leader) : "",
+        status.reason(),
+        members.members().stream()
+            .filter(member -> !member.witness())
+            .map(member -> address(members, member.id()))
+            .filter(address -> !address.isEmpty())
+            .toList(),
+        List.of(),
+        epoch());
+  }
+
+  private String address(Configuration members, NodeId id) {
+    String present = book.address(id);
+    Member member = members.member(id);
+    return present != null ? present : member == null ? "" : member.address();
+  }
+}

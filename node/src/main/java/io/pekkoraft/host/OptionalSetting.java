@@ -1,0 +1,25 @@
+package io.pekkoraft.host;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Settings that have a value or are {@code off}. */
+public final class OptionalSetting {
+  private OptionalSetting() {}
+
+  /**
+   * @param getter such as {@code Config::getDuration}
+   * @return null if it is off
+   * @throws ConfigException naming the key, if it is neither
+   */
+  public static <T> @Nullable T or(
+      BiFunction<Config, String, T> getter, Config config, String key) {
+    try {
+      return config.getString(key).equals("off") ? null : getter.apply(config, key);
+    } catch (ConfigException.BadValue | ConfigException.WrongType | ConfigException.Null wrong) {
+      throw new ConfigException.Generic(wrong.getMessage() + ". To turn it off, write off", wrong);
+    }
+  }
+}

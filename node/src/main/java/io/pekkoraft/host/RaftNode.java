@@ -1,0 +1,431 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.client.Clients;
+import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.codec.SerializationCheck;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.JournalEvent.Founded;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.log.UnloadRule;
+import io.pekkoraft.machine.Applier;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.observe.DecisionHistory;
+import io.pekkoraft.observe.FlightRecorder;
+import io.pekkoraft.observe.LoggingObserver;
+import io.pekkoraft.observe.RequestTracers;
+import io.pekkoraft.persistence.Journal;
+import io.pekkoraft.persistence.JournalSettings;
+import io.pekkoraft.persistence.PersistentJournal;
+import io.pekkoraft.persistence.RecoveredLog;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.Recovering;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.NodeIdentity;
+import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.AddressBook;
+import io.pekkoraft.transport.RemotingCheck;
+import io.pekkoraft.transport.Transport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/** Starts a member of a group in an actor system. */
+public final class RaftNode {
+  public static final String DISPATCHER = "pekko-raft.member-dispatcher";
+  public static final String NAME_PREFIX = "pekko-raft-";
+  private static final String STATE_MACHINE_DISPATCHER = "pekko-raft.state-machine-dispatcher";
+  private static final String SNAPSHOT_DISPATCHER = "pekko-raft.snapshot-dispatcher";
+  private static final String SNAPSHOT_STORAGE = "pekko-raft.snapshot-storage-provider";
+
+  private RaftNode() {}
+
+  /**
+   * The name of the actor that a member of this group has below {@code /system}, on every member
+   * alike.
+   */
+  public static String actorName(GroupIdentity group) {
+    return NAME_PREFIX + group.group();
+  }
+
+  /**
+   * Starts a member. It recovers, then takes part; until then, and whenever there is no leader,
+   * requests are refused with the reason.
+   *
+   * @param system its Artery address must be this member's address in {@code settings.members()}
+   * @return the member's handle, at once
+   * @throws IllegalStateException if the system's serialization or remoting would lose messages;
+   *     says what to set
+   * @throws UncheckedIOException if the snapshot directory cannot be used
+   * @throws org.apache.pekko.actor.InvalidActorNameException if a member of the group runs in this
+   *     actor system; whatever is thrown, nothing that was begun goes on
+   */
+  public static RaftGroup start(ActorSystem<?> system, RaftNodeSettings settings) {
+    return start(system, settings, new AddressBook(addresses(settings.members())));
+  }
+
+  /**
+   * As {@link #start(ActorSystem, RaftNodeSettings)}, with members that may move.
+   *
+   * @param book where the members are; may change at any time
+   */
+  public static RaftGroup start(
+      ActorSystem<?> system, RaftNodeSettings settings, AddressBook book) {
+    return start(system, settings, book, reason -> {});
+  }
+
+  /**
+   * As {@link #start(ActorSystem, RaftNodeSettings, AddressBook)}.
+   *
+   * @param onFailure told the reason, once at most, by the member's actor, when it fails and takes
+   *     no part any more; must not throw
+   */
+  public static RaftGroup start(
+      ActorSystem<?> system,
+      RaftNodeSettings settings,
+      AddressBook book,
+      Consumer<String> onFailure) {
+    return start(
+        system,
+        settings,
+        book,
+        new NodeObserver() {
+          @Override
+          public void failed(String reason, Throwable cause) {
+            onFailure.accept(reason);
+          }
+        },
+        Listeners.in(system));
+  }
+
+  /**
+   * As {@link #start(ActorSystem, RaftNodeSettings, AddressBook)}.
+   *
+   * @param observer hears what the member decides, in its actor; must neither block nor throw
+   * @param listeners of the application
+   */
+  public static RaftGroup start(
+      ActorSystem<?> system,
+      RaftNodeSettings settings,
+      AddressBook book,
+      NodeObserver observer,
+      Listeners listeners) {
+    SerializationCheck.check(system);
+    RemotingCheck.check(system);
+    SnapshotBudget.check(system.settings().config());
+    RemotingCheck.checkSizes(system, settings.protocol(), settings.group().group());
+    Transport.open(system, null);
+    TimeAndChance time = TimeAndChance.of(system);
+    if (!settings.witness() && settings.stateMachine().newestVersion() < 1) {
+      throw new IllegalArgumentException(
+          "versions of state machines are counted from 1; this one says that it knows "
+              + settings.stateMachine().newestVersion());
+    }
+    RequestQueue gate =
+        new RequestQueue(
+            settings.maxRequests(), time::monotonicNanos, settings.protocol().heartbeatInterval());
+    gate.enterEpoch(settings.group().incarnation());
+    gate.traceBy(tracer(system, settings));
+    if (!settings.witness() && settings.stateMachine().usesTime()) {
+      gate.sayTime();
+    }
+    SnapshotFiles files = open(system, settings.snapshotDirectory());
+    DecisionHistory history = new DecisionHistory(time::monotonicNanos);
+    FlightRecorder recorder = new FlightRecorder(time, settings.group(), settings.self());
+    KeptProcesses kept = new KeptProcesses(book);
+    NodeObserver all =
+        NodeObservers.both(
+            new LoggingObserver(settings.group(), settings.self(), history, recorder),
+            NodeObservers.both(observer, listeners));
+    MemberCleanup undertaker = new MemberCleanup(system, gate, files);
+    SenderCheck members = new SenderCheck(system, book, actorName(settings.group()));
+    try {
+      undertaker.start(actorName(settings.group()));
+      ActorRef<NodeCommand> node =
+          Transport.of(system)
+              .start(
+                  behavior(
+                      settings,
+                      book,
+                      gate,
+                      files,
+                      undertaker.leadership(),
+                      recorder,
+                      NodeObservers.both(kept, all)),
+                  actorName(settings.group()),
+                  DispatcherSelector.fromConfig(DISPATCHER),
+                  NodeCommand.Envelope.class,
+                  members);
+      members.tell(node);
+      Runnable unwatch =
+          Transport.of(system)
+              .watch(
+                  kept::addresses,
+                  process ->
+                      book.membersAt(process)
+                          .forEach(peer -> node.tell(new NodeCommand.ConnectionClosed(peer))));
+      undertaker.watch(node);
+      var unused = undertaker.ended().thenRun(unwatch);
+      gate.open(() -> node.tell(new NodeCommand.Proposals(gate::draw)));
+      Runnable unserve =
+          Clients.of(system)
+              .serve(settings.group().group(), new MemberForClients(gate, node, book));
+      var unusedToo = undertaker.ended().thenRun(unserve);
+      var unusedEnd = undertaker.ended().thenRun(listeners::ended);
+      return new LocalRaftGroup(
+          system,
+          gate,
+          node,
+          history,
+          recorder,
+          new LastStatus(notYetAsked(settings), time::monotonicNanos, undertaker.ended()::isDone),
+          undertaker.leadership(),
+          listeners,
+          new OrderedStop(
+              system,
+              gate,
+              () -> Adapter.toClassic(system).stop(Adapter.toClassic(node)),
+              undertaker.ended()),
+          book,
+          new Backups(system, settings.group(), files));
+    } catch (RuntimeException | Error failed) {
+      undertaker.startFailed();
+      throw failed;
+    }
+  }
+
+  private static RequestTracer tracer(ActorSystem<?> system, RaftNodeSettings settings) {
+    return RequestTracers.of(system, settings.group().group(), settings.self().toString());
+  }
+
+  private static SnapshotFiles open(ActorSystem<?> system, Path directory) {
+    StorageProvider provider =
+        StorageProvider.named(
+            system.settings().config().getString(SNAPSHOT_STORAGE),
+            system.dynamicAccess().classLoader());
+    try {
+      return open(provider.open(directory));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
+  }
+
+  private static SnapshotFiles open(Storage storage) throws IOException {
+    try {
+      return SnapshotFiles.open(storage);
+    } catch (IOException | RuntimeException | Error failed) {
+      try {
+        storage.close();
+      } catch (IOException e) {
+        failed.addSuppressed(e);
+      }
+      throw failed;
+    }
+  }
+
+  private static Map<NodeId, String> addresses(Configuration members) {
+    return members.members().stream().collect(Collectors.toMap(Member::id, Member::address));
+  }
+
+  private static Behavior<NodeCommand> behavior(
+      RaftNodeSettings settings,
+      AddressBook book,
+      RequestQueue gate,
+      SnapshotFiles files,
+      AtomicReference<@Nullable Leadership> leadership,
+      FlightRecorder recorder,
+      NodeObserver observer) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    recovering(
+                        context,
+                        timers,
+                        settings,
+                        book,
+                        gate,
+                        files,
+                        leadership,
+                        recorder,
+                        observer)));
+  }
+
+  private static Recovering recovering(
+      ActorContext<NodeCommand> context,
+      TimerScheduler<NodeCommand> timers,
+      RaftNodeSettings settings,
+      AddressBook book,
+      RequestQueue gate,
+      SnapshotFiles files,
+      AtomicReference<@Nullable Leadership> leadership,
+      FlightRecorder recorder,
+      NodeObserver observer) {
+    ActorRef<NodeCommand> self = context.getSelf();
+    DispatcherSelector blocking = DispatcherSelector.fromConfig(STATE_MACHINE_DISPATCHER);
+    TimeAndChance time = TimeAndChance.of(context.getSystem());
+    SnapshotBudget budget = SnapshotBudget.of(context.getSystem());
+    SnapshotPace pace = new SnapshotPace(budget, time::monotonicNanos);
+    Applier applier =
+        settings.witness()
+            ? StateMachineActor.witness(settings.group())
+            : StateMachineActor.applier(settings.stateMachine(), files, pace, settings.group());
+    AtomicInteger unfinished = new AtomicInteger();
+    var stateMachine =
+        context.spawn(
+            StateMachineActor.create(applier, pace, unfinished, self, time::monotonicNanos),
+            "state-machine",
+            blocking);
+    var snapshotWriter =
+        context.spawn(
+            StateMachineActor.snapshotWriter(self, pace),
+            "snapshot-writer",
+            DispatcherSelector.fromConfig(SNAPSHOT_DISPATCHER));
+    var snapshotParts =
+        context.spawn(
+            SnapshotPartsActor.create(files, self, budget, time::monotonicNanos),
+            "snapshot-parts",
+            blocking);
+    failWith(context, stateMachine);
+    failWith(context, snapshotWriter);
+    failWith(context, snapshotParts);
+    JournalSettings journalSettings =
+        new JournalSettings(
+            new Founded(
+                settings.group(), settings.self(), settings.incarnation(), settings.members()),
+            settings.mayFound(),
+            settings.journalPlugin(),
+            settings.snapshotPlugin(),
+            new UnloadRule(settings.protocol().retainedLogBytes()));
+    PersistentJournal journal =
+        PersistentJournal.open(
+            Adapter.toClassic(context),
+            "journal",
+            DISPATCHER,
+            journalSettings,
+            new JournalListener(self, snapshotParts, settings.protocol().snapshots().kept()));
+    failWith(context, Adapter.toTyped(journal.actor()));
+    NodeObserver all =
+        NodeObservers.of(context.getSystem(), settings.group(), settings.self(), observer);
+    gate.tellFailures(all::requestFailed);
+    gate.tellTimes(all::commandAnswered);
+    ActorPorts ports =
+        new ActorPorts(
+            timers,
+            new Peers(context.getSystem(), book, actorName(settings.group())),
+            journal,
+            new StateMachinePort(
+                settings.group().group() + "/" + settings.self(),
+                applier,
+                stateMachine,
+                unfinished,
+                self,
+                time::monotonicNanos,
+                settings.witness() || StateMachinePort.appliesQuickly(settings.stateMachine())),
+            snapshotWriter,
+            snapshotParts,
+            budget,
+            pace,
+            time,
+            new SplittableRandom(time.random().nextLong()),
+            SettingsReader.features(context.getSystem().settings().config()),
+            NodeObservers.of(all, book),
+            tracer(context.getSystem(), settings),
+            leadership,
+            recorder);
+    NodeIdentity identity =
+        new NodeIdentity(
+            settings.group(),
+            settings.self(),
+            settings.incarnation(),
+            time.newLife(),
+            settings.members(),
+            settings.witness());
+    return new Recovering(new NodeContext(identity, settings.protocol(), ports));
+  }
+
+  /**
+   * A helper that was stopped must not leave a member that only seems to work. One that told of a
+   * failure first is heard first.
+   */
+  private static void failWith(ActorContext<NodeCommand> context, ActorRef<?> helper) {
+    IllegalStateException cause =
+        new IllegalStateException("the actor " + helper.path().name() + " has stopped");
+    context.watchWith(helper, new NodeCommand.StorageFailed(cause));
+  }
+
+  private static RaftStatus notYetAsked(RaftNodeSettings settings) {
+    return new RaftStatus(
+        settings.group(),
+        settings.self(),
+        RaftStatus.Role.RECOVERING,
+        0,
+        null,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        settings.members(),
+        "");
+  }
+
+  /** Turns what the journal says into messages to the node. */
+  private record JournalListener(
+      ActorRef<NodeCommand> node, ActorRef<SnapshotPartsActor.Command> snapshotParts, int kept)
+      implements Journal.Listener {
+
+    @Override
+    public void recovered(RecoveredLog log) {
+      node.tell(new NodeCommand.Recovered(log));
+    }
+
+    @Override
+    public void persisted(long ticket) {
+      node.tell(new NodeCommand.Persisted(ticket));
+    }
+
+    @Override
+    public void compacted(SnapshotDescriptor snapshot) {
+      snapshotParts.tell(new SnapshotPartsActor.DeleteBefore(snapshot.index(), kept - 1));
+    }
+
+    @Override
+    public void read(long firstIndex, List<LogEntry> entries) {
+      node.tell(new NodeCommand.LogRead(firstIndex, entries));
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+      node.tell(new NodeCommand.StorageFailed(cause));
+    }
+  }
+}

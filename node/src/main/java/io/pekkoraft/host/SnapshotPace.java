@@ -1,0 +1,118 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.api.CapturedState;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Has a member's captured states written within the {@link SnapshotBudget}, and no further once the
+ * member stops.
+ */
+final class SnapshotPace {
+  /** The budget is asked for so many bytes at a time. */
+  static final int STEP = 128 * 1024;
+
+  private final SnapshotBudget budget;
+  private final LongSupplier monotonicNanos;
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final AtomicLong writtenBytes = new AtomicLong();
+
+  SnapshotPace(SnapshotBudget budget, LongSupplier monotonicNanos) {
+    this.budget = budget;
+    this.monotonicNanos = monotonicNanos;
+  }
+
+  CapturedState paced(CapturedState captured) {
+    return new CapturedState() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        captured.writeTo(new PacedStream(out));
+      }
+
+      @Override
+      public void close() {
+        captured.close();
+      }
+    };
+  }
+
+  /** Writing fails from now on. For any thread. */
+  void stop() {
+    stopped.countDown();
+    budget.memberStops();
+  }
+
+  /** The actor that writes has stopped. */
+  void writerEnded() {
+    budget.writerEnded();
+  }
+
+  /** About so many bytes of captured states were written so far. For any thread. */
+  long writtenBytes() {
+    return writtenBytes.get();
+  }
+
+  private final class PacedStream extends OutputStream {
+    private final OutputStream out;
+    private int left = STEP;
+
+    /** A virtual clock stands still while this thread waits. */
+    private long waitedUntilNanos = monotonicNanos.getAsLong();
+
+    PacedStream(OutputStream out) {
+      this.out = out;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      out.write(one);
+      written(1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int count) throws IOException {
+      Objects.checkFromIndexSize(offset, count, bytes.length);
+      for (int done = 0; done < count; ) {
+        int piece = Math.min(count - done, left);
+        out.write(bytes, offset + done, piece);
+        done += piece;
+        written(piece);
+      }
+    }
+
+    private void written(int count) throws IOException {
+      left -= count;
+      if (left == 0) {
+        left = STEP;
+        writtenBytes.addAndGet(STEP);
+        rest();
+      }
+    }
+
+    private void rest() throws IOException {
+      long shown = monotonicNanos.getAsLong();
+      long now = waitedUntilNanos - shown > 0 ? waitedUntilNanos : shown;
+      long waitNanos = budget.toWrite(STEP, now);
+      waitedUntilNanos = now + waitNanos;
+      try {
+        if (stopped.await(waitNanos, TimeUnit.NANOSECONDS)) {
+          throw new IOException("the member stops");
+        }
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("the writer of a snapshot was interrupted");
+      }
+    }
+
+    @Override
+    public void flush() throws IOException {
+      out.flush();
+    }
+  }
+}

@@ -1,0 +1,276 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
+import io.pekkoraft.persistence.snapshot.SnapshotFile;
+import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import io.pekkoraft.persistence.snapshot.SnapshotPartReader;
+import io.pekkoraft.persistence.snapshot.SnapshotWriter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the parts of a snapshot that are to be sent, and stores those that are received (Raft 7).
+ * An actor of its own, so that neither the node nor the state machine waits for these files.
+ */
+final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Command> {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotPartsActor.class);
+
+  /** What the node asks of it. */
+  sealed interface Command {}
+
+  record Read(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes)
+      implements Command {}
+
+  record Store(SnapshotDescriptor snapshot, long offset, Bytes bytes) implements Command {}
+
+  /**
+   * @param kept so many of them stay all the same
+   */
+  record DeleteBefore(long index, int kept) implements Command {}
+
+  /**
+   * @param indexes of snapshots that stay, however old they are
+   */
+  record Keep(Set<Long> indexes) implements Command {}
+
+  private enum Go implements Command {
+    ON
+  }
+
+  private record Waiting(NodeCommand.SnapshotPartRead part, long untilNanos) {}
+
+  private final SnapshotFiles files;
+  private final ActorRef<NodeCommand> node;
+  private final SnapshotBudget budget;
+  private final LongSupplier monotonicNanos;
+
+  /** Parts that were read, and wait until they may leave. */
+  private final Deque<Waiting> waiting = new ArrayDeque<>();
+
+  /** Of the followers that are being sent a snapshot. */
+  private final Map<NodeId, SnapshotPartReader> readers = new HashMap<>();
+
+  private Set<Long> needed = Set.of();
+
+  /** Of this one a warning was logged: its parts are asked for until it is replaced. */
+  private @Nullable SnapshotDescriptor unreadable;
+
+  private @Nullable SnapshotWriter writer;
+  private @Nullable SnapshotDescriptor receiving;
+
+  /** The one received last, so that a repeated last part is answered again. */
+  private @Nullable SnapshotDescriptor received;
+
+  private SnapshotPartsActor(
+      ActorContext<Command> context,
+      SnapshotFiles files,
+      ActorRef<NodeCommand> node,
+      SnapshotBudget budget,
+      LongSupplier monotonicNanos) {
+    super(context);
+    this.files = files;
+    this.node = node;
+    this.budget = budget;
+    this.monotonicNanos = monotonicNanos;
+  }
+
+  static Behavior<Command> create(
+      SnapshotFiles files,
+      ActorRef<NodeCommand> node,
+      SnapshotBudget budget,
+      LongSupplier monotonicNanos) {
+    return Behaviors.setup(
+        context -> new SnapshotPartsActor(context, files, node, budget, monotonicNanos));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Read.class, this::onRead)
+        .onMessage(Go.class, go -> onGo())
+        .onMessage(Store.class, this::onStore)
+        .onMessage(Keep.class, this::onKeep)
+        .onMessage(DeleteBefore.class, this::onDelete)
+        .onSignal(PostStop.class, this::onStop)
+        .build();
+  }
+
+  /**
+   * A part that cannot be read is not sent: the leader sees no bytes and starts with what it has by
+   * then.
+   */
+  private Behavior<Command> onRead(Read read) {
+    byte[] bytes;
+    try {
+      SnapshotPartReader reader =
+          readers.computeIfAbsent(read.follower(), follower -> files.partReader());
+      bytes = reader.read(read.snapshot().file(), read.offset(), read.maxBytes());
+    } catch (IOException e) {
+      if (!read.snapshot().equals(unreadable)) {
+        unreadable = read.snapshot();
+        LOG.warn("cannot read {} to send it to {}", read.snapshot(), read.follower(), e);
+      }
+      bytes = new byte[0];
+    }
+    if (bytes.length == 0 || read.offset() + bytes.length >= read.snapshot().length()) {
+      readers.remove(read.follower());
+    }
+    long now = monotonicNanos.getAsLong();
+    waiting.addLast(
+        new Waiting(
+            new NodeCommand.SnapshotPartRead(
+                read.follower(), read.snapshot(), read.offset(), new Bytes(bytes)),
+            now + budget.toSend(bytes.length, now)));
+    return waiting.size() == 1 ? onGo() : this;
+  }
+
+  /** In their order: one that comes too early looks as if another was lost. */
+  private Behavior<Command> onGo() {
+    for (Waiting first = waiting.peekFirst(); first != null; first = waiting.peekFirst()) {
+      long leftNanos = first.untilNanos() - monotonicNanos.getAsLong();
+      if (leftNanos > 0) {
+        getContext().scheduleOnce(Duration.ofNanos(leftNanos), getContext().getSelf(), Go.ON);
+        return this;
+      }
+      node.tell(first.part());
+      waiting.removeFirst();
+    }
+    return this;
+  }
+
+  private Behavior<Command> onStore(Store store) {
+    SnapshotDescriptor done = received;
+    if (done != null && isSame(done, store.snapshot())) {
+      node.tell(new NodeCommand.SnapshotPartStored(done, done.length(), true));
+      return this;
+    }
+    try {
+      store(store);
+    } catch (SnapshotDamagedException e) {
+      LOG.warn(
+          "a received snapshot is not what was announced and will be asked for again: {}",
+          e.getMessage());
+      forget();
+      node.tell(new NodeCommand.SnapshotPartStored(store.snapshot(), 0, false));
+    } catch (IOException e) {
+      forget();
+      node.tell(new NodeCommand.StorageFailed(notStored(store.snapshot(), e)));
+    }
+    return this;
+  }
+
+  private IOException notStored(SnapshotDescriptor snapshot, IOException cause) {
+    return new IOException(
+        "[%s] cannot take a snapshot of %d bytes from another member: %s."
+                .formatted(files.describe(), snapshot.length(), cause.getMessage())
+            + " If that disk is too full for it, free some space; then start the member again",
+        cause);
+  }
+
+  /**
+   * Whatever the file is called. A snapshot of another index is another one even if the state is
+   * the same: its file has to outlive those of the indexes before.
+   */
+  private static boolean isSame(SnapshotDescriptor one, SnapshotDescriptor other) {
+    return one.contentHash().equals(other.contentHash()) && one.position().equals(other.position());
+  }
+
+  private void store(Store store) throws IOException {
+    SnapshotDescriptor snapshot = store.snapshot();
+    SnapshotWriter open = writer;
+    SnapshotDescriptor begun = receiving;
+    if (open == null || begun == null || !isSame(begun, snapshot)) {
+      forget();
+      open = files.receive(snapshot.index(), snapshot.length(), snapshot.contentHash());
+      writer = open;
+      receiving = snapshot;
+    }
+    if (store.offset() == open.length()) {
+      open.stream().write(store.bytes().array());
+    }
+    if (open.length() < snapshot.length()) {
+      node.tell(new NodeCommand.SnapshotPartStored(snapshot, open.length(), false));
+      return;
+    }
+    SnapshotFile file = open.commit(snapshot.length(), snapshot.contentHash());
+    SnapshotDescriptor local =
+        new SnapshotDescriptor(
+            snapshot.position(),
+            snapshot.chainHash(),
+            snapshot.configuration(),
+            file.name(),
+            file.length(),
+            file.contentHash());
+    forget();
+    received = local;
+    node.tell(new NodeCommand.SnapshotPartStored(local, local.length(), true));
+  }
+
+  private Behavior<Command> onKeep(Keep keep) {
+    needed = keep.indexes();
+    return this;
+  }
+
+  private Behavior<Command> onDelete(DeleteBefore delete) {
+    readers.clear(); // one may be of a follower that is not served any more
+    if (receiving != null && receiving.index() < delete.index()) {
+      forget();
+    }
+    try {
+      files.deleteBefore(delete.index(), delete.kept(), needed);
+    } catch (IOException e) {
+      LOG.warn("cannot remove old snapshot files; the next snapshot tries again", e);
+    }
+    SnapshotDescriptor last = received;
+    if (last != null && last.index() < delete.index()) {
+      received = null;
+    }
+    return this;
+  }
+
+  /** The next start may go on with it. */
+  private Behavior<Command> onStop(PostStop stop) {
+    SnapshotWriter open = writer;
+    if (open != null) {
+      try {
+        open.leave();
+      } catch (IOException e) {
+        LOG.warn("cannot keep what is there of a snapshot; it will be fetched anew", e);
+      }
+    }
+    return this;
+  }
+
+  private void forget() {
+    SnapshotWriter open = writer;
+    writer = null;
+    receiving = null;
+    if (open != null) {
+      try {
+        open.close();
+      } catch (IOException e) {
+        LOG.warn("cannot remove a half received snapshot; the next one does", e);
+      }
+    }
+  }
+}

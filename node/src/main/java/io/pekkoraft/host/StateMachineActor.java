@@ -1,0 +1,412 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.SessionUsage;
+import io.pekkoraft.machine.Witness;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.persistence.snapshot.SnapshotFile;
+import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import io.pekkoraft.persistence.snapshot.SnapshotWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has the state machine while there is anything to do for it: applies committed entries in order,
+ * answers the requests that wait for them, writes and restores snapshots. On a dispatcher of its
+ * own, for it may be slow and it waits for the disk. Told by {@link StateMachinePort} alone.
+ */
+final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command> {
+
+  /** With more to do, the time that it takes to wake another thread counts for little. */
+  private static final int LITTLE = 64;
+
+  /** What the node asks of it, in order. */
+  sealed interface Command {
+
+    /**
+     * @return what the node is to be told; null if there is nothing to say
+     */
+    @Nullable NodeCommand perform(Applier applier);
+
+    /** Whether a quick state machine has done it before another thread is awake. */
+    default boolean isLittle() {
+      return false;
+    }
+  }
+
+  record Apply(List<LogEntry> entries, List<@Nullable ClientRequest> requests) implements Command {
+    @Override
+    public @Nullable NodeCommand perform(Applier applier) {
+      return applier.apply(entries, requests);
+    }
+
+    @Override
+    public boolean isLittle() {
+      return entries.size() <= LITTLE;
+    }
+  }
+
+  record Query(List<ClientRequest> reads) implements Command {
+    @Override
+    public @Nullable NodeCommand perform(Applier applier) {
+      return applier.query(reads);
+    }
+
+    @Override
+    public boolean isLittle() {
+      return reads.size() <= LITTLE;
+    }
+  }
+
+  /** Said by the actor to itself: there are reads left. */
+  private record GoOn() implements Command {
+    @Override
+    public @Nullable NodeCommand perform(Applier applier) {
+      return null;
+    }
+  }
+
+  /** On a thread of its own always: nobody knows what the application does there. */
+  record CarryOut() implements Command {
+    @Override
+    public @Nullable NodeCommand perform(Applier applier) {
+      List<ClientRequest> done = applier.carryOut();
+      return done.isEmpty() ? null : new NodeCommand.Proposals(done);
+    }
+  }
+
+  /**
+   * @param toSend whether another member needs it
+   */
+  record TakeSnapshot(ActorRef<Supplier<NodeCommand>> writer, boolean toSend) implements Command {
+    @Override
+    public @Nullable NodeCommand perform(Applier applier) {
+      return toSend ? applier.takeSnapshotToSend(writer::tell) : applier.takeSnapshot(writer::tell);
+    }
+  }
+
+  record Restore(SnapshotDescriptor snapshot) implements Command {
+    @Override
+    public NodeCommand perform(Applier applier) {
+      return applier.restore(snapshot);
+    }
+  }
+
+  /** The state machine threw, on another thread, what the whole process cannot survive. */
+  record Die(Error cause) implements Command {
+    @Override
+    public NodeCommand perform(Applier applier) {
+      throw cause;
+    }
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(StateMachineActor.class);
+
+  /** Reads go on for so long before commands that have come meanwhile have their turn. */
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** A read that takes longer is told, if none has taken half as long yet. */
+  private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final ActorContext<Command> context;
+  private final Applier applier;
+  private final SnapshotPace pace;
+  private final AtomicInteger unfinished;
+  private final ActorRef<NodeCommand> node;
+  private final LongSupplier monotonicNanos;
+
+  /** What is left of each query. */
+  private final Deque<Deque<ClientRequest>> reads = new ArrayDeque<>();
+
+  /** What reads have taken since anything else had its turn. */
+  private long readNanos;
+
+  private boolean isTurnOver;
+  private long slowestNanos = SLOW_NANOS / 2;
+
+  private StateMachineActor(
+      ActorContext<Command> context,
+      Applier applier,
+      SnapshotPace pace,
+      AtomicInteger unfinished,
+      ActorRef<NodeCommand> node,
+      LongSupplier monotonicNanos) {
+    super(context);
+    this.context = context;
+    this.applier = applier;
+    this.pace = pace;
+    this.unfinished = unfinished;
+    this.node = node;
+    this.monotonicNanos = monotonicNanos;
+  }
+
+  static Applier applier(
+      StateMachine stateMachine, SnapshotFiles files, SnapshotPace pace, GroupIdentity group) {
+    return new Applier(
+        new Machine(stateMachine, stateMachine.newestVersion(), pace), new Files(files), group);
+  }
+
+  /** On a witness. */
+  static Applier witness(GroupIdentity group) {
+    Witness nothing = new Witness();
+    return new Applier(nothing, nothing, group);
+  }
+
+  /**
+   * @param unfinished counted down when a command is done: then the applier is the sender's again
+   */
+  static Behavior<Command> create(
+      Applier applier,
+      SnapshotPace pace,
+      AtomicInteger unfinished,
+      ActorRef<NodeCommand> node,
+      LongSupplier monotonicNanos) {
+    return Behaviors.setup(
+        context -> new StateMachineActor(context, applier, pace, unfinished, node, monotonicNanos));
+  }
+
+  /** Writes the states that were captured for that, while the state machine goes on. */
+  static Behavior<Supplier<NodeCommand>> snapshotWriter(
+      ActorRef<NodeCommand> node, SnapshotPace pace) {
+    return Behaviors.receive(
+        (context, writing) -> {
+          NodeCommand report = writing.get();
+          node.tell(report);
+          endIfFatal(report);
+          return Behaviors.same();
+        },
+        (context, signal) -> {
+          if (signal instanceof PostStop) {
+            pace.writerEnded();
+          }
+          return Behaviors.same();
+        });
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Query.class, this::onQuery)
+        .onMessage(GoOn.class, goOn -> onGoOn())
+        .onMessage(Restore.class, this::onRestore)
+        .onMessage(Command.class, this::onOther)
+        .onSignal(PostStop.class, stop -> onStop())
+        .build();
+  }
+
+  /** The member waits for its writer too, which may have minutes to go. */
+  private Behavior<Command> onStop() {
+    pace.stop();
+    return this;
+  }
+
+  private Behavior<Command> onQuery(Query query) {
+    reads.add(new ArrayDeque<>(query.reads()));
+    if (!isTurnOver) {
+      read(TURN_NANOS);
+    }
+    return this;
+  }
+
+  private Behavior<Command> onGoOn() {
+    isTurnOver = false;
+    readNanos = 0;
+    read(TURN_NANOS);
+    return this;
+  }
+
+  /** No read is to see an older state than one before it. */
+  private Behavior<Command> onRestore(Restore restore) {
+    read(Long.MAX_VALUE);
+    return onOther(restore);
+  }
+
+  private Behavior<Command> onOther(Command command) {
+    readNanos = 0;
+    tell(command.perform(applier));
+    unfinished.decrementAndGet();
+    return this;
+  }
+
+  /**
+   * Reads may see more than they have to. So once they have had their time, what came meanwhile has
+   * its turn before the others.
+   */
+  private void read(long turnNanos) {
+    while (!reads.isEmpty()) {
+      ClientRequest next = reads.element().poll();
+      if (next == null) {
+        reads.remove();
+        unfinished.decrementAndGet();
+        continue;
+      }
+      long began = monotonicNanos.getAsLong();
+      tell(applier.query(List.of(next)));
+      long nanos = monotonicNanos.getAsLong() - began;
+      took(nanos);
+      readNanos += nanos;
+      if (readNanos >= turnNanos) {
+        isTurnOver = true;
+        context.getSelf().tell(new GoOn());
+        return;
+      }
+    }
+  }
+
+  private void took(long nanos) {
+    if (nanos > 2 * slowestNanos) {
+      slowestNanos = nanos;
+      LOG.warn(
+          "the state machine took {} ms to answer a read; commands wait meanwhile",
+          TimeUnit.NANOSECONDS.toMillis(nanos));
+    }
+  }
+
+  /**
+   * An error that the whole process cannot survive is for Pekko to end; any other, as an
+   * assertion's, must not end this actor: it would leave a member that leads and never applies.
+   */
+  private void tell(@Nullable NodeCommand report) {
+    if (report != null) {
+      node.tell(report);
+    }
+    endIfFatal(report);
+  }
+
+  private static void endIfFatal(@Nullable NodeCommand report) {
+    if (report instanceof NodeCommand.StateMachineFailed failed
+        && UserCode.isFatal(failed.cause())) {
+      throw (Error) failed.cause();
+    }
+  }
+
+  /** The application's state machine, as the applier needs it. */
+  private record Machine(StateMachine stateMachine, int version, SnapshotPace pace)
+      implements Applier.Machine {
+
+    @Override
+    public long stateHash() {
+      return stateMachine.hashOfState();
+    }
+
+    @Override
+    public void useVersion(int inForce) {
+      stateMachine.useVersion(inForce);
+    }
+
+    @Override
+    public void sessionsUse(long bytes, Predicate<String> knowsKey) {
+      if (stateMachine instanceof SessionUsage interested) {
+        interested.sessionsUse(bytes, knowsKey);
+      }
+    }
+
+    @Override
+    public byte[] apply(CommandContext context, LogEntry command) {
+      return Objects.requireNonNull(
+          stateMachine.apply(context, command.payload()),
+          () ->
+              stateMachine.getClass().getName() + ".apply returned null, not even an empty array");
+    }
+
+    @Override
+    public void timer(CommandContext context, String name) {
+      stateMachine.timer(context, name);
+    }
+
+    @Override
+    public void sessionEnded(CommandContext context, long session) {
+      stateMachine.sessionEnded(context, session);
+    }
+
+    @Override
+    public CompletionStage<?> carryOut(Effect effect) {
+      CompletionStage<?> done =
+          UserCode.<CompletionStage<?>>call(
+              () -> stateMachine.carryOut(effect), CompletableFuture::failedFuture);
+      return done.whenComplete(
+          (result, failure) -> {
+            if (failure != null) {
+              LOG.warn("effect {} failed, and will be tried again", effect.id(), failure);
+            }
+          });
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return Objects.requireNonNull(
+          stateMachine.query(query),
+          () ->
+              stateMachine.getClass().getName() + ".query returned null, not even an empty array");
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+      stateMachine.writeSnapshot(out);
+    }
+
+    @Override
+    public @Nullable CapturedState capture() {
+      CapturedState captured = stateMachine.capture();
+      return captured == null ? null : pace.paced(captured);
+    }
+
+    @Override
+    public @Nullable DurableState store() {
+      return stateMachine instanceof DurableState store ? store : null;
+    }
+
+    @Override
+    public void restore(long index, InputStream in) throws IOException {
+      stateMachine.restore(in);
+    }
+  }
+
+  private record Files(SnapshotFiles files) implements Applier.Files {
+
+    @Override
+    public SnapshotFile write(long index, Applier.Content state) throws IOException {
+      try (SnapshotWriter writer = files.create(index)) {
+        state.writeTo(writer.stream());
+        return writer.commit();
+      }
+    }
+
+    @Override
+    public InputStream open(SnapshotFile file) throws IOException {
+      return files.openVerified(file);
+    }
+  }
+}

@@ -1,0 +1,555 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.log.ChainHash;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.persistence.snapshot.SnapshotFile;
+import io.pekkoraft.role.apply.Applying;
+import io.pekkoraft.role.context.NodePorts;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state machine's side of {@link NodePorts}: applies what it is handed, in order, and answers
+ * whoever waits for it. Once the state machine has thrown, nothing more is applied to its state,
+ * which may hold a half of a command, until another one is restored. Belongs to whoever runs the
+ * state machine; each method returns what the node is to be told.
+ */
+public final class Applier {
+  private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
+
+  /** The state machine, and who looks on. */
+  public interface Machine {
+
+    /** The newest that it knows; always the same. */
+    int version();
+
+    /** Of the state; 0 if there is none. */
+    default long stateHash() {
+      return 0;
+    }
+
+    /** This one is in force from here on. */
+    void useVersion(int version);
+
+    /**
+     * @return the answer to the command, not null
+     */
+    byte[] apply(CommandContext context, LogEntry command);
+
+    /** A timer's time has come. */
+    void timer(CommandContext context, String name);
+
+    void sessionEnded(CommandContext context, long session);
+
+    /** Begins to do what the state machine wants done. */
+    CompletionStage<?> carryOut(Effect effect);
+
+    /**
+     * @return the answer to a read, not null
+     */
+    byte[] query(byte[] query);
+
+    void writeSnapshot(OutputStream out) throws IOException;
+
+    /**
+     * @return null if the state is in memory alone
+     */
+    default @Nullable DurableState store() {
+      return null;
+    }
+
+    /** An entry went by whose effect the store holds since an earlier life. */
+    default void held(LogEntry entry) {}
+
+    /**
+     * @return null if the state can only be written while nothing is applied
+     */
+    default @Nullable CapturedState capture() throws IOException {
+      return null;
+    }
+
+    /**
+     * @param index up to where the state goes
+     */
+    void restore(long index, InputStream in) throws IOException;
+
+    /** See {@link SessionUsage}. */
+    default void sessionsUse(long bytes, Predicate<String> knowsKey) {}
+
+    /** An entry has had its effect, if it has one; nobody was answered yet. */
+    default void applied(LogEntry entry, byte[] result) {}
+  }
+
+  /** Where snapshots are kept. */
+  public interface Files {
+
+    /** Makes a file of what the state machine writes. */
+    SnapshotFile write(long index, Content state) throws IOException;
+
+    /**
+     * @throws IOException if the file is not what it was
+     */
+    InputStream open(SnapshotFile file) throws IOException;
+  }
+
+  /** Writes a state. */
+  public interface Content {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /** In place of a {@link #storedIndex}: the state is in memory alone. */
+  public static final long NO_STORE = -1;
+
+  /** In place of a {@link #storedIndex}: the store was not asked yet, or is of no use. */
+  public static final long UNKNOWN = Long.MAX_VALUE;
+
+  private static final byte[] NOTHING = {};
+  private static final int[] NO_RESULTS = {};
+
+  private final Machine machine;
+  private final Files files;
+  private final StateWriting writing;
+  private final GroupIdentity group;
+  private final @Nullable DurableState store;
+  private EffectRunner carryingOut = new EffectRunner();
+  private ProtocolState own = new ProtocolState();
+  private long appliedIndex;
+  private long appliedHash = ChainHash.EMPTY;
+
+  /** What the store has; null as long as it was not asked. */
+  private @Nullable StatePosition stored;
+
+  private volatile long storedIndex = UNKNOWN;
+
+  /** The state before any command, for the case that there is no snapshot to go back to. */
+  private byte @Nullable [] first;
+
+  private @Nullable String stopped;
+
+  public Applier(Machine machine, Files files, GroupIdentity group) {
+    this.machine = machine;
+    this.files = files;
+    this.writing = new StateWriting(machine, files);
+    this.group = group;
+    this.store = machine.store();
+  }
+
+  /** The last entry that was applied; the state may hold more, if it is in a store of its own. */
+  public long appliedIndex() {
+    return appliedIndex;
+  }
+
+  /** The last entry whose effect the state holds. */
+  public long stateIndex() {
+    return Math.max(appliedIndex, stored == null ? 0 : stored.index());
+  }
+
+  /**
+   * The last entry that the state machine's own store has committed; {@link #NO_STORE} or {@link
+   * #UNKNOWN} otherwise. For any thread: a state machine that hangs in a command tells nothing.
+   */
+  public long storedIndex() {
+    return store == null ? NO_STORE : storedIndex;
+  }
+
+  /** The newest version that the state machine knows. */
+  public int version() {
+    return machine.version();
+  }
+
+  /** What the state has beside that of the state machine. */
+  public ProtocolState own() {
+    return own;
+  }
+
+  /**
+   * Applies committed entries, and answers the requests that wait for them. Those entries that one
+   * of them has skipped have no effect.
+   *
+   * @return null if there is nothing to say
+   */
+  public @Nullable NodeCommand apply(
+      List<LogEntry> entries, List<@Nullable ClientRequest> requests) {
+    NodeCommand failure = null;
+    if (stopped == null && store != null && stored == null) {
+      failure = open(store, entries);
+    } else if (stopped == null && store == null && appliedIndex == 0 && first == null) {
+      first = writing.inMemory(own);
+    }
+    Set<Long> skipped = skippedBy(entries);
+    int[] results = new int[entries.size()];
+    boolean hasResults = skipped.isEmpty(); // else they are of two histories
+    for (int i = 0; i < entries.size(); i++) {
+      LogEntry entry = entries.get(i);
+      if (stopped == null && store != null && stored != null) {
+        String wrong = contradiction(stored, entry);
+        if (wrong != null) {
+          stopped = wrong;
+          storedIndex = UNKNOWN;
+          failure =
+              new NodeCommand.StateMachineFailed(entry.index(), new StateLostException(wrong));
+        } else if (entry.index() <= stored.index()) {
+          passBy(entry, requests.get(i));
+          hasResults = false;
+          continue;
+        }
+      }
+      boolean isSkipped = !skipped.isEmpty() && skipped.contains(entry.index());
+      byte[] result = NOTHING;
+      Outcome ofSession = null;
+      boolean isSession = entry.kind() == LogEntry.Kind.SESSION && !entry.lacksPayload();
+      if (stopped == null && (isSession || (entry.kind() == LogEntry.Kind.COMMAND && !isSkipped))) {
+        try {
+          if (isSession) {
+            ofSession = own.apply(entry, isSkipped, machine);
+            result = ofSession instanceof Outcome.Committed done ? done.result() : NOTHING;
+          } else {
+            result = own.applyCommand(entry, machine);
+          }
+        } catch (Throwable e) {
+          stopped = "the state machine failed at this entry, " + entry.index() + ": " + e;
+          failure = new NodeCommand.StateMachineFailed(entry.index(), e);
+        }
+      }
+      if (stopped == null) {
+        appliedIndex = entry.index();
+        try {
+          results[i] = hash(result);
+        } catch (Throwable e) {
+          UserCode.rethrowIfFatal(e);
+          LOG.warn("hashOfState threw, so the members' states are not compared this time", e);
+          hasResults = false;
+        }
+        appliedHash = entry.hash();
+        machine.applied(entry, result);
+      }
+      ClientRequest request = requests.get(i);
+      if (request != null && ofSession != null) {
+        request.complete(ofSession);
+      } else if (request != null) {
+        request.complete(isSkipped ? skippedOutcome(entry) : outcome(entry, result));
+      }
+    }
+    if (stopped != null || entries.isEmpty()) {
+      return failure;
+    }
+    return applied(hasResults ? results : NO_RESULTS);
+  }
+
+  private int hash(byte[] result) {
+    long hash = ChainHash.xxh64(result, 0, result.length, 0);
+    if (appliedIndex % ResultHashes.BLOCK == 0) {
+      hash ^= machine.stateHash();
+    }
+    return Long.hashCode(hash);
+  }
+
+  // --- a state in a store of its own
+
+  /** Before the first entry, if there is no snapshot. */
+  private @Nullable NodeCommand open(DurableState of, List<LogEntry> entries) {
+    try {
+      goBack(of, 0, ChainHash.EMPTY);
+      return null;
+    } catch (Throwable e) {
+      stopped = "the state machine's store cannot be used: " + e;
+      return new NodeCommand.StateMachineFailed(entries.get(0).index(), e);
+    }
+  }
+
+  /**
+   * The state is that of the last commit now. A store of another incarnation of the group is
+   * accepted only if it stands exactly at the given entry of the committed log.
+   */
+  private StatePosition goBack(DurableState of, long index, long hash) throws IOException {
+    byte[] place = of.rollback();
+    StatePosition found = place == null ? StatePosition.before(group) : StatePosition.read(place);
+    if (!found.group().hasSameNames(group)) {
+      throw new IOException(
+          "the state machine's store belongs to the group %s, not to %s: give each member of each"
+                  .formatted(found.group(), group)
+              + " group a store of its own, or empty this one");
+    }
+    if (!found.group().equals(group) && (found.index() != index || found.hash() != hash)) {
+      throw new UnprovenStoreException(found.group(), found.index(), found.hash());
+    }
+    UnknownVersionException.check(found.own().version(), machine);
+    machine.useVersion(found.own().version());
+    stored = found;
+    storedIndex = found.index();
+    own = found.own();
+    carryingOut = new EffectRunner();
+    return found;
+  }
+
+  /** Why the store's state cannot be the one of this log; null if it can. */
+  private static @Nullable String contradiction(StatePosition stored, LogEntry entry) {
+    if (entry.index() == stored.index() && entry.hash() != stored.hash()) {
+      return "the state machine's store holds another history than the log, at " + entry.index();
+    }
+    if (entry.kind() == LogEntry.Kind.SKIP && entry.index() > stored.index()) {
+      long skipped = SkippedEntry.ofPayload(entry.payload()).index();
+      if (skipped <= stored.index()) {
+        return "entry " + skipped + " is skipped, and the state machine's store holds it";
+      }
+    }
+    return null;
+  }
+
+  /** Whoever waits has asked before this start, or through a log that was lost. */
+  private void passBy(LogEntry entry, @Nullable ClientRequest request) {
+    appliedIndex = entry.index();
+    appliedHash = entry.hash();
+    machine.held(entry);
+    if (request != null) {
+      request.complete(Applying.unapplied(entry, "its answer was lost with an earlier start"));
+    }
+  }
+
+  private NodeCommand commit(DurableState to) {
+    try {
+      if (appliedIndex == stateIndex()) {
+        StatePosition place = new StatePosition(group, appliedIndex, appliedHash, own);
+        byte[] bytes = place.toBytes();
+        StateWriting.guarded(
+            () -> {
+              to.commit(bytes);
+              return bytes;
+            });
+        stored = place;
+        storedIndex = place.index();
+      }
+      return new NodeCommand.SnapshotTaken(appliedIndex, "", 0, "");
+    } catch (IOException e) {
+      return new NodeCommand.SnapshotNotTaken(e);
+    } catch (VirtualMachineError fatal) {
+      return new NodeCommand.StateMachineFailed(appliedIndex, fatal);
+    }
+  }
+
+  private NodeCommand restore(DurableState from, SnapshotDescriptor snapshot) {
+    long index = snapshot.index();
+    try {
+      StatePosition found = goBack(from, index, snapshot.chainHash());
+      if (found.reaches(index, snapshot.chainHash())) {
+        appliedIndex = index;
+        appliedHash = snapshot.chainHash();
+        stopped = null;
+        // A proven store is marked as this group's now: the proof may be cut from the log later.
+        NodeCommand marked = found.group().equals(group) ? null : commit(from);
+        return marked instanceof NodeCommand.StateMachineFailed ? marked : applied(NO_RESULTS);
+      }
+      if (!snapshot.hasState()) {
+        return failed(
+            index,
+            new StateLostException(
+                "its store ends at entry %d, and the log begins after %d"
+                    .formatted(found.index(), index)));
+      }
+    } catch (Throwable e) {
+      return failed(index, e);
+    }
+    NodeCommand report = restoreFile(snapshot);
+    if (report instanceof NodeCommand.Applied) {
+      appliedHash = snapshot.chainHash();
+      stored = StatePosition.before(group);
+      NodeCommand committed = commit(from);
+      if (!(committed instanceof NodeCommand.SnapshotTaken)) {
+        return committed instanceof NodeCommand.SnapshotNotTaken failed
+            ? failed(index, failed.cause())
+            : committed;
+      }
+    }
+    return report;
+  }
+
+  // --- reads and effects
+
+  /**
+   * Answers reads by the present state, unless that may hold a half of a command.
+   *
+   * @return null if there is nothing to say
+   */
+  public @Nullable NodeCommand query(List<ClientRequest> reads) {
+    for (ClientRequest read : reads) {
+      byte[] query = read.command();
+      if (!read.isDone()) { // else the query may be gone
+        try {
+          read.complete(answer(query));
+        } catch (VirtualMachineError fatal) {
+          return new NodeCommand.StateMachineFailed(appliedIndex, fatal);
+        }
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Goes on with the effects of what is applied. On the leader alone.
+   *
+   * @return what to append; may be empty
+   */
+  public List<ClientRequest> carryOut() {
+    return stopped == null && stateIndex() == appliedIndex
+        ? carryingOut.goOn(own.effects().waiting(), machine::carryOut)
+        : List.of();
+  }
+
+  private Outcome answer(byte[] query) {
+    if (stopped != null) {
+      return new Outcome.MemberFailed(stopped);
+    }
+    try {
+      return new Outcome.Committed(stateIndex(), machine.query(query));
+    } catch (UnsupportedOperationException e) {
+      return new Outcome.Rejected(String.valueOf(e.getMessage()));
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      return new Outcome.Rejected("the state machine threw at this read: " + e);
+    }
+  }
+
+  private NodeCommand.Applied applied(int[] results) {
+    machine.sessionsUse(own.sessions().bytes(), own.sessions()::knowsKey);
+    StatePosition ahead = stored != null && stored.index() > appliedIndex ? stored : null;
+    return new NodeCommand.Applied(
+        appliedIndex,
+        own.logTimeNanos(),
+        own.dueNanos(),
+        own.effectIndex(),
+        own.version(),
+        results,
+        ahead == null ? 0 : ahead.index(),
+        ahead == null ? 0 : ahead.hash(),
+        own.epoch(),
+        own.needsEpoch());
+  }
+
+  private static Outcome skippedOutcome(LogEntry entry) {
+    return skippedOutcome(entry.index());
+  }
+
+  static Outcome skippedOutcome(long index) {
+    return new Outcome.Rejected("entry " + index + " is skipped on all members");
+  }
+
+  private Outcome outcome(LogEntry entry, byte[] result) {
+    return stopped == null
+        ? new Outcome.Committed(entry.index(), result)
+        : Applying.unapplied(entry, stopped);
+  }
+
+  private static Set<Long> skippedBy(List<LogEntry> entries) {
+    Set<Long> skipped = Set.of();
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i).kind() == LogEntry.Kind.SKIP) {
+        skipped = skipped.isEmpty() ? new HashSet<>() : skipped;
+        skipped.add(SkippedEntry.ofPayload(entries.get(i).payload()).index());
+      }
+    }
+    return skipped;
+  }
+
+  /**
+   * Makes a snapshot of the state, unless that may hold a half of a command.
+   *
+   * @param beside does the writing, by another thread, if the state was captured for that; in the
+   *     order in which it is told
+   * @return null if there is nothing to say yet
+   */
+  public @Nullable NodeCommand takeSnapshot(Consumer<Supplier<NodeCommand>> beside) {
+    if (stopped != null) {
+      return new NodeCommand.SnapshotNotTaken(new SnapshotLaterException(stopped));
+    }
+    return store != null ? commit(store) : writing.write(appliedIndex, own, beside);
+  }
+
+  /**
+   * As {@link #takeSnapshot}; a state that is in a store of its own is written to a file too, for
+   * another member.
+   */
+  public @Nullable NodeCommand takeSnapshotToSend(Consumer<Supplier<NodeCommand>> beside) {
+    NodeCommand taken = takeSnapshot(beside);
+    if (store == null || !(taken instanceof NodeCommand.SnapshotTaken)) {
+      return taken;
+    }
+    return stateIndex() > appliedIndex
+        ? new NodeCommand.SnapshotNotTaken(
+            new SnapshotLaterException("the log has yet to reach the state"))
+        : writing.write(appliedIndex, own, beside);
+  }
+
+  /**
+   * Puts the state of a snapshot in place of the present one.
+   *
+   * @param snapshot of index 0, and without a file, for the state before any command
+   */
+  public NodeCommand restore(SnapshotDescriptor snapshot) {
+    if (store != null) {
+      return restore(store, snapshot);
+    }
+    return snapshot.index() == 0 ? restoreFirst() : restoreFile(snapshot);
+  }
+
+  private NodeCommand restoreFile(SnapshotDescriptor snapshot) {
+    try (InputStream in =
+        files.open(new SnapshotFile(snapshot.file(), snapshot.length(), snapshot.contentHash()))) {
+      return restore(snapshot.index(), in);
+    } catch (IOException e) {
+      return new NodeCommand.StorageFailed(e);
+    }
+  }
+
+  private NodeCommand restoreFirst() {
+    byte[] state = first;
+    if (state == null) {
+      return failed(0, new IOException("the state before the first command could not be written"));
+    }
+    return restore(0, new ByteArrayInputStream(state));
+  }
+
+  private NodeCommand restore(long index, InputStream in) {
+    try {
+      SessionSnapshot.Parts parts = SessionSnapshot.read(in);
+      UnknownVersionException.check(parts.own().version(), machine);
+      machine.useVersion(parts.own().version());
+      machine.restore(index, parts.state());
+      own = parts.own();
+      carryingOut = new EffectRunner(); // what has the same place may be another effect now
+      appliedIndex = index;
+      stopped = null;
+      return applied(NO_RESULTS);
+    } catch (Throwable e) {
+      return failed(index, e);
+    }
+  }
+
+  private NodeCommand failed(long index, Throwable cause) {
+    storedIndex = UNKNOWN;
+    stopped = "the state machine cannot restore the state of entry " + index + ": " + cause;
+    return new NodeCommand.StateMachineFailed(index, cause);
+  }
+}

@@ -1,0 +1,101 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.api.Effect;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The effects that nobody has said to be done, oldest first: a part of the replicated state, as
+ * {@link SessionTable} is.
+ */
+final class EffectTable {
+  static final int MAX_EFFECTS = 10_000;
+  static final long MAX_BYTES = 16L << 20;
+
+  private final Map<String, Effect> waiting = new LinkedHashMap<>();
+  private long newestIndex;
+  private int numberThere;
+  private long bytes;
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  /** The place of the newest one; 0 if none waits. */
+  long newestIndex() {
+    return waiting.isEmpty() ? 0 : newestIndex;
+  }
+
+  Collection<Effect> waiting() {
+    return waiting.values();
+  }
+
+  void add(long index, byte[] content, long origin) {
+    if (waiting.size() >= MAX_EFFECTS || bytes + content.length > MAX_BYTES) {
+      throw new IllegalStateException(
+          "%d effects with %d bytes wait to be carried out: there is no room for another of %d"
+              .formatted(waiting.size(), bytes, content.length));
+    }
+    put(new Effect(index, index == newestIndex ? numberThere + 1 : 0, content, origin));
+  }
+
+  /** Gives an origin to the effects without one, from this entry on. */
+  void name(long fromIndex, long origin) {
+    waiting.replaceAll(
+        (place, effect) ->
+            effect.origin() == 0 && effect.index() >= fromIndex
+                ? new Effect(effect.index(), effect.number(), effect.content(), origin)
+                : effect);
+  }
+
+  private static String place(long index, long number) {
+    return index + "-" + number;
+  }
+
+  private void put(Effect effect) {
+    waiting.put(place(effect.index(), effect.number()), effect);
+    newestIndex = effect.index();
+    numberThere = effect.number();
+    bytes += effect.content().length;
+  }
+
+  /** If it is done already, nothing happens. */
+  void done(long index, long number) {
+    Effect effect = waiting.remove(place(index, number));
+    if (effect != null) {
+      bytes -= effect.content().length;
+    }
+  }
+
+  // --- snapshots
+
+  void write(DataOutputStream out, boolean withOrigins) throws IOException {
+    out.writeInt(waiting.size());
+    for (Effect effect : waiting.values()) {
+      out.writeLong(effect.index());
+      out.writeInt(effect.number());
+      out.writeInt(effect.content().length);
+      out.write(effect.content());
+      if (withOrigins) {
+        out.writeLong(effect.origin());
+      }
+    }
+  }
+
+  static EffectTable read(DataInputStream in, boolean withOrigins) throws IOException {
+    EffectTable table = new EffectTable();
+    for (int count = in.readInt(); count > 0; count--) {
+      table.put(
+          new Effect(
+              in.readLong(),
+              in.readInt(),
+              in.readNBytes(in.readInt()),
+              withOrigins ? in.readLong() : 0));
+    }
+    return table;
+  }
+}

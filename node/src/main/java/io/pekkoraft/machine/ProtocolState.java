@@ -1,0 +1,355 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.layout.SessionEntry;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the protocol keeps beside the state machine, and as much a part of the replicated state: log
+ * time, and what ends by it. The same entries lead to the same on every member, so time is what
+ * they say, and nothing else.
+ */
+public final class ProtocolState {
+  private static final int VERSION_WITHOUT_TIMERS = 1;
+  private static final int VERSION_WITHOUT_EFFECTS = 2;
+  private static final int VERSION_WITHOUT_MACHINE = 3;
+  private static final int VERSION_WITHOUT_EPOCH = 4;
+  private static final int VERSION = 5;
+
+  /** Of a state machine, before any other has come into force. */
+  private static final int FIRST = 1;
+
+  private static final long LEAST_BETWEEN_NANOS = 1_000_000_000;
+
+  private final SessionTable sessions;
+  private final TimerTable timers;
+  private final EffectTable effects;
+  private long logTimeNanos;
+  private int machineVersion;
+  private NamedEpoch named;
+
+  public ProtocolState() {
+    this(0, new SessionTable(), new TimerTable(), new EffectTable(), FIRST, NamedEpoch.NONE);
+  }
+
+  private ProtocolState(
+      long logTimeNanos,
+      SessionTable sessions,
+      TimerTable timers,
+      EffectTable effects,
+      int machineVersion,
+      NamedEpoch named) {
+    this.named = named;
+    this.machineVersion = machineVersion;
+    this.effects = effects;
+    this.logTimeNanos = logTimeNanos;
+    this.sessions = sessions;
+    this.timers = timers;
+  }
+
+  /** The log time of the newest entry that says one; 0 before the first. */
+  public long logTimeNanos() {
+    return logTimeNanos;
+  }
+
+  /**
+   * When an entry has to say how late it is, at the latest; {@link SessionTable#NEVER} if nothing
+   * ends by log time. Also now and then before a timer is due: what no entry has said is lost with
+   * the leader, and so it loses a tenth of what was left at most.
+   */
+  public long dueNanos() {
+    long timer = timers.dueNanos();
+    long betweenNanos = Math.max(LEAST_BETWEEN_NANOS, (timer - logTimeNanos) / 10);
+    return Math.min(
+        nextEndNanos(), timer == SessionTable.NEVER ? timer : logTimeNanos + betweenNanos);
+  }
+
+  private long nextEndNanos() {
+    return Math.min(sessions.dueNanos(), timers.dueNanos());
+  }
+
+  /** Of the state machine, that is in force. */
+  public int version() {
+    return machineVersion;
+  }
+
+  /** The newest entry with an effect that is not said to be done; 0 if there is none. */
+  public long effectIndex() {
+    return effects.newestIndex();
+  }
+
+  /** The epoch that the log has named last; 0 if it has named none. */
+  long epoch() {
+    return named.epoch();
+  }
+
+  /** Whether there is a reason for the log to name the present epoch, if it has not yet. */
+  boolean needsEpoch() {
+    return !effects.isEmpty() || (!named.exists() && sessions.hasRefused());
+  }
+
+  EffectTable effects() {
+    return effects;
+  }
+
+  SessionTable sessions() {
+    return sessions;
+  }
+
+  /** True if no entry has changed it. */
+  boolean isNew() {
+    return logTimeNanos == 0
+        && sessions.isEmpty()
+        && timers.isEmpty()
+        && effects.isEmpty()
+        && machineVersion == FIRST
+        && !named.exists();
+  }
+
+  // --- entries
+
+  /**
+   * Has the state machine apply an entry that is a command and no more.
+   *
+   * @return its answer
+   */
+  byte[] applyCommand(LogEntry entry, Applier.Machine machine) {
+    Call call = new Call(machine, entry, false);
+    byte[] result = machine.apply(call, entry);
+    call.isOver = true;
+    return result;
+  }
+
+  /**
+   * Applies an entry of the kind {@code SESSION}. What the state machine throws goes through, and
+   * this state is worth nothing then.
+   *
+   * @param isSkipped the state machine is called for nothing that happens at this entry
+   * @return what whoever asked is told
+   */
+  public Outcome apply(LogEntry entry, boolean isSkipped, Applier.Machine machine) {
+    SessionEntry asked = SessionEntry.ofPayload(entry.payload());
+    boolean saysTime = asked.logTimeNanos() != SessionEntry.UNKNOWN;
+    Call call = new Call(isSkipped ? null : machine, entry, saysTime);
+    if (saysTime) {
+      logTimeNanos = Math.max(logTimeNanos, asked.logTimeNanos());
+      timers.begin(logTimeNanos);
+      endWhatIsDue(call);
+    }
+    Outcome outcome = apply(asked.request(), call);
+    call.isOver = true;
+    return outcome;
+  }
+
+  private Outcome apply(SessionRequest request, Call call) {
+    if (request instanceof SessionRequest.Timed timed) {
+      return applyTimed(timed, call);
+    }
+    if (request instanceof SessionRequest.EffectDone done) {
+      effects.done(done.index(), done.number());
+      return new Outcome.Committed(call.index(), new byte[0]);
+    }
+    if (request instanceof SessionRequest.RaiseVersion raise) {
+      if (raise.version() > machineVersion) { // else two leaders have asked for it
+        machineVersion = raise.version();
+        call.useVersion(machineVersion);
+      }
+      return new Outcome.Committed(call.index(), new byte[0]);
+    }
+    if (request instanceof SessionRequest.NameEpoch name) {
+      named = new NamedEpoch(name.epoch(), call.term());
+      effects.name(name.fromIndex(), named.origin(call.term()));
+      return new Outcome.Committed(call.index(), new byte[0]);
+    }
+    return sessions.apply(call.index(), request, logTimeNanos, named.exists(), call);
+  }
+
+  private static Outcome applyTimed(SessionRequest.Timed timed, Call call) {
+    byte[] result = call.apply(timed.command(), 0);
+    return result == null
+        ? Applier.skippedOutcome(call.index())
+        : new Outcome.Committed(call.index(), result);
+  }
+
+  /** In the order of time; if a session and a timer end together, the session first. */
+  private void endWhatIsDue(Call call) {
+    while (nextEndNanos() <= logTimeNanos) {
+      if (sessions.dueNanos() <= timers.dueNanos()) {
+        sessions.endFirst(call);
+      } else {
+        call.timer(timers.takeFirst());
+      }
+    }
+  }
+
+  /** The state machine, as one entry has it called. */
+  private final class Call implements CommandContext, SessionTable.Calls {
+    private final Applier.@Nullable Machine machine;
+    private final LogEntry entry;
+    private final boolean saysTime;
+    private long session;
+    private boolean isOver;
+
+    /**
+     * @param machine null if it is to notice nothing
+     */
+    Call(Applier.@Nullable Machine machine, LogEntry entry, boolean saysTime) {
+      this.machine = machine;
+      this.entry = entry;
+      this.saysTime = saysTime;
+    }
+
+    @Override
+    public byte @Nullable [] apply(byte[] command, long ofSession) {
+      if (machine == null) {
+        return null;
+      }
+      session = ofSession;
+      return machine.apply(
+          this,
+          LogEntry.again(
+              entry.previousHash(),
+              entry.hash(),
+              entry.index(),
+              entry.term(),
+              LogEntry.Kind.COMMAND,
+              command));
+    }
+
+    @Override
+    public void sessionEnded(long ended) {
+      if (machine != null) {
+        session = 0;
+        machine.sessionEnded(this, ended);
+      }
+    }
+
+    void useVersion(int version) {
+      if (machine != null) {
+        UnknownVersionException.check(version, machine);
+        machine.useVersion(version);
+      }
+    }
+
+    void timer(String name) {
+      if (machine != null) {
+        machine.timer(this, name);
+      }
+    }
+
+    @Override
+    public long index() {
+      return entry.index();
+    }
+
+    @Override
+    public long term() {
+      return entry.term();
+    }
+
+    @Override
+    public Duration time() {
+      return Duration.ofNanos(logTimeNanos);
+    }
+
+    @Override
+    public int version() {
+      return machineVersion;
+    }
+
+    @Override
+    public long session() {
+      return session;
+    }
+
+    @Override
+    public void startTimer(String name, Duration after) {
+      checkIsValid();
+      timers.start(name, after, saysTime ? logTimeNanos : TimerTable.UNKNOWN);
+    }
+
+    @Override
+    public void cancelTimer(String name) {
+      checkIsValid();
+      timers.cancel(name);
+    }
+
+    @Override
+    public void effect(byte[] content) {
+      checkIsValid();
+      effects.add(entry.index(), content.clone(), named.origin(entry.term()));
+    }
+
+    private void checkIsValid() {
+      if (isOver) {
+        throw new IllegalStateException(
+            "the context of entry " + entry.index() + " is valid only while that is applied");
+      }
+    }
+  }
+
+  // --- snapshots
+
+  /** As {@code docs/format.md}, "Snapshot files", has it. */
+  public void write(OutputStream to) throws IOException {
+    DataOutputStream out = new DataOutputStream(to);
+    out.writeLong(SnapshotFiles.PROTOCOLS_OWN);
+    int version = named.exists() ? VERSION : version(timers, effects, machineVersion);
+    out.writeInt(version);
+    out.writeLong(logTimeNanos);
+    sessions.write(out);
+    if (version >= VERSION_WITHOUT_EFFECTS) {
+      timers.write(out);
+    }
+    if (version >= VERSION_WITHOUT_MACHINE) {
+      effects.write(out, version >= VERSION);
+    }
+    if (version >= VERSION_WITHOUT_EPOCH) {
+      out.writeInt(machineVersion);
+    }
+    if (version >= VERSION) {
+      named.write(out);
+    }
+    out.flush();
+  }
+
+  /** The oldest that says all. */
+  private static int version(TimerTable timers, EffectTable effects, int machineVersion) {
+    if (machineVersion != FIRST) {
+      return VERSION_WITHOUT_EPOCH;
+    }
+    if (!effects.isEmpty()) {
+      return VERSION_WITHOUT_MACHINE;
+    }
+    return timers.isEmpty() ? VERSION_WITHOUT_TIMERS : VERSION_WITHOUT_EFFECTS;
+  }
+
+  /** Reads what {@link #write} wrote after its first eight bytes, and no byte more. */
+  static ProtocolState read(InputStream from) throws IOException {
+    DataInputStream in = new DataInputStream(from);
+    int version = in.readInt();
+    if (version < VERSION_WITHOUT_TIMERS || version > VERSION) {
+      throw new IOException(
+          "this snapshot holds sessions in format version %d, this library reads up to %d; upgrade it"
+              .formatted(version, VERSION));
+    }
+    boolean hasEpoch = version >= VERSION;
+    return new ProtocolState(
+        in.readLong(),
+        SessionTable.read(in),
+        version >= VERSION_WITHOUT_EFFECTS ? TimerTable.read(in) : new TimerTable(),
+        version >= VERSION_WITHOUT_MACHINE ? EffectTable.read(in, hasEpoch) : new EffectTable(),
+        version >= VERSION_WITHOUT_EPOCH ? in.readInt() : FIRST,
+        hasEpoch ? NamedEpoch.read(in) : NamedEpoch.NONE);
+  }
+}

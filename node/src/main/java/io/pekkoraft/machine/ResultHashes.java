@@ -1,0 +1,104 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.NodeCommand;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What commands have resulted in here, to be compared with the other members: for each of the
+ * newest entries a hash over the results from the beginning of the block before its own up to it.
+ * So one that differs shows for a block at least, and a member whose state came from another one
+ * has something to compare after two.
+ */
+public final class ResultHashes {
+  public static final int BLOCK = 1024;
+  private static final int KEPT = 4 * BLOCK;
+  private static final int FACTOR = 0x9E3779B1;
+
+  private int @Nullable [] hashes;
+
+  /** Nothing is known of the entries up to here. */
+  private long base;
+
+  private long newest;
+  private int sinceBlockBefore;
+  private int sinceBlock;
+  private long differsAt;
+  private @Nullable NodeId differsFrom;
+
+  public void applied(NodeCommand.Applied applied) {
+    int[] results = applied.results();
+    if (results.length == 0 || applied.index() - results.length != newest) {
+      base = applied.index();
+      newest = base;
+      sinceBlockBefore = 0;
+      sinceBlock = 0;
+      differsAt = 0;
+      return;
+    }
+    int[] kept = hashes == null ? new int[KEPT] : hashes;
+    hashes = kept;
+    for (int result : results) {
+      if (newest % BLOCK == 0) {
+        sinceBlockBefore = sinceBlock;
+        sinceBlock = 0;
+      }
+      newest++;
+      sinceBlockBefore = (sinceBlockBefore ^ result) * FACTOR + 1;
+      sinceBlock = (sinceBlock ^ result) * FACTOR + 1;
+      kept[(int) (newest % KEPT)] = sinceBlockBefore == 0 ? 1 : sinceBlockBefore;
+    }
+  }
+
+  /** 0 if it is not known. */
+  public int hashAt(long index) {
+    long blockBefore = Math.max(0, (index - 1) / BLOCK - 1) * BLOCK;
+    int[] kept = hashes;
+    return kept == null || index > newest || index <= newest - KEPT || blockBefore < base
+        ? 0
+        : kept[(int) (index % KEPT)];
+  }
+
+  /** Those of a run of entries, for a member whose results differ at its end. */
+  public List<Integer> since(long agreed, long through) {
+    List<Integer> run = new ArrayList<>();
+    for (long index = Math.max(agreed, through - KEPT) + 1; index <= through; index++) {
+      run.add(hashAt(index));
+    }
+    return run;
+  }
+
+  /**
+   * Looks for the first command that resulted in something else here.
+   *
+   * @param through the last of the entries that the leader tells of
+   * @return its index; 0 if there is none to be found
+   */
+  public long compare(NodeId leader, long through, List<Integer> theirs) {
+    for (int i = 0; i < theirs.size(); i++) {
+      long index = through - theirs.size() + 1 + i;
+      int own = hashAt(index);
+      if (own != 0 && theirs.get(i) != 0 && own != theirs.get(i)) {
+        differsAt = index;
+        differsFrom = leader;
+        return index;
+      }
+    }
+    return 0;
+  }
+
+  /** The first command with another result than this leader's, if one was found; else 0. */
+  public long differsAt(NodeId leader) {
+    return leader.equals(differsFrom) ? differsAt : 0;
+  }
+
+  /** In words; empty if nothing is wrong. */
+  public String trouble() {
+    return differsAt == 0
+        ? ""
+        : "from entry %d on the state machine here has come to other results than that of %s"
+            .formatted(differsAt, differsFrom);
+  }
+}

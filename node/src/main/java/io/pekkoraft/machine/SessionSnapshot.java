@@ -1,0 +1,105 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot of the state machine, with what the protocol keeps beside it before it, where there
+ * has been any: so that one file, one hash and one transfer hold both. A group without sessions and
+ * timers has the state machine's own bytes alone, unless they begin as that would: then an empty
+ * one tells them apart.
+ */
+public final class SessionSnapshot {
+  private SessionSnapshot() {}
+
+  static void write(ProtocolState own, OutputStream out, Applier.Content state) throws IOException {
+    write(own.isNew() ? null : own::write, out, state);
+  }
+
+  /**
+   * @param own null if no entry has changed it
+   */
+  static void write(Applier.@Nullable Content own, OutputStream out, Applier.Content state)
+      throws IOException {
+    if (own != null) {
+      own.writeTo(out);
+      state.writeTo(out);
+      return;
+    }
+    Beginning beginning = new Beginning(out);
+    state.writeTo(beginning);
+    beginning.end();
+  }
+
+  /** What is the protocol's, and what is left for the state machine to read. */
+  public record Parts(ProtocolState own, InputStream state) {}
+
+  /**
+   * @param in what {@link #write} wrote, or a state machine alone
+   */
+  public static Parts read(InputStream in) throws IOException {
+    PushbackInputStream state = new PushbackInputStream(in, Long.BYTES);
+    byte[] first = state.readNBytes(Long.BYTES);
+    if (isOwn(first, first.length)) {
+      return new Parts(ProtocolState.read(state), state);
+    }
+    state.unread(first);
+    return new Parts(new ProtocolState(), state);
+  }
+
+  private static boolean isOwn(byte[] first, int length) {
+    return length == Long.BYTES && ByteBuffer.wrap(first).getLong() == SnapshotFiles.PROTOCOLS_OWN;
+  }
+
+  /** Holds the first bytes back until it is known what they look like. */
+  private static final class Beginning extends OutputStream {
+    private final OutputStream out;
+    private final byte[] first = new byte[Long.BYTES];
+    private int held;
+    private boolean passed;
+
+    Beginning(OutputStream out) {
+      this.out = out;
+    }
+
+    @Override
+    public void write(int b) throws IOException {
+      write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int count) throws IOException {
+      int taken = passed ? 0 : Math.min(count, first.length - held);
+      System.arraycopy(bytes, offset, first, held, taken);
+      held += taken;
+      if (!passed && held == first.length) {
+        end();
+      }
+      if (count > taken) {
+        out.write(bytes, offset + taken, count - taken);
+      }
+    }
+
+    void end() throws IOException {
+      if (!passed) {
+        passed = true;
+        if (isOwn(first, held)) {
+          new ProtocolState().write(out);
+        }
+        out.write(first, 0, held);
+      }
+    }
+
+    @Override
+    public void flush() throws IOException {
+      if (passed) {
+        out.flush();
+      }
+    }
+  }
+}

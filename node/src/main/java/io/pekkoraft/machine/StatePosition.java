@@ -1,0 +1,63 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.log.ChainHash;
+import io.pekkoraft.log.GroupIdentity;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+
+/**
+ * Where a state stands that is in a store of its own, and what belongs to it: kept there in the
+ * same transaction.
+ *
+ * @param index the last entry whose effect the state holds
+ * @param hash chain hash of that entry
+ */
+record StatePosition(GroupIdentity group, long index, long hash, ProtocolState own) {
+  private static final int VERSION = 1;
+
+  /** Of a store that holds nothing yet. */
+  static StatePosition before(GroupIdentity group) {
+    return new StatePosition(group, 0, ChainHash.EMPTY, new ProtocolState());
+  }
+
+  byte[] toBytes() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    DataOutputStream out = new DataOutputStream(bytes);
+    out.writeInt(VERSION);
+    out.writeUTF(group.cluster());
+    out.writeUTF(group.group());
+    out.writeLong(group.incarnation());
+    out.writeLong(index);
+    out.writeLong(hash);
+    SessionSnapshot.write(own, out, nothing -> {});
+    return bytes.toByteArray();
+  }
+
+  /**
+   * @throws IOException if it is something else
+   */
+  static StatePosition read(byte[] bytes) throws IOException {
+    DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+    int version = in.readInt();
+    if (version != VERSION) {
+      throw new IOException(
+          "the place in the state machine's store has format version %d, this library reads %d"
+              .formatted(version, VERSION));
+    }
+    GroupIdentity group;
+    try {
+      group = new GroupIdentity(in.readUTF(), in.readUTF(), in.readLong());
+    } catch (IllegalArgumentException wrong) {
+      throw new IOException("the state machine's store gave back another place", wrong);
+    }
+    return new StatePosition(group, in.readLong(), in.readLong(), SessionSnapshot.read(in).own());
+  }
+
+  /** Whether the state holds all of a snapshot, and no other history. */
+  boolean reaches(long snapshotIndex, long snapshotHash) {
+    return index > snapshotIndex || (index == snapshotIndex && hash == snapshotHash);
+  }
+}

@@ -1,0 +1,18 @@
+package io.pekkoraft.machine;
+
+/** A version of the state machine is in force that the one of this member does not know. */
+public final class UnknownVersionException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private UnknownVersionException(String message) {
+    super(message);
+  }
+
+  static void check(int inForce, Applier.Machine machine) {
+    if (inForce > machine.version()) {
+      throw new UnknownVersionException(
+          "from here on version %d of the state machine is in force, and the one here knows %d"
+              .formatted(inForce, machine.version()));
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.persistence.snapshot.SnapshotFile;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * What a witness has in the place of a state machine and of its files: nothing. So its log is cut
+ * as any other, with snapshots that are descriptors alone.
+ */
+public class Witness implements Applier.Machine, Applier.Files {
+  private static final byte[] NOTHING = {};
+
+  /** The file of a snapshot that has none. */
+  private static final SnapshotFile NO_FILE = new SnapshotFile("", 0, "");
+
+  /** Whatever is in force, it applies nothing. */
+  @Override
+  public int version() {
+    return Integer.MAX_VALUE;
+  }
+
+  @Override
+  public void useVersion(int version) {}
+
+  @Override
+  public byte[] apply(CommandContext context, LogEntry command) {
+    return NOTHING;
+  }
+
+  @Override
+  public void timer(CommandContext context, String name) {}
+
+  @Override
+  public void sessionEnded(CommandContext context, long session) {}
+
+  @Override
+  public CompletionStage<?> carryOut(Effect effect) {
+    return CompletableFuture.completedStage(null);
+  }
+
+  @Override
+  public byte[] query(byte[] query) {
+    throw new UnsupportedOperationException("a witness has no state");
+  }
+
+  @Override
+  public void writeSnapshot(OutputStream out) {}
+
+  @Override
+  public void restore(long index, InputStream in) {}
+
+  @Override
+  public SnapshotFile write(long index, Applier.Content state) {
+    return NO_FILE;
+  }
+
+  @Override
+  public InputStream open(SnapshotFile file) {
+    return InputStream.nullInputStream();
+  }
+}

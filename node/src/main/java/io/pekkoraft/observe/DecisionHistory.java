@@ -1,0 +1,64 @@
+package io.pekkoraft.observe;
+
+import io.pekkoraft.api.Explanation.Change;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * What a member has decided lately, in words, for whoever asks why it is as it is. What happens
+ * again and again takes one place, so that it does not drive out all else. Safe to use from any
+ * thread.
+ */
+public final class DecisionHistory {
+  private static final int MOST = 100;
+
+  private record Seen(long atNanos, int times) {}
+
+  private final LongSupplier monotonicNanos;
+  private final Map<String, Seen> changes = new LinkedHashMap<>();
+  private final Map<String, Seen> votes = new LinkedHashMap<>();
+
+  public DecisionHistory(LongSupplier monotonicNanos) {
+    this.monotonicNanos = monotonicNanos;
+  }
+
+  synchronized void changed(String what) {
+    add(changes, what);
+  }
+
+  synchronized void refused(String vote) {
+    add(votes, vote);
+  }
+
+  /** The newest is the last. */
+  private void add(Map<String, Seen> all, String what) {
+    Seen before = all.remove(what);
+    all.put(what, new Seen(monotonicNanos.getAsLong(), before == null ? 1 : before.times() + 1));
+    if (all.size() > MOST) {
+      all.remove(all.keySet().iterator().next());
+    }
+  }
+
+  public synchronized List<Change> changes() {
+    return list(changes);
+  }
+
+  public synchronized List<Change> votes() {
+    return list(votes);
+  }
+
+  private List<Change> list(Map<String, Seen> all) {
+    long now = monotonicNanos.getAsLong();
+    return all.entrySet().stream()
+        .map(
+            entry -> {
+              Seen seen = entry.getValue();
+              return new Change(
+                  Duration.ofNanos(now - seen.atNanos()), seen.times(), entry.getKey());
+            })
+        .toList();
+  }
+}

@@ -1,0 +1,177 @@
+package io.pekkoraft.observe;
+
+import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.observe.FlightRecord.Decision;
+import io.pekkoraft.observe.FlightRecord.Line;
+import io.pekkoraft.observe.FlightRecord.Message;
+import io.pekkoraft.observe.FlightRecord.Way;
+import io.pekkoraft.time.TimeAndChance;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Keeps the headers of the newest messages of a member, and what it has decided lately. Always on,
+ * so it makes no object for a message. Votes, and whatever else comes seldom, have a place of their
+ * own: a busy group does not drive them out. Safe to use from any thread.
+ */
+public final class FlightRecorder {
+  private static final int OFTEN = 8192;
+  private static final int SELDOM = 2048;
+  private static final int DECISIONS = 1000;
+  private static final Way[] WAYS = {Way.SENT, Way.HEARD, Way.REFUSED};
+
+  /** Beyond that the last one stands for all others. */
+  private static final int PEERS = 256;
+
+  /**
+   * @param number of what was kept; for who reads it, how many there were from then on
+   */
+  private record Kept(int number, Line line) {}
+
+  /** The newest messages, as numbers. Grows as it is filled. */
+  private static final class Ring {
+    private static final int FIELDS = 7;
+    private static final int FIRST = 256;
+
+    private final int most;
+    private long[] numbers = new long[FIRST * FIELDS];
+    private long count;
+
+    Ring(int most) {
+      this.most = most;
+    }
+
+    /** Where the next message is put. */
+    int next() {
+      int room = numbers.length / FIELDS;
+      if (count == room && room < most) {
+        numbers = Arrays.copyOf(numbers, 2 * numbers.length);
+        room *= 2;
+      }
+      return (int) (count++ % room) * FIELDS;
+    }
+
+    int size() {
+      return (int) Math.min(count, numbers.length / FIELDS);
+    }
+  }
+
+  private final TimeAndChance time;
+  private final GroupIdentity group;
+  private final NodeId self;
+  private final Ring often = new Ring(OFTEN);
+  private final Ring seldom = new Ring(SELDOM);
+  private final Deque<Kept> decisions = new ArrayDeque<>();
+  private final MessageHeaders headers = new MessageHeaders();
+  private final List<NodeId> peers = new ArrayList<>();
+  private long life;
+  private Role role = Role.RECOVERING;
+  private long term;
+  private long commitIndex;
+  private int sequence;
+
+  public FlightRecorder(TimeAndChance time, GroupIdentity group, NodeId self) {
+    this.time = time;
+    this.group = group;
+    this.self = self;
+  }
+
+  public synchronized void sent(Envelope envelope) {
+    life = envelope.header().fromLife();
+    add(Way.SENT, envelope.header().to(), envelope.message());
+  }
+
+  /**
+   * @param committed the member's own commit index
+   */
+  public synchronized void heard(Envelope envelope, boolean isLetIn, long committed) {
+    commitIndex = committed;
+    add(isLetIn ? Way.HEARD : Way.REFUSED, envelope.header().from(), envelope.message());
+  }
+
+  private void add(Way way, NodeId peer, PeerMessage message) {
+    Ring ring = headers.read(message) ? often : seldom;
+    int at = ring.next();
+    long[] numbers = ring.numbers;
+    numbers[at] = time.monotonicNanos();
+    numbers[at + 1] = (long) sequence++ << 32 | number(peer) << 16 | headers.kind << 8 | code(way);
+    numbers[at + 2] = message.term();
+    numbers[at + 3] = headers.index;
+    numbers[at + 4] = headers.number;
+    numbers[at + 5] = headers.detail;
+    numbers[at + 6] = commitIndex;
+  }
+
+  private static int code(Way way) {
+    return way == Way.SENT ? 0 : way == Way.HEARD ? 1 : 2;
+  }
+
+  /** Of those that this member has spoken with: a few. */
+  private int number(NodeId peer) {
+    for (int i = 0; i < peers.size(); i++) {
+      if (peers.get(i).equals(peer)) {
+        return i;
+      }
+    }
+    if (peers.size() < PEERS) {
+      peers.add(peer);
+    }
+    return peers.size() - 1;
+  }
+
+  /** What is told from now on is decided in this role. */
+  synchronized void becomes(Role next, long inTerm) {
+    role = next;
+    term = inTerm;
+  }
+
+  synchronized void decided(String what) {
+    decisions.add(new Kept(sequence++, new Decision(time.monotonicNanos(), role, term, what)));
+    if (decisions.size() > DECISIONS) {
+      decisions.remove();
+    }
+  }
+
+  public synchronized FlightRecord read() {
+    List<Kept> all = new ArrayList<>();
+    decisions.forEach(one -> all.add(new Kept(sequence - one.number(), one.line())));
+    read(often, all);
+    read(seldom, all);
+    all.sort(Comparator.comparingInt(Kept::number).reversed());
+    return new FlightRecord(
+        group,
+        self,
+        life,
+        time.monotonicNanos(),
+        time.timeOfDayMicros(),
+        all.stream().map(Kept::line).toList());
+  }
+
+  private void read(Ring ring, List<Kept> all) {
+    long[] numbers = ring.numbers;
+    for (int i = 0; i < ring.size(); i++) {
+      int at = i * Ring.FIELDS;
+      int what = (int) numbers[at + 1];
+      Message message =
+          new Message(
+              numbers[at],
+              WAYS[what & 0xff],
+              peers.get(what >> 16),
+              MessageHeaders.name(what >> 8 & 0xff),
+              numbers[at + 2],
+              numbers[at + 3],
+              numbers[at + 4],
+              (int) numbers[at + 5],
+              numbers[at + 6]);
+      all.add(new Kept(sequence - (int) (numbers[at + 1] >> 32), message));
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package io.pekkoraft.observe;
+
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Header;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.persistence.JournalRefusedException;
+import io.pekkoraft.persistence.Readmission;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.SnapshotWay;
+import io.pekkoraft.role.identity.DuplicateProcessException;
+import io.pekkoraft.rules.AutopilotRule;
+import io.pekkoraft.rules.IdentityRule;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Puts what a node decides in words: into its log, changes of role and alarms for everyone, single
+ * messages for debugging; into its history, and beside the messages that led to it.
+ */
+public final class LoggingObserver implements NodeObserver {
+  private static final Logger LOG = LoggerFactory.getLogger("io.pekkoraft.node");
+
+  private final String name;
+  private final NodeId self;
+  private final DecisionHistory history;
+  private final FlightRecorder recorder;
+
+  public LoggingObserver(
+      GroupIdentity group, NodeId self, DecisionHistory history, FlightRecorder recorder) {
+    this.name = group.group() + "/" + self;
+    this.self = self;
+    this.history = history;
+    this.recorder = recorder;
+  }
+
+  private void keep(String what) {
+    history.changed(what);
+    recorder.decided(what);
+  }
+
+  private void say(Level level, String what) {
+    keep(what);
+    LOG.atLevel(level).log("{}: {}", name, what);
+  }
+
+  @Override
+  public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
+    recorder.becomes(to, term);
+    say(Level.INFO, from + " -> " + to + " in term " + term + ": " + reason);
+  }
+
+  @Override
+  public void fetches(SnapshotDescriptor snapshot, NodeId from) {
+    say(
+        Level.INFO,
+        "fetches the snapshot up to %d, of %d bytes, from %s"
+            .formatted(snapshot.index(), snapshot.length(), from));
+  }
+
+  @Override
+  public void resumesFetch(SnapshotDescriptor snapshot, long storedBytes) {
+    say(
+        Level.INFO,
+        "resumes the transfer: %d of %d bytes are here already"
+            .formatted(storedBytes, snapshot.length()));
+  }
+
+  @Override
+  public void snapshotMoved(SnapshotWay way, long bytes, long nanos) {
+    if (way == SnapshotWay.RECEIVED) {
+      say(Level.INFO, "has received the snapshot, of " + bytes + " bytes");
+    }
+  }
+
+  @Override
+  public void leaderKnown(NodeId leader, long term) {
+    say(Level.INFO, leader + " leads term " + term);
+  }
+
+  @Override
+  public void voteDecided(NodeId candidate, boolean preVote, VoteVerdict verdict) {
+    if (!verdict.granted()) {
+      history.refused(StatusTexts.refusal(self, candidate, preVote, verdict));
+    }
+    LOG.debug("{}: {} for {}: {}", name, preVote ? "pre-vote" : "vote", candidate, verdict);
+  }
+
+  @Override
+  public void voteRefused(NodeId voter, boolean preVote, VoteVerdict verdict) {
+    history.refused(StatusTexts.refusal(voter, self, preVote, verdict));
+  }
+
+  @Override
+  public void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {
+    LOG.debug(
+        "{}: dropped {} of {}: {}",
+        name,
+        message.getClass().getSimpleName(),
+        header.from(),
+        verdict);
+  }
+
+  @Override
+  public void membersChanged(Configuration members) {
+    say(Level.INFO, "the members are " + members.describe());
+  }
+
+  @Override
+  public void autopilot(AutopilotRule.Decision decision) {
+    say(Level.INFO, "autopilot: " + decision.reason());
+  }
+
+  @Override
+  public void alarm(String what) {
+    say(Level.ERROR, "ALARM: " + what);
+  }
+
+  @Override
+  public void hindered(String trouble) {
+    if (trouble.isEmpty()) {
+      say(Level.INFO, "disk and state machine keep up again");
+    } else {
+      say(Level.WARN, trouble);
+    }
+  }
+
+  @Override
+  public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
+    String what = why + "; it votes and replicates as before";
+    keep(what);
+    LOG.error("{}: {}", name, what, cause);
+  }
+
+  @Override
+  public void versionInForce(int version) {
+    say(Level.INFO, "version " + version + " of the state machine is in force");
+  }
+
+  @Override
+  public void resultsDiffer(long index, NodeId other) {
+    say(
+        Level.ERROR,
+        "the command at index %d has had another result here than on %s: the state machine is not deterministic, and the states may differ from there on (docs/embedding.md, \"Members that differ\")"
+            .formatted(index, other));
+  }
+
+  @Override
+  public void appliesAgain(long index) {
+    say(Level.INFO, "applies again, from the state of entry " + index);
+  }
+
+  /** Who is refused is told what helps; where in the program that was found out helps nobody. */
+  @Override
+  public void failed(String reason, Throwable cause) {
+    boolean isRefused =
+        cause instanceof JournalRefusedException
+            || cause instanceof DuplicateProcessException
+            || Readmission.isNeededAfter(cause);
+    String what = "takes no part any more: " + reason;
+    keep(what);
+    if (isRefused) {
+      LOG.error("{}: {}", name, what);
+      LOG.debug("{}: that was found out here", name, cause);
+    } else {
+      LOG.error("{}: {}", name, what, cause);
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package io.pekkoraft.observe;
+
+import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.AboutNamesakes;
+import io.pekkoraft.message.PeerMessage.AboutSnapshots;
+import io.pekkoraft.message.PeerMessage.Acknowledged;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.PeerMessage.ForwardProposal;
+import io.pekkoraft.message.PeerMessage.ForwardReply;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.PeerMessage.InstallSnapshot;
+import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.message.PeerMessage.Introduction;
+import io.pekkoraft.message.PeerMessage.OtherLife;
+import io.pekkoraft.message.PeerMessage.PreVoteReply;
+import io.pekkoraft.message.PeerMessage.PreVoteRequest;
+import io.pekkoraft.message.PeerMessage.ReadIndexReply;
+import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
+import io.pekkoraft.message.PeerMessage.Removed;
+import io.pekkoraft.message.PeerMessage.TimeoutNow;
+import io.pekkoraft.message.PeerMessage.VoteReply;
+import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.message.SnapshotWanted;
+
+/**
+ * Takes from each message what {@link FlightRecord.Message} has of it. Makes no object: it is asked
+ * for every message.
+ */
+final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
+  private static final int ABOUT_NAMESAKES = 15;
+
+  private static final String[] KINDS = {
+    "PreVoteRequest",
+    "PreVoteReply",
+    "VoteRequest",
+    "VoteReply",
+    "TimeoutNow",
+    "Heartbeat",
+    "HeartbeatReply",
+    "AppendEntries",
+    "AppendReply",
+    "InstallSnapshot",
+    "InstallSnapshotReply",
+    "Acknowledged",
+    "OtherLife",
+    "Removed",
+    "Introduction",
+    "LivesHeard",
+    "StillHere",
+    "ForwardProposal",
+    "ForwardReply",
+    "ReadIndexRequest",
+    "ReadIndexReply",
+    "FetchSnapshot",
+    "SnapshotWanted",
+    "SnapshotPart"
+  };
+
+  int kind;
+  long index;
+  long number;
+  int detail;
+
+  /**
+   * @return whether such messages come all the time
+   */
+  boolean read(PeerMessage message) {
+    return message.accept(this);
+  }
+
+  static String name(int kind) {
+    return KINDS[kind];
+  }
+
+  private boolean is(int its, long itsIndex, long itsNumber, int itsDetail) {
+    kind = its;
+    index = itsIndex;
+    number = itsNumber;
+    detail = itsDetail;
+    return (its >= 5 && its <= 10) || its >= 17;
+  }
+
+  @Override
+  public Boolean onPreVoteRequest(PreVoteRequest m) {
+    return is(0, m.last().index(), m.round(), 0);
+  }
+
+  @Override
+  public Boolean onPreVoteReply(PreVoteReply m) {
+    return is(1, 0, m.round(), m.verdict().code());
+  }
+
+  @Override
+  public Boolean onVoteRequest(VoteRequest m) {
+    return is(2, m.last().index(), m.transferId(), 0);
+  }
+
+  @Override
+  public Boolean onVoteReply(VoteReply m) {
+    return is(3, 0, 0, m.verdict().code());
+  }
+
+  @Override
+  public Boolean onTimeoutNow(TimeoutNow m) {
+    return is(4, m.last().index(), m.transferId(), 0);
+  }
+
+  @Override
+  public Boolean onHeartbeat(Heartbeat m) {
+    return is(5, m.commitIndex(), m.sentNanos(), 0);
+  }
+
+  @Override
+  public Boolean onHeartbeatReply(HeartbeatReply m) {
+    return is(6, m.matchIndex(), m.sentNanos(), 0);
+  }
+
+  @Override
+  public Boolean onAppendEntries(AppendEntries m) {
+    return is(7, m.slice().lastIndex(), m.sentNanos(), m.slice().entries().size());
+  }
+
+  @Override
+  public Boolean onAppendReply(AppendReply m) {
+    return is(8, m.index(), m.sentNanos(), m.success() ? 1 : 0);
+  }
+
+  @Override
+  public Boolean onInstallSnapshot(InstallSnapshot m) {
+    return is(9, m.snapshot().index(), m.sentNanos(), 0);
+  }
+
+  @Override
+  public Boolean onInstallSnapshotReply(InstallSnapshotReply m) {
+    return is(10, m.snapshotIndex(), m.sentNanos(), m.done() ? 1 : 0);
+  }
+
+  @Override
+  public Boolean onSnapshots(AboutSnapshots m) {
+    if (m instanceof SnapshotWanted wanted) {
+      return is(22, wanted.index(), wanted.offset(), wanted.maxBytes());
+    }
+    return m instanceof SnapshotPart part
+        ? is(23, 0, part.offset(), part.bytes().length())
+        : is(21, ((FetchSnapshot) m).last().index(), 0, 0);
+  }
+
+  @Override
+  public Boolean onAcknowledged(Acknowledged m) {
+    return is(11, m.committed().index(), 0, 0);
+  }
+
+  @Override
+  public Boolean onOtherLife(OtherLife m) {
+    return is(12, 0, 0, 0);
+  }
+
+  @Override
+  public Boolean onRemoved(Removed m) {
+    return is(13, m.committed().index(), 0, 0);
+  }
+
+  @Override
+  public Boolean onIntroduction(Introduction m) {
+    return is(14, m.members().index(), 0, 0);
+  }
+
+  @Override
+  public Boolean onNamesakes(AboutNamesakes m) {
+    return is(m instanceof PeerMessage.LivesHeard ? ABOUT_NAMESAKES : ABOUT_NAMESAKES + 1, 0, 0, 0);
+  }
+
+  @Override
+  public Boolean onForwardProposal(ForwardProposal m) {
+    return is(17, 0, m.requests().get(0).requestId(), m.requests().size());
+  }
+
+  @Override
+  public Boolean onForwardReply(ForwardReply m) {
+    return is(18, 0, m.outcomes().get(0).requestId(), m.outcomes().size());
+  }
+
+  @Override
+  public Boolean onReadIndexRequest(ReadIndexRequest m) {
+    return is(19, 0, m.round(), 0);
+  }
+
+  @Override
+  public Boolean onReadIndexReply(ReadIndexReply m) {
+    return is(20, m.index(), m.round(), 0);
+  }
+}

@@ -1,0 +1,468 @@
+package io.pekkoraft.role.apply;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.log.ChainHash;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.StateLostException;
+import io.pekkoraft.machine.UnknownVersionException;
+import io.pekkoraft.machine.UnprovenStoreException;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.NodePorts;
+import io.pekkoraft.role.leadership.PublishedLeadership;
+import io.pekkoraft.rules.ApplyRule;
+import io.pekkoraft.state.NodeState;
+import io.pekkoraft.state.RaftLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands what is committed to the state machine, as {@link ApplyRule} says, and knows where that has
+ * stopped. A state machine that threw may have applied a half of the command: it goes on only after
+ * its state was made anew. Belongs to the node's actor.
+ */
+public final class Applying {
+  private static final byte[] NOTHING = {};
+
+  /**
+   * After each exception of the own state machine the member asks for help half as often, unless it
+   * went on for longer than it would wait.
+   */
+  private static final int PAUSE_ELECTION_TIMEOUTS = 10;
+
+  private static final int MOST_DOUBLINGS = 10;
+
+  /**
+   * So much of the log waits at the state machine, where it takes heap once more; the rest follows
+   * when it has done that. After a start all of the log may be committed at once: to hand it over
+   * in one go would take so long that a leader says nothing meanwhile, and is given up.
+   */
+  static final long MOST_BYTES_AHEAD = 1 << 20;
+
+  private final NodeContext node;
+  private final NodePorts ports;
+  private final LogLoader loader;
+
+  /** What the state machine's own store holds: a later leader may know of fewer commits. */
+  private long heldIndex;
+
+  private long heldHash;
+
+  /** The last entry that the state machine was given; and those of which it has told. */
+  private long handed;
+
+  private long answered;
+
+  /** The heap of what was handed over and is not done yet, or more. */
+  private long aheadBytes;
+
+  /** The entry whose state was restored last. */
+  private long base;
+
+  /** The state machine had been given the entries up to here when its state went back last. */
+  private long reached;
+
+  /** Of committed entries that are not handed over, those up to here were told so. */
+  private long refused;
+
+  /** Of this member while it leads; null otherwise. */
+  private @Nullable PublishedLeadership leadership;
+
+  private @Nullable StoppedApplying stopped;
+  private long awaitsStateAt;
+  private long threw;
+  private long threwNanos;
+  private long goesOnNanos;
+
+  /** In force, as far as the state machine is. */
+  private int version = 1;
+
+  /** No state of another member helps: it takes a newer state machine, or another store. */
+  private boolean needsOperator;
+
+  /** Set while nothing is handed over because the log may yet prove the state machine's store. */
+  private @Nullable UnprovenStoreException unproven;
+
+  public Applying(NodeContext node, NodePorts ports) {
+    this.node = node;
+    this.ports = ports;
+    this.loader = new LogLoader(node, ports);
+  }
+
+  /** Of the state machine's behaviour, that is in force for what comes next. */
+  public int version() {
+    return version;
+  }
+
+  /** Under this leadership others read the state; null: this member leads no longer. */
+  public void readUnder(@Nullable PublishedLeadership now) {
+    leadership = now;
+  }
+
+  /** Why nothing more is applied here; null if all is well. */
+  public @Nullable StoppedApplying stopped() {
+    return stopped;
+  }
+
+  /**
+   * A state of this entry or a later one, from another member, lets this one go on; 0 if none is
+   * needed. A state machine that threw by itself is helped too, but less and less often, or when
+   * the log is full of what it has not applied.
+   */
+  public long awaitsStateAt() {
+    if (awaitsStateAt > 0 || stopped == null || stopped.index() <= base || needsOperator) {
+      return awaitsStateAt;
+    }
+    boolean isDue = node.monotonicNanos() - threwNanos >= pauseNanos(threw);
+    return isDue || !node.snapshots().room().isLeft() ? stopped.index() : 0;
+  }
+
+  private long pauseNanos(long exceptions) {
+    long doublings = Math.min(exceptions - 1, MOST_DOUBLINGS);
+    return ((1L << doublings) - 1)
+        * PAUSE_ELECTION_TIMEOUTS
+        * node.settings().electionTimeoutNanos();
+  }
+
+  /** True if the state of this snapshot is what is waited for. */
+  public boolean wants(SnapshotDescriptor snapshot) {
+    long awaited = awaitsStateAt();
+    return awaited > 0 && snapshot.index() >= awaited;
+  }
+
+  /** The last entry that the state machine was given: what it is given next comes behind. */
+  public long handedIndex() {
+    return handed;
+  }
+
+  /**
+   * Whether the state of this entry is one that the state machine passes again, without a skipped
+   * command. Nobody reads it, or acts on it.
+   */
+  public boolean isPast(long index) {
+    return index < reached;
+  }
+
+  /** The entry whose state the state machine was given last. */
+  public long restoredIndex() {
+    return base;
+  }
+
+  /** The entries that have a command skipped, of those that the state here could hold. */
+  public List<LogEntry> skips() {
+    return node.isWitness() ? List.of() : node.state().log().skips();
+  }
+
+  /**
+   * Whether it takes more of the log to go on, or may: an entry that has the command skipped at
+   * which the state machine threw, or the commit of one. Until that is known there may be no
+   * snapshot.
+   */
+  public boolean needsMoreEntries() {
+    List<LogEntry> skips = skips();
+    boolean mayBeSkipped =
+        !skips.isEmpty() && skips.get(skips.size() - 1).index() > node.state().commitIndex();
+    return mayBeSkipped || unproven != null || (stopped != null && !needsOperator);
+  }
+
+  // --- states
+
+  /** The state machine is being given the state of this snapshot, in place of its own. */
+  public void restored(long index) {
+    base = index;
+    handed = index;
+    answered = index - 1;
+    aheadBytes = 0;
+    refused = index;
+    awaitsStateAt = 0;
+    needsOperator = false;
+    unproven = null;
+    goesOnNanos = node.monotonicNanos();
+    if (stopped != null) {
+      stopped = null;
+      node.observer().appliesAgain(index);
+    }
+  }
+
+  /** The log stays: only the state is replaced, by one that was sent for that. */
+  public void take(SnapshotDescriptor snapshot) {
+    ports.restore(snapshot);
+    restored(snapshot.index());
+    node.snapshots().received(snapshot);
+    advance();
+  }
+
+  private void restoreOwn() {
+    if (leadership != null) {
+      leadership.stateGoesBack();
+    }
+    reached = Math.max(reached, handed);
+    SnapshotDescriptor own = node.state().snapshot();
+    ports.restore(own == null ? beforeAnyCommand() : own);
+    restored(node.state().snapshotIndex());
+    threw = 0; // what it threw at is skipped: that was no fault of this member
+    node.snapshots().appliedAnewFrom(base);
+  }
+
+  private SnapshotDescriptor beforeAnyCommand() {
+    return new SnapshotDescriptor(
+        LogPosition.ZERO, ChainHash.EMPTY, node.state().configuration(), "", 0, "");
+  }
+
+  // --- what the state machine says
+
+  public void applied(NodeCommand.Applied applied) {
+    if (applied.heldIndex() > 0) {
+      heldIndex = applied.heldIndex();
+      heldHash = applied.heldHash();
+    }
+    answered = Math.max(answered, applied.index());
+    if (applied.version() != version) {
+      version = applied.version();
+      node.observer().versionInForce(version);
+    }
+    if (handed < node.state().commitIndex() || !skips().isEmpty()) {
+      advance();
+    }
+  }
+
+  /**
+   * The state machine threw, at this entry or when it was to restore the state of it. Told late, it
+   * means a state that has been replaced since.
+   */
+  public void threw(long index, Throwable cause) {
+    if (index < base) {
+      return;
+    }
+    if (cause instanceof UnprovenStoreException store) {
+      unproven = store;
+      advance();
+      return;
+    }
+    threwNanos = node.monotonicNanos();
+    threw = threwNanos - goesOnNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
+    needsOperator = cause instanceof UnknownVersionException;
+    boolean isLost = cause instanceof StateLostException;
+    if (isLost && index == base) {
+      awaitsStateAt = Math.max(1, index);
+    }
+    String how = index == base ? "the state machine cannot restore the state of it: " : "";
+    stop(
+        new StoppedApplying(
+            index,
+            node.state().log().hashAt(index),
+            needsOperator ? String.valueOf(cause.getMessage()) : how + cause,
+            advice(isLost, index)),
+        cause);
+    node.snapshots().stopped(Math.max(0, index - 1));
+    advance();
+  }
+
+  private String advice(boolean isLost, long index) {
+    if (needsOperator) {
+      return "start this member with a state machine that does; the others go on";
+    }
+    if (isLost) {
+      return isAlone()
+          ? "no other member has the state: put back a store that belongs to this log, or name the"
+              + " data directory that belongs to this store to bin/raft recover"
+          : "it waits for the state of another member";
+    }
+    return index == base
+        ? "start this member with a state machine that can"
+        : "start the members with a state machine that applies it, or have it skipped on all of"
+            + " them by both numbers, with RaftGroup.skip or POST /skip"
+            + " (docs/operations/poisoned-command.md)";
+  }
+
+  private boolean isAlone() {
+    return node.state().configuration().others(node.self()).isEmpty();
+  }
+
+  /**
+   * Called by a leader. If it is alone, the rest of the log that its store has seen will never
+   * come: new commands would be taken for those that the store holds.
+   */
+  public void requireLogOfStore() {
+    long last = node.state().log().lastIndex();
+    if (stopped == null && heldIndex > last && isAlone()) {
+      String why = "the state machine's store holds entries to %d, and the log ends at %d";
+      threw(handed, new StateLostException(why.formatted(heldIndex, last)));
+    }
+  }
+
+  /** Goes on from the store if the log proves it, and stops if it never will. */
+  private void judge(UnprovenStoreException store, NodeState state) {
+    SnapshotDescriptor proof = store.proof(state, base);
+    if (proof != null) {
+      ports.restore(proof);
+      restored(proof.index());
+    } else if (!store.mayBeProvenLater(state)) {
+      unproven = null;
+      needsOperator = true;
+      long index = Math.max(1, base);
+      stop(
+          new StoppedApplying(
+              index, state.log().hashAt(index), store.reason(state), UnprovenStoreException.ADVICE),
+          store);
+      node.snapshots().stopped(index - 1);
+    }
+  }
+
+  private void stop(StoppedApplying why, @Nullable Throwable cause) {
+    stopped = why;
+    node.observer().stoppedApplying(why, cause);
+  }
+
+  // --- what is committed
+
+  /**
+   * The last entry of the log that is known to be committed since this member's state holds it: by
+   * itself it may be unable to commit, if a member that it needs lacks just that state.
+   */
+  public long committedByState() {
+    RaftLog log = node.state().log();
+    boolean isInLog = heldIndex > node.state().commitIndex() && heldIndex <= log.lastIndex();
+    return isInLog && log.hashAt(heldIndex) == heldHash ? heldIndex : 0;
+  }
+
+  /** Hands over what is committed and may be applied now. */
+  public void advance() {
+    NodeState state = node.state();
+    if (unproven != null) {
+      judge(unproven, state);
+    }
+    if (unproven != null) {
+      return;
+    }
+    ApplyRule.Verdict verdict = decide(state);
+    if (verdict.anew()) {
+      if (stopped == null && answered < handed) {
+        return; // what it still says would be taken for the new state's
+      }
+      restoreOwn();
+      verdict = decide(state);
+    }
+    if (stopped == null) {
+      if (handed < state.log().unloadedIndex()) {
+        handUnloaded(state, verdict.through());
+      } else {
+        hand(state, verdict.through(), state.log()::entry);
+      }
+      if (verdict.awaits() > 0 && handed >= verdict.through()) {
+        await(state, verdict);
+      }
+    }
+    if (stopped != null) {
+      refuse(state);
+    }
+  }
+
+  private ApplyRule.Verdict decide(NodeState state) {
+    return ApplyRule.decide(
+        skips(),
+        state.snapshotIndex(),
+        state.commitIndex(),
+        handed,
+        stopped == null ? handed : stopped.index());
+  }
+
+  /** The journal has answered. */
+  public void read(NodeCommand.LogRead read) {
+    if (loader.read(read)) {
+      advance();
+    }
+  }
+
+  /** Called often. */
+  public void look() {
+    if (loader.endsPause()) {
+      advance();
+    }
+  }
+
+  /** The next entries are read while the state machine applies those before. */
+  private void handUnloaded(NodeState state, long through) {
+    if (answered >= handed) {
+      aheadBytes = 0;
+      hand(state, loader.load(handed, through), loader::entry);
+    }
+    loader.load(handed, through);
+  }
+
+  private void hand(NodeState state, long through, LongFunction<LogEntry> log) {
+    if (through <= handed) {
+      return;
+    }
+    // What is skipped, and the entry that has it skipped, go together.
+    long mostBytes = skips().isEmpty() ? MOST_BYTES_AHEAD : Long.MAX_VALUE;
+    if (aheadBytes >= mostBytes) {
+      aheadBytes = state.log().heapBytes(Math.max(answered, state.log().base().index()), handed);
+    }
+    List<LogEntry> entries = new ArrayList<>();
+    long end = handed;
+    while (end < through && aheadBytes < mostBytes) {
+      end++;
+      LogEntry entry = log.apply(end);
+      aheadBytes += entry.heapBytes();
+      entries.add(entry);
+    }
+    if (!entries.isEmpty()) {
+      handed = end;
+      refused = end;
+      ports.apply(entries, node.requests().take(entries));
+    }
+  }
+
+  private static List<LogEntry> entries(NodeState state, long after, long through) {
+    List<LogEntry> entries = new ArrayList<>((int) (through - after));
+    for (long index = after + 1; index <= through; index++) {
+      entries.add(state.log().entry(index));
+    }
+    return entries;
+  }
+
+  private void await(NodeState state, ApplyRule.Verdict verdict) {
+    LogEntry first = state.log().entry(verdict.through() + 1);
+    awaitsStateAt = verdict.awaits();
+    stop(
+        new StoppedApplying(
+            first.index(),
+            first.hash(),
+            "entry %d is skipped, and the newest snapshot of this member holds it"
+                .formatted(
+                    SkippedEntry.ofPayload(state.log().entry(verdict.awaits()).payload()).index()),
+            "it waits for the state of a member that has skipped it"),
+        null);
+  }
+
+  /** What is committed behind the place where applying has stopped has no result here. */
+  private void refuse(NodeState state) {
+    if (refused >= state.commitIndex() || stopped == null) {
+      return;
+    }
+    List<LogEntry> entries = entries(state, refused, state.commitIndex());
+    refused = state.commitIndex();
+    List<@Nullable ClientRequest> requests = node.requests().take(entries);
+    for (int i = 0; i < entries.size(); i++) {
+      ClientRequest request = requests.get(i);
+      if (request != null) {
+        request.complete(unapplied(entries.get(i), stopped.toString()));
+      }
+    }
+  }
+
+  /** What is told of a committed entry that this member does not apply. */
+  public static Outcome unapplied(LogEntry entry, String why) {
+    return entry.kind().mayHoldCommand()
+        ? new Outcome.Indeterminate("committed, and not applied here: " + why)
+        : new Outcome.Committed(entry.index(), NOTHING);
+  }
+}

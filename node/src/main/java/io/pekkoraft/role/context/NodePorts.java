@@ -1,0 +1,180 @@
+package io.pekkoraft.role.context;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.Applier;
+import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.role.NodeObserver;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node stands on: the outside world, bound to actors in production and to virtual time in
+ * simulations. Called from the node's own actor; no method blocks; answers come back as {@link
+ * NodeCommand}s.
+ */
+public interface NodePorts {
+
+  /**
+   * Sends to another member; at most once, in order at best. An unreachable or unknown receiver is
+   * loss. May be called from any thread: the state machine's actor answers forwarded requests.
+   */
+  void transmit(Envelope envelope);
+
+  /**
+   * A message has come, and is about to be handled.
+   *
+   * @param isLetIn false if it is dropped
+   * @param committedIndex of this node
+   */
+  default void heard(Envelope envelope, boolean isLetIn, long committedIndex) {}
+
+  /**
+   * Starts to make a batch durable; answered by {@code Persisted} or {@code StorageFailed}. One at
+   * a time.
+   */
+  void write(long ticket, LogBatch batch);
+
+  /**
+   * What stays on disk though a newer snapshot makes it needless here: other members need it.
+   *
+   * @param firstIndex the log from this entry on
+   * @param snapshots the files of the snapshots of these indexes
+   */
+  record Kept(long firstIndex, Set<Long> snapshots) {}
+
+  /**
+   * Keeps the descriptor of a durable snapshot and drops batches and snapshot files that it makes
+   * needless. Best effort.
+   */
+  void compact(SnapshotDescriptor snapshot, Kept kept);
+
+  /**
+   * Reads the log back from the journal, from an entry on: that one, the next, and more up to
+   * {@code maxBytes}. Answered by {@code LogRead}.
+   */
+  void readLog(long firstIndex, long maxBytes);
+
+  /** Schedules the timer's message to this node, in place of an earlier one of the same timer. */
+  void arm(Timeout timer, long afterNanos);
+
+  void cancel(Timeout timer);
+
+  /**
+   * A clock that never goes back and goes on while the process is paused. Its zero means nothing.
+   */
+  long monotonicNanos();
+
+  RandomGenerator random();
+
+  /** The newest version of its behaviour that the state machine knows. */
+  default int version() {
+    return 1;
+  }
+
+  /** {@link Applier#storedIndex}. */
+  default long storedIndex() {
+    return Applier.NO_STORE;
+  }
+
+  /** Which features it may use, one bit each, as {@link Feature} has them. */
+  default long features() {
+    return Feature.ALL;
+  }
+
+  /**
+   * Hands committed entries to the state machine; answered by {@code Applied} or {@code
+   * StateMachineFailed}. In the order of the calls, {@link #restore} and {@link #takeSnapshot}
+   * included.
+   *
+   * @param requests per entry the request that waits for its result, or null; it is answered when
+   *     the entry is applied
+   */
+  void apply(List<LogEntry> entries, List<@Nullable ClientRequest> requests);
+
+  /**
+   * Has the state machine answer reads, each once, in the order of the calls as {@link #apply}: it
+   * holds what it was given before, and nothing that it is given later.
+   */
+  void query(List<ClientRequest> reads);
+
+  /**
+   * Has the state machine go on with its effects; what becomes of them comes as {@code Proposals}.
+   */
+  default void carryOutEffects() {}
+
+  /**
+   * Lets the state machine write its state to a file; answered by {@code SnapshotTaken} or {@code
+   * SnapshotNotTaken}.
+   */
+  void takeSnapshot();
+
+  /**
+   * The same of a state machine that keeps its state in a store of its own, and so writes files for
+   * other members alone: this one is such a file.
+   */
+  default void takeSnapshotToSend() {
+    takeSnapshot();
+  }
+
+  /** A snapshot that is being written or sent cannot give way to requests for so long. */
+  default void hurrySnapshots(long forNanos) {}
+
+  /** Of all captured states of this member so far: grows while the writing of one gets on. */
+  default long capturedBytesWritten() {
+    return 0;
+  }
+
+  /**
+   * Puts the state of a local snapshot file in place of the state machine's; answered by {@code
+   * Applied} or a failure.
+   *
+   * @param snapshot of index 0, and without a file, for the state before any command
+   */
+  void restore(SnapshotDescriptor snapshot);
+
+  /**
+   * All that a handler has asked for was asked. What the state machine is to do may happen in here:
+   * the others and the disk are busy already.
+   */
+  default void handlerReturned() {}
+
+  /**
+   * Reads a part of a local snapshot file so that it can be sent; answered by {@code
+   * SnapshotPartRead}, with no bytes if the file is no longer there.
+   */
+  void readSnapshotPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes);
+
+  /**
+   * Stores a received part. Parts of another content hash than the one before start a new file; a
+   * part that does not continue what is there changes nothing. Answered by {@code
+   * SnapshotPartStored}, each, in the order of the calls; after the last part only when all is
+   * verified and durable.
+   */
+  void storeSnapshotPart(SnapshotDescriptor snapshot, long offset, Bytes bytes);
+
+  /**
+   * This node leads from now on, for all to see; or, null, it leads no longer. Called before
+   * anything leaves that could let another one be elected.
+   */
+  void leading(@Nullable Leadership leadership);
+
+  /** Whom the application has trace its requests. */
+  default RequestTracer tracer() {
+    return RequestTracer.NONE;
+  }
+
+  /** Told of everything worth counting or logging. */
+  NodeObserver observer();
+}

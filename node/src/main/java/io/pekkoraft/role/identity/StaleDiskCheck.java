@@ -1,0 +1,168 @@
+package io.pekkoraft.role.identity;
+
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.MemberStart;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.Acknowledged;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.rules.LossRule;
+import io.pekkoraft.state.RaftEvent;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Whether the disk on which this member has started is its newest, as far as the others know. Each
+ * member that is greeted answers what it knows of earlier starts of the greeter: a disk that is
+ * behind that is an older copy.
+ *
+ * <p>Starts are numbered. A number is written down here once another member has found nothing
+ * wrong, and then by the others: so an older copy is known also after all have been restarted.
+ *
+ * <p>On an older copy this member hears nobody, but for those who find out whether two processes
+ * have its name: the other one may have promised what is missing. If that is not so after a while,
+ * the disk is given up.
+ */
+public final class StaleDiskCheck {
+  /** By then two processes of one name are known to all. */
+  private static final int PATIENCE_TIMEOUTS = 3;
+
+  private final NodeContext node;
+  private final Set<NodeId> answered = new HashSet<>();
+  private boolean fresh;
+  private LogPosition recovered = LogPosition.ZERO;
+  private long recoveredStart;
+  private long start;
+  private boolean begun;
+  private boolean announced;
+  private boolean outlives;
+  private long askedNanos;
+  private boolean older;
+  private long olderSinceNanos;
+
+  public StaleDiskCheck(NodeContext node) {
+    this.node = node;
+  }
+
+  /**
+   * This start begins with what the disk has.
+   *
+   * @param isFresh true if there was nothing on it, and never has been
+   */
+  public void recovered(boolean isFresh) {
+    fresh = isFresh;
+    recovered = new LogPosition(node.state().term(), node.state().log().lastIndex());
+    recoveredStart = startOnDisk();
+    start = LossRule.nextStart(recoveredStart, node.identity().life());
+  }
+
+  private long startOnDisk() {
+    return node.durableHardState().startOf(node.self(), node.identity().incarnation());
+  }
+
+  /**
+   * Tells all other members of this start, unless it is the first. A second process with this name
+   * is noticed sooner that way.
+   */
+  public void greetAll() {
+    if (!fresh) {
+      node.sendToOthers(new PeerMessage.OtherLife(node.state().term()));
+    }
+  }
+
+  /** Whether this start has not yet learnt what a peer knows of those before it. */
+  public boolean mustAsk(NodeId peer) {
+    return !fresh && !answered.contains(peer);
+  }
+
+  /**
+   * The sender says what it knows of earlier starts of this member. What it says again may come
+   * from another process of this name.
+   */
+  public void told(Acknowledged known) {
+    if (outlives) {
+      claim(known.knownStart());
+      return;
+    }
+    if (!answered.add(node.sender())) {
+      return;
+    }
+    boolean newerStart =
+        LossRule.isLater(known.knownStart(), recoveredStart) && known.knownStart() != start;
+    if (newerStart || LossRule.isOlder(recovered, known.promised())) {
+      if (!older) {
+        older = true;
+        olderSinceNanos = node.monotonicNanos();
+      }
+    } else if (!begun && !fresh) {
+      begun = true;
+      node.record(
+          new RaftEvent.StartKnown(
+              new MemberStart(node.self(), node.identity().incarnation(), start)));
+    }
+  }
+
+  /**
+   * Another process of this member's name had to stop, and this peer counts the member again. It
+   * may know a later start of that one than this: from now on this one is the newest.
+   */
+  void outlives(NodeId peer) {
+    outlives = true;
+    node.send(peer, new PeerMessage.OtherLife(node.state().term()));
+  }
+
+  /**
+   * The leader asks for the number of this start. A first start has none, and is asked only after
+   * another process was heard under its name. It takes one now, or it would never count again.
+   */
+  public void askedByLeader(NodeId leader) {
+    long now = node.monotonicNanos();
+    boolean waitsForAnswer = outlives && now - askedNanos < node.settings().electionTimeoutNanos();
+    if (fresh && startOnDisk() == 0 && !waitsForAnswer) {
+      askedNanos = now;
+      outlives(leader);
+    }
+  }
+
+  private void claim(long known) {
+    if (known > startOnDisk() || startOnDisk() == 0) {
+      start = LossRule.nextStart(known, node.identity().life());
+      announced = false;
+      node.record(
+          new RaftEvent.StartKnown(
+              new MemberStart(node.self(), node.identity().incarnation(), start)));
+    } else if (known < startOnDisk()) { // or two such members would answer each other for ever
+      node.remind(node.sender());
+    }
+  }
+
+  /** All others are told the number of this start as soon as it cannot be forgotten. */
+  public void persisted() {
+    if (!announced && start != 0 && startOnDisk() == start) {
+      announced = true;
+      node.state().configuration().others(node.self()).forEach(node::remind);
+    }
+  }
+
+  public boolean isOlder() {
+    if (older && node.namesakes().isShared()) {
+      older = false; // what the other process has promised says nothing of this one's disk
+    }
+    return older;
+  }
+
+  /** How long to wait before the disk is given up. */
+  public long patienceNanos() {
+    return PATIENCE_TIMEOUTS * node.settings().electionTimeoutNanos()
+        - (node.monotonicNanos() - olderSinceNanos);
+  }
+
+  /** Why this member takes no part; empty if it does. */
+  public String reason() {
+    return isOlder()
+        ? "the disk of this member is an older copy: it ends at "
+            + recovered
+            + ", and others have heard more from this member"
+        : "";
+  }
+}

@@ -1,0 +1,100 @@
+package io.pekkoraft.role.leadership;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.state.RaftEvent;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * For how long this member holds off after it heard a leader: for its own election timeout, or the
+ * leader's if that is longer. So a group whose members differ, as in a rolling change of the
+ * setting, goes by the leader's until another one leads.
+ *
+ * <p>Leases rest on what is promised, and a restart must not forget it: only what is on disk is
+ * promised. A shorter time is recorded only when all that was promised before is over.
+ */
+public final class LeaderStickiness {
+  /**
+   * No leader is waited for longer, whatever it says: it may be wrong, and this is kept on disk.
+   */
+  private static final long LONGEST_NANOS = Duration.ofMinutes(10).toNanos();
+
+  private final NodeContext node;
+  private final long ownNanos;
+  private final Map<NodeId, Long> alarmed = new HashMap<>();
+  private long presentNanos;
+  private long sinceNanos;
+
+  public LeaderStickiness(NodeContext node, long ownNanos) {
+    this.node = node;
+    this.ownNanos = ownNanos;
+    this.presentNanos = ownNanos;
+    this.sinceNanos = node.monotonicNanos();
+  }
+
+  /**
+   * A leader speaks.
+   *
+   * @param electionTimeoutNanos its own; 0: it did not say
+   */
+  public void heard(NodeId leader, long electionTimeoutNanos) {
+    boolean differs = electionTimeoutNanos != 0 && electionTimeoutNanos != ownNanos;
+    if (differs && !Long.valueOf(electionTimeoutNanos).equals(alarmed.get(leader))) {
+      alarmed.put(leader, electionTimeoutNanos);
+      node.observer()
+          .alarm(
+              "pekko-raft.election-timeout is "
+                  + electionTimeoutNanos / 1_000_000
+                  + " ms at "
+                  + leader
+                  + " and "
+                  + ownNanos / 1_000_000
+                  + " ms here: give all members the same, and restart those that have another;"
+                  + " until then the longer one counts");
+    }
+    lasts(
+        electionTimeoutNanos == 0
+            ? presentNanos
+            : Math.max(ownNanos, Math.min(electionTimeoutNanos, LONGEST_NANOS)));
+  }
+
+  /** This member leads, and holds off because of itself. */
+  public void leads() {
+    lasts(ownNanos);
+  }
+
+  private void lasts(long nanos) {
+    long now = node.monotonicNanos();
+    if (nanos != presentNanos) {
+      presentNanos = nanos;
+      sinceNanos = now;
+    }
+    long recorded = recordedNanos();
+    boolean longerOnesAreOver = now - sinceNanos >= recorded;
+    if (nanos > recorded || (nanos < recorded && longerOnesAreOver)) {
+      node.record(new RaftEvent.HoldOffPromised(nanos));
+    }
+  }
+
+  /** After a word of the leader heard last. */
+  public long nanos() {
+    return presentNanos;
+  }
+
+  /** What this or an earlier life may have promised, as far as this node knows. */
+  public long recordedNanos() {
+    return node.state().hardState().holdOffNanos();
+  }
+
+  /** What may be said now. */
+  public long promisedNanos() {
+    return Math.min(presentNanos, node.durableHardState().holdOffNanos());
+  }
+
+  /** What may be said in an answer that leaves when all that is recorded so far is on disk. */
+  public long promisedOnceDurableNanos() {
+    return Math.min(presentNanos, recordedNanos());
+  }
+}

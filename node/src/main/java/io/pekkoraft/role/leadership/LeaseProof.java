@@ -1,0 +1,59 @@
+package io.pekkoraft.role.leadership;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.rules.LeaderLease;
+import java.util.HashMap;
+import java.util.Map;
+
+/** What voters have promised a leader: no other one is elected while a majority holds off. */
+final class LeaseProof {
+  private final NodeContext node;
+  private final long electedNanos;
+  private final long neverNanos;
+  private final Map<NodeId, Long> provenNanos = new HashMap<>();
+
+  LeaseProof(NodeContext node, long electedNanos) {
+    this.node = node;
+    this.electedNanos = electedNanos;
+    this.neverNanos = electedNanos - 2 * node.settings().electionTimeoutNanos();
+  }
+
+  /**
+   * The sender of the message that is being handled holds off.
+   *
+   * @param sentNanos when that was sent which it answers; of an earlier term it says nothing
+   * @param holdOffNanos for how long from when it heard that
+   */
+  void promised(long sentNanos, long holdOffNanos) {
+    if (sentNanos - electedNanos >= 0) {
+      provenNanos.merge(
+          node.sender(),
+          proven(sentNanos, holdOffNanos),
+          (before, now) -> now - before > 0 ? now : before);
+    }
+  }
+
+  private long proven(long sentNanos, long holdOffNanos) {
+    NodeSettings settings = node.settings();
+    return LeaderLease.provenNanos(
+        sentNanos, holdOffNanos, settings.electionTimeoutNanos(), settings.driftBound());
+  }
+
+  /** {@link LeaderLease#provenNanos} of the least promise in the best majority. */
+  long quorumProvenNanos() {
+    long own = proven(node.monotonicNanos(), node.holdOff().promisedNanos());
+    return node.state()
+        .configuration()
+        .reachedByMajority(
+            voter -> {
+              if (voter.equals(node.self())) {
+                return own;
+              }
+              return node.namesakes().doubts(voter)
+                  ? neverNanos
+                  : provenNanos.getOrDefault(voter, neverNanos);
+            });
+  }
+}

@@ -1,0 +1,73 @@
+package io.pekkoraft.role.leadership;
+
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.snapshot.StallDetector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a leader whose own disk or state machine does not go on make way, if another member is
+ * better off: among members that are all slow the leadership stays where it is.
+ */
+final class StalledLeader {
+  /** A transfer takes one at most. */
+  private static final int PAUSE_ELECTION_TIMEOUTS = 2;
+
+  private final NodeContext node;
+  private final Successors successors;
+  private final LeadershipTransfer transfer;
+  private @Nullable Long triedNanos;
+
+  StalledLeader(NodeContext node, Successors successors, LeadershipTransfer transfer) {
+    this.node = node;
+    this.successors = successors;
+    this.transfer = transfer;
+  }
+
+  /**
+   * Called with each heartbeat. Hands over if that helps.
+   *
+   * @return true if this leader has to step down, for nobody took over from it
+   */
+  boolean mustStepDown() {
+    StallDetector health = node.health();
+    health.look();
+    boolean disk = health.diskHangs();
+    StoppedApplying stopped = node.applying().stopped();
+    if (!disk && stopped == null && !health.stateMachineHangs()) {
+      triedNanos = null;
+      return false;
+    }
+    if (transfer.isUnderWay() || !mayTry()) {
+      return false;
+    }
+    if (disk && !successors.writeInTime()) {
+      return false;
+    }
+    if (disk && triedNanos != null) {
+      return true;
+    }
+    long applied = disk ? 0 : stopped == null ? health.dueIndex() : stopped.index();
+    NodeId target = successors.bestPrepared(applied);
+    if (target != null) {
+      handOverTo(target);
+    }
+    return disk && target == null;
+  }
+
+  private boolean mayTry() {
+    long pauseNanos = PAUSE_ELECTION_TIMEOUTS * node.settings().electionTimeoutNanos();
+    return triedNanos == null || node.monotonicNanos() - triedNanos >= pauseNanos;
+  }
+
+  private void handOverTo(NodeId target) {
+    long now = node.monotonicNanos();
+    triedNanos = now;
+    transfer.asked(
+        new NodeCommand.TransferLeadership(
+            target, now + node.settings().electionTimeoutNanos(), outcome -> {}),
+        "");
+  }
+}

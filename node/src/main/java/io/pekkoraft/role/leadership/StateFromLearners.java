@@ -1,0 +1,56 @@
+package io.pekkoraft.role.leadership;
+
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.FetchSnapshot.Source;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.replication.Replication;
+import io.pekkoraft.state.NodeState;
+import java.util.List;
+
+/**
+ * A leader that needs another member's state gives way to a voter that has it ({@link
+ * StalledLeader}). A learner cannot lead: its state is fetched by the leader itself.
+ */
+public final class StateFromLearners {
+  private final NodeContext node;
+  private final Replication replication;
+  private final PublishedLeadership leadership;
+
+  public StateFromLearners(
+      NodeContext node, Replication replication, PublishedLeadership leadership) {
+    this.node = node;
+    this.replication = replication;
+    this.leadership = leadership;
+  }
+
+  /** Called with each heartbeat, unless the leadership is being handed over. */
+  public void beat() {
+    NodeState state = node.state();
+    long awaited = node.applying().awaitsStateAt();
+    if (awaited == 0 || !state.log().reaches(awaited)) {
+      return;
+    }
+    List<Source> sources =
+        replication.followers().stream()
+            .filter(other -> !state.configuration().isStayingVoter(other.follower))
+            .filter(other -> !other.isWitness() && other.appliedIndex() >= awaited)
+            .filter(other -> node.isUnderstoodBy(other.follower, Feature.FETCHED_SNAPSHOTS))
+            .map(other -> new Source(other.follower, other.incarnation))
+            .toList();
+    if (!sources.isEmpty()) {
+      LogPosition last = new LogPosition(state.log().termAt(awaited), awaited);
+      node.fetch().ordered(new FetchSnapshot(state.term(), last, sources));
+    }
+  }
+
+  /** All of this snapshot is stored here. The log stays as it is. */
+  public void fetched(SnapshotDescriptor snapshot) {
+    if (snapshot.index() <= node.state().commitIndex() && node.applying().wants(snapshot)) {
+      leadership.stateGoesBack();
+      node.applying().take(snapshot);
+    }
+  }
+}

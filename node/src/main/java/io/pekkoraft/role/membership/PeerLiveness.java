@@ -1,0 +1,109 @@
+package io.pekkoraft.role.membership;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.leadership.QuorumWatch;
+import io.pekkoraft.role.replication.Progress;
+import io.pekkoraft.role.replication.Replication;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * For how long each member has answered this leader, with the log, or has not: of the time in which
+ * the leader could hear, since it was elected. So nobody is gone because the leader itself was cut
+ * off, stood still, or is new.
+ */
+public final class PeerLiveness {
+
+  /** By {@link QuorumWatch#ranNanos}. */
+  private static final class Seen {
+    /** Another one is of another member, though of the same name. */
+    final Progress progress;
+
+    long answeredNanos;
+    @Nullable Long steadyNanos;
+
+    Seen(Progress progress, long nowNanos) {
+      this.progress = progress;
+      this.answeredNanos = nowNanos;
+    }
+  }
+
+  private final NodeContext node;
+  private final Replication replication;
+  private final QuorumWatch quorum;
+  private final Map<NodeId, Seen> seen = new HashMap<>();
+
+  /** Who lacks what was the end of the log an election timeout ago is behind (thesis 4.2.1). */
+  private long roundIndex;
+
+  private long roundNanos;
+
+  public PeerLiveness(NodeContext node, Replication replication, QuorumWatch quorum) {
+    this.node = node;
+    this.replication = replication;
+    this.quorum = quorum;
+    this.roundIndex = node.state().log().lastIndex();
+  }
+
+  /** Called with each heartbeat. */
+  public void beat() {
+    long now = quorum.ranNanos();
+    boolean roundOver = now - roundNanos >= node.settings().electionTimeoutNanos();
+    seen.values().removeIf(known -> !isPresent(known));
+    for (Progress progress : replication.followers()) {
+      Seen member = seen.computeIfAbsent(progress.follower, id -> new Seen(progress, now));
+      boolean answers = answers(progress.follower);
+      if (answers) {
+        member.answeredNanos = now;
+      }
+      if (!answers || (roundOver && progress.matchIndex() < roundIndex)) {
+        member.steadyNanos = null;
+      } else if (roundOver && member.steadyNanos == null) {
+        member.steadyNanos = now;
+      }
+    }
+    if (roundOver) {
+      roundIndex = node.state().log().lastIndex();
+      roundNanos = now;
+    }
+  }
+
+  private boolean isPresent(Seen known) {
+    return replication.progress(known.progress.follower) == known.progress;
+  }
+
+  /** Its new life has yet to show how steady it is. */
+  public void restarted(NodeId member) {
+    Seen known = seen.get(member);
+    if (known != null) {
+      known.steadyNanos = null;
+    }
+  }
+
+  boolean answers(NodeId member) {
+    return member.equals(node.self()) || (quorum.hears(member) && !node.namesakes().doubts(member));
+  }
+
+  /** {@link QuorumWatch#ranNanos}. */
+  long ranNanos() {
+    return quorum.ranNanos();
+  }
+
+  /** 0 if it answers. */
+  long silentNanos(NodeId member) {
+    Seen known = seen.get(member);
+    return known == null || !isPresent(known) || answers(member)
+        ? 0
+        : Math.max(1, quorum.ranNanos() - known.answeredNanos);
+  }
+
+  /** 0 if it does not answer, or lacks a part of the log. */
+  long steadyNanos(NodeId member) {
+    Seen known = seen.get(member);
+    return known == null || !isPresent(known) || known.steadyNanos == null || !answers(member)
+        ? 0
+        : quorum.ranNanos() - known.steadyNanos;
+  }
+}

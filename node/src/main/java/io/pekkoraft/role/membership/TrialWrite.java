@@ -1,0 +1,53 @@
+package io.pekkoraft.role.membership;
+
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.replication.Replication;
+
+/**
+ * An empty entry that the leader writes before it changes the voters. A joint configuration cannot
+ * be taken back, and stops all writes if it needs a disk that hangs or is damaged. In an idle group
+ * such a disk looks healthy until it has something to store.
+ */
+public final class TrialWrite {
+  /** A trial that no change has asked about for so long says nothing about the disks any more. */
+  private static final int VALID_ELECTION_TIMEOUTS = 2;
+
+  private final NodeContext node;
+  private final Replication replication;
+  private final Runnable appendEmpty;
+
+  /** 0 if there is no trial. */
+  private long index;
+
+  private long askedNanos;
+
+  public TrialWrite(NodeContext node, Replication replication, Runnable appendEmpty) {
+    this.node = node;
+    this.replication = replication;
+    this.appendEmpty = appendEmpty;
+  }
+
+  /**
+   * Returns whether a majority of {@code next} has stored a recent trial, and writes one if there
+   * is none. A configuration that only changes learners needs no trial.
+   */
+  boolean permits(Configuration next) {
+    if (!next.isJoint()) {
+      return true;
+    }
+    long now = node.monotonicNanos();
+    long validNanos = VALID_ELECTION_TIMEOUTS * node.settings().electionTimeoutNanos();
+    if (index == 0 || now - askedNanos >= validNanos) {
+      appendEmpty.run();
+      index = node.state().log().lastIndex();
+    }
+    askedNanos = now;
+    return next.isMajority(member -> replication.durableMatch(member) >= index);
+  }
+
+  /** The members have changed, so the next change needs a trial of its own. */
+  void forget() {
+    index = 0;
+  }
+}

@@ -1,0 +1,107 @@
+package io.pekkoraft.role.membership;
+
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.replication.Replication;
+import io.pekkoraft.role.request.InternalRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has the log say that the next version of the state machine is in force, once all members know it
+ * that apply commands: those that are being added or removed, and learners, included. A word of an
+ * earlier start does not count, nor that of a member which is silent now: it may come back with an
+ * older state machine.
+ */
+public final class VersionUpgrade {
+  private final NodeContext node;
+  private final Replication replication;
+  private final PeerLiveness attendance;
+  private @Nullable InternalRequest asked;
+
+  /** 0 until all that earlier leaders have left is applied here. */
+  private int inForce;
+
+  /** The log has named an epoch, which a member must understand to apply it. */
+  private boolean hasEpoch;
+
+  public VersionUpgrade(NodeContext node, Replication replication, PeerLiveness attendance) {
+    this.node = node;
+    this.replication = replication;
+    this.attendance = attendance;
+  }
+
+  public void applied(NodeCommand.Applied applied) {
+    inForce = applied.version();
+    hasEpoch = applied.epoch() != 0;
+  }
+
+  /**
+   * Called with each heartbeat.
+   *
+   * @return an entry to append; null if there is none to
+   */
+  public @Nullable ClientRequest raise() {
+    if (inForce == 0 || (asked != null && !asked.isDone()) || !allKnow(inForce + 1)) {
+      return null;
+    }
+    asked = new InternalRequest(new SessionRequest.RaiseVersion(inForce + 1));
+    return asked;
+  }
+
+  /**
+   * Whether a newcomer can apply what is in force here. One that cannot would take a vote, and with
+   * it a part of the group's safety from failures, without having the state.
+   */
+  boolean canApply(Member newcomer) {
+    return newcomer.witness()
+        || (inForce != 0
+            && replication.version(newcomer.id()) >= inForce
+            && !lacksEpochs(newcomer));
+  }
+
+  private boolean lacksEpochs(Member member) {
+    return hasEpoch
+        && !member.id().equals(node.self())
+        && !node.isUnderstoodBy(member.id(), Feature.EPOCHS);
+  }
+
+  /**
+   * @return empty if all newcomers can apply what is in force, or have not said what they know
+   */
+  String lacking(Configuration wanted) {
+    if (inForce == 0) {
+      return "; this leader has yet to apply what earlier ones have left";
+    }
+    StringBuilder lacking = new StringBuilder();
+    for (Member member : wanted.members()) {
+      int known = replication.version(member.id());
+      if (known != 0 && wanted.isVoter(member.id()) && !canApply(member)) {
+        lacking.append(
+            lacksEpochs(member)
+                ? "; the log uses the feature '%s': start %s with a pekko-raft that has it"
+                    .formatted(Feature.EPOCHS, member.id())
+                : "; version %d of the state machine is in force, and the one of %s knows %d: start %s with a newer one"
+                    .formatted(inForce, member.id(), known, member.id()));
+      }
+    }
+    return lacking.toString();
+  }
+
+  private boolean allKnow(int version) {
+    if (node.version() < version) {
+      return false;
+    }
+    for (Member member : node.state().configuration().members()) {
+      if (!member.witness()
+          && (replication.version(member.id()) < version || !attendance.answers(member.id()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

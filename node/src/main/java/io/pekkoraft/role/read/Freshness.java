@@ -1,0 +1,78 @@
+package io.pekkoraft.role.read;
+
+import io.pekkoraft.role.context.NodeContext;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How old the state of this member is at most, in time. A leader proves it: what it had committed
+ * when a majority last said that it leads is all that had been answered until then. Members that
+ * follow know when that was by their own clock, since the leader repeats the newest time that it
+ * has heard of them: what it says was sent later.
+ */
+public final class Freshness {
+
+  /** Whoever has {@code index} has all that was answered up to then, by the own clock. */
+  private record Proof(long index, long atNanos) {}
+
+  /** In place of an index. */
+  public static final long UNKNOWN = -1;
+
+  private final NodeContext node;
+  private final LongSupplier reached;
+  private @Nullable Proof newest;
+
+  /** Of an entry that is not here yet; until it is, no other one is looked at. */
+  private @Nullable Proof coming;
+
+  /**
+   * @param reached the last entry that the state holds, or will hold before anything is read
+   */
+  public Freshness(NodeContext node, LongSupplier reached) {
+    this.node = node;
+    this.reached = reached;
+  }
+
+  public void proven(long index, long atNanos) {
+    look();
+    if (coming == null) {
+      coming = new Proof(index, atNanos);
+      look();
+    }
+  }
+
+  private void look() {
+    Proof next = coming;
+    if (next != null && next.index() <= reached.getAsLong()) {
+      coming = null;
+      if (newest == null || next.atNanos() - newest.atNanos() > 0) {
+        newest = next;
+      }
+    }
+  }
+
+  /**
+   * The entry whose state holds all that was answered until {@code age} ago, whatever the clocks
+   * are within the drift bound; or {@link #UNKNOWN}.
+   */
+  public long indexNoOlderThan(Duration age) {
+    Duration oldest = age();
+    Proof proof = newest;
+    return proof != null && oldest != null && oldest.compareTo(age) <= 0 ? proof.index() : UNKNOWN;
+  }
+
+  /**
+   * How old the state is at most, whatever the clocks are within the drift bound; null: unknown.
+   */
+  public @Nullable Duration age() {
+    look();
+    Proof proof = newest;
+    if (proof == null) {
+      return null;
+    }
+    double drift = node.settings().driftBound();
+    double nanos = (node.monotonicNanos() - proof.atNanos()) * (1 + drift) / (1 - drift);
+    return Duration.ofNanos((long) Math.ceil(nanos));
+  }
+}

@@ -1,0 +1,155 @@
+package io.pekkoraft.role.read;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.PeerMessage.ReadIndexReply;
+import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
+import io.pekkoraft.message.RequestTrace;
+import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.leadership.PublishedLeadership;
+import io.pekkoraft.role.replication.Replication;
+import io.pekkoraft.state.NodeState;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A leader's side of reads that cost no entry (thesis 6.4). What is committed when a read comes is
+ * what it has to see, if this member still leads then: a majority has to answer something that was
+ * sent afterwards. And a new leader does not know what is committed before an entry of its own term
+ * is.
+ */
+public final class LeaderReads {
+  private static final byte[] NOTHING = {};
+
+  /** Who waits to be told an index. */
+  interface Asker {
+    /** The state that is read has to hold this entry. */
+    void told(long index);
+
+    boolean isDone();
+  }
+
+  /** A client of this node. */
+  private record Own(NodeContext node, ClientRequest read) implements Asker {
+    @Override
+    public void told(long index) {
+      node.reads().await(index, read);
+    }
+
+    @Override
+    public boolean isDone() {
+      return read.isDone();
+    }
+  }
+
+  /**
+   * Another member, for its clients.
+   *
+   * @param life of the member that asked: a later one has other reads
+   */
+  private record Member(NodeContext node, NodeId id, long life, long round, RequestTrace trace)
+      implements Asker {
+    @Override
+    public void told(long index) {
+      trace.ended(new Outcome.Committed(index, NOTHING));
+      if (!isDone()) {
+        node.send(id, new ReadIndexReply(node.state().term(), round, index));
+      }
+    }
+
+    @Override
+    public boolean isDone() {
+      return node.lifeOf(id) != life;
+    }
+  }
+
+  private final NodeContext node;
+  private final Replication replication;
+  private final PublishedLeadership leadership;
+  private final ReadRounds<Asker> rounds = new ReadRounds<>();
+  private long askedNanos;
+  private long readIndex;
+
+  public LeaderReads(NodeContext node, Replication replication, PublishedLeadership leadership) {
+    this.node = node;
+    this.leadership = leadership;
+    this.replication = replication;
+  }
+
+  public void take(List<ClientRequest> reads) {
+    for (ClientRequest read : reads) {
+      join(new Own(node, read), read.consistency() instanceof ReadConsistency.Lease);
+    }
+    proceed();
+  }
+
+  /** While nobody else can lead, nobody has to be asked. */
+  private void join(Asker asker, boolean byLease) {
+    if (byLease && leadership.holds()) {
+      asker.told(node.state().commitIndex());
+    } else {
+      rounds.join(asker);
+    }
+  }
+
+  /** What is committed now is all that had been answered when a majority last confirmed it. */
+  public void proveFreshness() {
+    NodeState state = node.state();
+    if (state.committed().term() == state.term()) {
+      node.provenFresh(state.commitIndex(), replication.ledUntilNanos());
+    }
+  }
+
+  /** The sender of the message that is being handled asks. */
+  public void take(ReadIndexRequest request) {
+    NodeId sender = node.sender();
+    RequestTrace trace = node.tracer().heard(RequestTracer.Part.CONFIRM, request.trace());
+    join(new Member(node, sender, node.lifeOf(sender), request.round(), trace), request.byLease());
+    proceed();
+  }
+
+  /** Called when somebody asks, when voters have answered, and when more is committed. */
+  public void proceed() {
+    begin();
+    if (rounds.isUnderWay() && replication.ledUntilNanos() - askedNanos >= 0) {
+      rounds.end().forEach(asker -> asker.told(readIndex));
+      begin();
+    }
+  }
+
+  private void begin() {
+    NodeState state = node.state();
+    if (state.committed().term() == state.term() && rounds.begin()) {
+      readIndex = state.commitIndex();
+      askedNanos = replication.askWhetherLeading();
+    }
+  }
+
+  public boolean has(ClientRequest read) {
+    return rounds.hasAny(asker -> asker instanceof Own own && own.read().equals(read));
+  }
+
+  public void forgetDone() {
+    rounds.removeIf(Asker::isDone);
+  }
+
+  /**
+   * This member leads no longer. Other members ask the next leader by themselves.
+   *
+   * @return the reads of this node's clients that still wait
+   */
+  public List<ClientRequest> leave() {
+    List<ClientRequest> own = new ArrayList<>();
+    for (Asker asker : rounds.takeAll()) {
+      if (asker instanceof Own client) {
+        own.add(client.read());
+      } else if (asker instanceof Member member) {
+        member.trace().ended(new Outcome.NotLeader(null));
+      }
+    }
+    return own;
+  }
+}

@@ -1,0 +1,89 @@
+package io.pekkoraft.role.read;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.NodePorts;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/**
+ * Reads of this node's clients of which it is known what the state has to hold. They go to the
+ * state machine behind the entries that they wait for, so that it has applied those when it is
+ * asked.
+ */
+public final class Reads {
+
+  private record Waiting(long index, long number, ClientRequest read) {}
+
+  private final NodeContext node;
+  private final NodePorts ports;
+  private final PriorityQueue<Waiting> waiting =
+      new PriorityQueue<>(
+          Comparator.comparingLong(Waiting::index).thenComparingLong(Waiting::number));
+  private long number;
+
+  public Reads(NodeContext node, NodePorts ports) {
+    this.node = node;
+    this.ports = ports;
+  }
+
+  /** The read is answered when the state holds the entry at {@code index}. */
+  public void await(long index, ClientRequest read) {
+    waiting.add(new Waiting(index, number++, read));
+  }
+
+  /**
+   * Called when a message has been handled: the state machine may have been given more. No read
+   * sees an older state than one before.
+   */
+  public void proceed() {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    StoppedApplying stopped = node.applying().stopped();
+    if (stopped != null) {
+      refuseAll(new Outcome.MemberFailed(stopped.toString()));
+      return;
+    }
+    long handed = node.applying().handedIndex();
+    if (node.applying().isPast(handed)) {
+      return;
+    }
+    List<ClientRequest> ready = new ArrayList<>();
+    while (!waiting.isEmpty() && waiting.element().index() <= handed) {
+      ClientRequest read = waiting.remove().read();
+      if (read.kind() == LogEntry.Kind.NO_OP) { // a barrier, which has no query
+        read.complete(new Outcome.Committed(handed, new byte[0]));
+      } else {
+        ready.add(read);
+      }
+    }
+    if (!ready.isEmpty()) {
+      ports.query(ready);
+    }
+  }
+
+  /** What a read waits for that is held here. */
+  public String awaited(ClientRequest read) {
+    return waiting.stream()
+        .filter(one -> one.read() == read)
+        .map(one -> "entry " + one.index() + " to be committed and applied here")
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Forgets those whose deadline has answered them. */
+  public void forgetDone() {
+    waiting.removeIf(one -> one.read().isDone());
+  }
+
+  public void refuseAll(Outcome outcome) {
+    waiting.forEach(one -> one.read().complete(outcome));
+    waiting.clear();
+  }
+}

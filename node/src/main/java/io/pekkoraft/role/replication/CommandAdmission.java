@@ -1,0 +1,95 @@
+package io.pekkoraft.role.replication;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.rules.SkipRule;
+import io.pekkoraft.state.RaftLog;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Which requests of clients a leader appends. */
+public final class CommandAdmission {
+  private final NodeContext node;
+  private final Replication replication;
+
+  public CommandAdmission(NodeContext node, Replication replication) {
+    this.node = node;
+    this.replication = replication;
+  }
+
+  /**
+   * Answers the request itself if it cannot be taken.
+   *
+   * @param uncommittedBytes of all commands that wait to be committed
+   * @param before what is about to be appended before it
+   */
+  public boolean admits(ClientRequest request, long uncommittedBytes, List<LogEntry> before) {
+    if (request.isDone()) {
+      return false;
+    }
+    Outcome refusal = refusal(request, uncommittedBytes, before);
+    if (refusal != null) {
+      request.complete(refusal);
+    }
+    return refusal == null && request.mayTakeEffect();
+  }
+
+  private @Nullable Outcome refusal(
+      ClientRequest request, long uncommittedBytes, List<LogEntry> before) {
+    if (request.onlyInTerm() != 0 && request.onlyInTerm() != node.state().term()) {
+      return new Outcome.NotLeader(node.self());
+    }
+    return request.kind() == LogEntry.Kind.SKIP
+        ? refusalOfSkip(SkippedEntry.ofPayload(request.command()), before)
+        : refusalOfCommand(request, uncommittedBytes);
+  }
+
+  private @Nullable Outcome refusalOfCommand(ClientRequest request, long uncommittedBytes) {
+    StoppedApplying stopped = node.applying().stopped();
+    if (stopped != null) {
+      return new Outcome.MemberFailed(stopped.toString());
+    }
+    NodeSettings settings = node.settings();
+    int bytes = LogClock.payloadBytes(request);
+    if (bytes > settings.maxCommandBytes()) {
+      return new Outcome.TooLarge(settings.maxCommandBytes());
+    }
+    boolean full =
+        uncommittedBytes + bytes > settings.maxUncommittedBytes()
+            || !node.snapshots().room().isLeft();
+    return full ? new Outcome.Overloaded(settings.heartbeatInterval()) : null;
+  }
+
+  /** Taken also where commands are not: it may be what they wait for. */
+  private @Nullable Outcome refusalOfSkip(SkippedEntry skip, List<LogEntry> before) {
+    for (LogEntry entry : before) {
+      if (entry.kind() == LogEntry.Kind.SKIP
+          && SkippedEntry.ofPayload(entry.payload()).equals(skip)) {
+        return new Outcome.Rejected("entry " + skip.index() + " is being skipped already");
+      }
+    }
+    String obstacle =
+        SkipRule.obstacle(
+            node.state(),
+            node.self(),
+            skip,
+            voter -> replication.snapshotIndex(voter) < skip.index());
+    return obstacle.isEmpty() ? refusalOfOld(skip) : new Outcome.Rejected(obstacle);
+  }
+
+  /** Members need all commands since the skipped one in their heaps at once. */
+  private @Nullable Outcome refusalOfOld(SkippedEntry skip) {
+    RaftLog log = node.state().log();
+    long since = log.payloadBytes(skip.index(), log.unloadedIndex());
+    return node.applying().stopped() != null || since <= node.settings().retainedLogBytes()
+        ? null
+        : new Outcome.Rejected(
+            "entry %d is too old to be undone: a member that cannot apply it takes the state of another"
+                .formatted(skip.index()));
+  }
+}

@@ -1,0 +1,109 @@
+package io.pekkoraft.role.request;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.Header;
+import io.pekkoraft.message.PeerMessage.Answered;
+import io.pekkoraft.message.PeerMessage.Forwarded;
+import io.pekkoraft.message.RequestTrace;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A request that a client gave to another member; that member keeps its deadline. It is appended in
+ * the term that it was forwarded in or never, so that the other one can see in its log what became
+ * of it ({@link Forwards}).
+ */
+public final class ForwardedRequest implements ClientRequest {
+  private final ForwardReplies answers;
+  private final Header back;
+  private final long term;
+  private final Forwarded forwarded;
+  private final int maxResultBytes;
+  private final RequestTrace trace;
+  private final AtomicBoolean done = new AtomicBoolean();
+
+  /**
+   * @param term the only one in which it may be appended
+   * @param maxResultBytes a message may carry so much
+   */
+  public ForwardedRequest(
+      ForwardReplies answers,
+      Header back,
+      long term,
+      Forwarded forwarded,
+      int maxResultBytes,
+      RequestTrace trace) {
+    this.trace = trace;
+    this.answers = answers;
+    this.back = back;
+    this.term = term;
+    this.forwarded = forwarded;
+    this.maxResultBytes = maxResultBytes;
+  }
+
+  NodeId from() {
+    return back.to();
+  }
+
+  /** The life of the member that forwarded it. */
+  long life() {
+    return back.toLife();
+  }
+
+  /** Unique in that life. */
+  long requestId() {
+    return forwarded.requestId();
+  }
+
+  @Override
+  public byte[] command() {
+    return forwarded.command().array();
+  }
+
+  @Override
+  public LogEntry.Kind kind() {
+    return forwarded.kind();
+  }
+
+  @Override
+  public long onlyInTerm() {
+    return term;
+  }
+
+  @Override
+  public RequestTrace trace() {
+    return trace;
+  }
+
+  @Override
+  public boolean mayTakeEffect() {
+    return !isDone();
+  }
+
+  @Override
+  public boolean isDone() {
+    return done.get();
+  }
+
+  @Override
+  public void complete(Outcome outcome) {
+    if (done.compareAndSet(false, true)) {
+      trace.ended(outcome);
+      answers.add(back, term, new Answered(forwarded.requestId(), sendable(outcome)));
+    }
+  }
+
+  /** The other member's own state machine has a result that is too large to be sent. */
+  private Outcome sendable(Outcome outcome) {
+    return outcome instanceof Outcome.Committed done && done.result().length > maxResultBytes
+        ? new Outcome.Indeterminate(
+            "committed at index "
+                + done.index()
+                + ", with a result of "
+                + done.result().length
+                + " bytes that the leader cannot send")
+        : outcome;
+  }
+}

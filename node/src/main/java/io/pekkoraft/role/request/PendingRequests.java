@@ -1,0 +1,80 @@
+package io.pekkoraft.role.request;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.ClientRequest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests for which this node has done something: appended, as the leader, or forwarded to it.
+ * An appended one is answered by the state machine with its own entry's result, or as indeterminate
+ * when this node stops leading: never with the result of another entry that took its index.
+ */
+public final class PendingRequests {
+  private record Appended(long index, ClientRequest request) {}
+
+  private final Deque<Appended> appended = new ArrayDeque<>();
+  private final Placements placements = new Placements();
+  private final Forwards forwards = new Forwards();
+
+  /** Those of this node's clients that it has forwarded. */
+  public Forwards forwards() {
+    return forwards;
+  }
+
+  /** Which entries of this node's leadership are requests that others have forwarded. */
+  public Placements placements() {
+    return placements;
+  }
+
+  public void appended(long index, ClientRequest request) {
+    appended.add(new Appended(index, request));
+    if (request instanceof ForwardedRequest forwarded) {
+      placements.add(forwarded, index);
+    }
+  }
+
+  /** Where a request stands in the log that waits to be committed; 0 if it is none of those. */
+  public long indexOf(ClientRequest request) {
+    for (Appended pending : appended) {
+      if (pending.request() == request) {
+        return pending.index();
+      }
+    }
+    return 0;
+  }
+
+  /** The requests of committed entries, aligned with them; they are no longer pending here. */
+  public List<@Nullable ClientRequest> take(List<LogEntry> entries) {
+    List<@Nullable ClientRequest> requests = new ArrayList<>(entries.size());
+    for (LogEntry entry : entries) {
+      ClientRequest forwarded = forwards.committed(entry);
+      Appended first = appended.peekFirst();
+      if (first != null && first.index() == entry.index()) {
+        requests.add(first.request());
+        appended.removeFirst();
+      } else {
+        requests.add(forwarded);
+      }
+    }
+    return requests;
+  }
+
+  /** This node leads no longer: nobody can say what becomes of what it appended. */
+  public void leadershipLost(String reason) {
+    appended.forEach(pending -> pending.request().complete(new Outcome.Indeterminate(reason)));
+    appended.clear();
+    placements.clear();
+  }
+
+  /** The node has failed. */
+  public void failAll(Outcome outcome) {
+    appended.forEach(pending -> pending.request().complete(outcome));
+    appended.clear();
+    forwards.failAll(outcome);
+  }
+}

@@ -1,0 +1,124 @@
+package io.pekkoraft.role.snapshot;
+
+import io.pekkoraft.log.UnloadRule;
+import io.pekkoraft.machine.Applier;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.NodePorts;
+import io.pekkoraft.state.RaftLog;
+
+/**
+ * How large the log may be. Its room in the heap is {@code retained-log-bytes}; above a large
+ * snapshot it has one on disk too ({@link UnloadRule}). A snapshot is due when either is full.
+ */
+public final class LogBudget {
+
+  /**
+   * A log in memory that outgrows its room by this factor, because applying or snapshots lag, takes
+   * no more commands: neither a leader's from clients, nor a follower's from its leader.
+   */
+  private static final int MAX_ROOMS = 4;
+
+  /** So many of them are used before the next snapshot while a follower needs the last one. */
+  private static final int ROOMS_FOR_FOLLOWERS = 3;
+
+  private final NodeContext node;
+  private final NodePorts ports;
+  private final Retention retention;
+  private final long heapBytes;
+  private final UnloadRule unloading;
+
+  LogBudget(NodeContext node, NodePorts ports, Retention retention) {
+    this.node = node;
+    this.ports = ports;
+    this.retention = retention;
+    this.heapBytes = node.settings().retainedLogBytes();
+    this.unloading = new UnloadRule(heapBytes);
+  }
+
+  private RaftLog log() {
+    return node.state().log();
+  }
+
+  /** So much of the log may be in memory while commands are taken. */
+  public long mostBytes() {
+    return MAX_ROOMS * heapBytes;
+  }
+
+  /** {@link UnloadRule#diskBytes}. A store of the state machine's own commits at little cost. */
+  long diskBytes() {
+    boolean hasStore = ports.storedIndex() != Applier.NO_STORE;
+    return hasStore ? 0 : unloading.diskBytes(node.state().snapshot());
+  }
+
+  /** Whether the log may take more commands. */
+  public boolean isLeft() {
+    return log().retainedBytes() <= mostBytes();
+  }
+
+  /** Whether it takes at most half of what it may. */
+  boolean isHalfEmpty() {
+    return log().retainedBytes() <= mostBytes() / 2;
+  }
+
+  /** Whether it takes half of one of its rooms: in the heap, on disk, or for another member. */
+  boolean isHalfUsed() {
+    return !isHalfEmpty()
+        || log().unloadedBytes() > MAX_ROOMS / 2 * diskBytes()
+        || retention.isScarce();
+  }
+
+  /**
+   * Whether a follower takes no more commands from its leader: its state machine has to get on, or
+   * what it has yet to apply would fill the memory. Uncommitted entries are no reason: it may take
+   * this member to commit them.
+   */
+  public boolean holdsBack() {
+    return !isLeft()
+        && !node.applying().needsMoreEntries()
+        && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
+  }
+
+  /**
+   * Whether the log is full, and a snapshot would drop much of it. A log that is full of what has
+   * yet to be applied waits for the state machine, which each snapshot would hold up. A log that
+   * stays on disk for another member anyway waits too.
+   */
+  boolean needsSnapshot(long appliedIndex, boolean followerCatchesUp) {
+    RaftLog log = log();
+    if (log.unloadedBytes() > diskBytes() && appliedIndex >= log.unloadedIndex()) {
+      boolean isNeeded = followerCatchesUp || retention.keepsLog();
+      if (!isNeeded || log.unloadedBytes() > ROOMS_FOR_FOLLOWERS * diskBytes()) {
+        return true;
+      }
+    }
+    return log.retainedBytes() > (followerCatchesUp ? ROOMS_FOR_FOLLOWERS : 1) * heapBytes
+        && isWorthASnapshot(log.base().index(), appliedIndex);
+  }
+
+  /** Whether these entries take much room: a snapshot may take long to write. */
+  private boolean isWorthASnapshot(long after, long through) {
+    return log().heapBytes(after, through) >= heapBytes / 2;
+  }
+
+  /** If snapshots fail or lag, the log fills its rooms on disk, and then those in the heap. */
+  void unload(long appliedIndex) {
+    if (log().unloadedBytes() < MAX_ROOMS * diskBytes()) {
+      node.state().unload(Math.min(appliedIndex, node.durableIndex()), heapBytes / 2);
+    }
+  }
+
+  /**
+   * Followers that are a little behind are served from the log: up to half of the room stays filled
+   * with what is covered.
+   */
+  long firstIndexToKeep(long snapshotIndex) {
+    RaftLog log = log();
+    long room = heapBytes / 2 - log.heapBytes(snapshotIndex, log.lastIndex());
+    long first = snapshotIndex + 1;
+    while (first - 1 > log.unloadedIndex() && room >= log.heapBytes(first - 1)) {
+      first--;
+      room -= log.heapBytes(first);
+    }
+    return first;
+  }
+}

@@ -1,0 +1,88 @@
+package io.pekkoraft.role.snapshot;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.NodeCommand.SnapshotPartRead;
+import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.message.SnapshotWanted;
+import io.pekkoraft.role.SnapshotWay;
+import io.pekkoraft.role.context.NodeContext;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshots that other members fetch from this one, in whatever role it is. Each stays until
+ * its member has caught up, and with it the log above it.
+ */
+public final class ServedSnapshots {
+
+  private record Given(SnapshotDescriptor snapshot, long sinceNanos) {}
+
+  private final NodeContext node;
+  private final Map<NodeId, Given> given = new TreeMap<>();
+
+  public ServedSnapshots(NodeContext node) {
+    this.node = node;
+  }
+
+  public void wanted(SnapshotWanted wanted) {
+    NodeId member = node.sender();
+    SnapshotDescriptor asked = wanted.snapshot();
+    SnapshotDescriptor snapshot = asked == null ? choose(member, wanted.index()) : asked;
+    if (snapshot == null) {
+      node.send(member, notYet());
+      return;
+    }
+    node.snapshots().retention().needs(member, snapshot);
+    if (wanted.maxBytes() > 0) {
+      Given before = given.get(member);
+      if (before == null || !before.snapshot().equals(snapshot)) {
+        given.put(member, new Given(snapshot, node.monotonicNanos()));
+      }
+      int most = Math.min(wanted.maxBytes(), node.settings().snapshotPartBytes());
+      node.snapshots().readPart(member, snapshot, wanted.offset(), most);
+    }
+  }
+
+  private SnapshotPart notYet() {
+    long term = node.state().term();
+    SnapshotDescriptor coming = node.snapshots().exporting();
+    return coming == null || node.health().diskHangs()
+        ? SnapshotPart.none(term)
+        : SnapshotPart.writing(term, coming, node.snapshots().capturedBytesWritten());
+  }
+
+  /** What it has begun to fetch, if that does; null, and one will be written, if none does. */
+  private @Nullable SnapshotDescriptor choose(NodeId member, long index) {
+    Given before = given.get(member);
+    if (before != null
+        && before.snapshot().index() >= index
+        && before.snapshot().equals(node.snapshots().retention().of(member))) {
+      return before.snapshot();
+    }
+    return node.isWitness() ? null : node.snapshots().reaching(index);
+  }
+
+  /** Gives nothing to a follower to which this leader sends the snapshot unasked. */
+  public void read(SnapshotPartRead read) {
+    boolean isUnreadable = read.bytes().length() == 0 && read.offset() < read.snapshot().length();
+    if (isUnreadable) {
+      node.snapshots().unreadable(read.snapshot());
+    }
+    Given present = given.get(read.follower());
+    if (present == null || !present.snapshot().equals(read.snapshot())) {
+      return;
+    }
+    node.send(
+        read.follower(),
+        new SnapshotPart(node.state().term(), read.snapshot(), read.offset(), read.bytes()));
+    long length = read.snapshot().length();
+    if (isUnreadable) {
+      given.remove(read.follower());
+    } else if (read.bytes().length() > 0 && read.offset() + read.bytes().length() == length) {
+      node.observer()
+          .snapshotMoved(SnapshotWay.SENT, length, node.monotonicNanos() - present.sinceNanos());
+    }
+  }
+}

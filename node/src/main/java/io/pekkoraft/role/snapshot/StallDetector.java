@@ -1,0 +1,121 @@
+package io.pekkoraft.role.snapshot;
+
+import io.pekkoraft.role.context.NodeContext;
+
+/**
+ * Whether this member's disk and its state machine still answer. Heartbeats wait for neither, so
+ * nobody else would notice.
+ */
+public final class StallDetector {
+  /** Whoever has owed an answer for so long is thought to hang. */
+  private static final int PATIENCE_ELECTION_TIMEOUTS = 10;
+
+  private static final long NANOS_PER_MS = 1_000_000;
+
+  private final NodeContext node;
+
+  private boolean writing;
+  private long writingSinceNanos;
+
+  /** The state machine was seen to get on then; all that was committed at that time is due. */
+  private long appliedNanos;
+
+  private long appliedIndex;
+  private long dueIndex;
+  private String told = "";
+
+  /** What the state machine has yet to do fills the log; until half of the log is free again. */
+  private boolean behind;
+
+  public StallDetector(NodeContext node) {
+    this.node = node;
+  }
+
+  public void writeBegins() {
+    writing = true;
+    writingSinceNanos = node.monotonicNanos();
+  }
+
+  public void writeEnds() {
+    writing = false;
+  }
+
+  private long writingNanos() {
+    return writing ? node.monotonicNanos() - writingSinceNanos : 0;
+  }
+
+  /** False if a vote for itself would be on disk too late to win an election. */
+  public boolean canVoteInTime() {
+    return writingNanos() < node.settings().electionTimeoutNanos();
+  }
+
+  public boolean diskHangs() {
+    return writingNanos() >= patienceNanos();
+  }
+
+  public boolean stateMachineHangs() {
+    return owes() && node.monotonicNanos() - appliedNanos >= patienceNanos();
+  }
+
+  /** A state that is behind, or the snapshot without which nothing new is committed. */
+  private boolean owes() {
+    return dueIndex > appliedIndex || node.snapshots().holdsUpCommands();
+  }
+
+  /** Once that costs commands there is none. */
+  private long patienceNanos() {
+    int timeouts = node.snapshots().room().isLeft() ? PATIENCE_ELECTION_TIMEOUTS : 1;
+    return timeouts * node.settings().electionTimeoutNanos();
+  }
+
+  /** What the state machine should have applied since it was seen to get on. */
+  public long dueIndex() {
+    return dueIndex;
+  }
+
+  /** Looks how far the state machine is, and tells what has changed. Called now and then. */
+  public void look() {
+    long applied = node.snapshots().appliedIndex();
+    if (applied != appliedIndex || !owes()) {
+      appliedIndex = applied;
+      appliedNanos = node.monotonicNanos();
+      dueIndex = node.state().commitIndex();
+    }
+    behind =
+        node.applying().stopped() == null
+            && applied < node.state().commitIndex()
+            && !(behind ? node.snapshots().room().isHalfEmpty() : node.snapshots().room().isLeft());
+    String trouble =
+        diskHangs() ? "disk" : stateMachineHangs() ? "state machine" : behind ? "behind" : "";
+    if (!trouble.equals(told)) {
+      told = trouble;
+      node.observer().hindered(trouble());
+    }
+  }
+
+  /** What keeps this member from doing its work; empty if nothing does. */
+  public String trouble() {
+    if (diskHangs()) {
+      return "the disk has not finished a write for " + writingNanos() / NANOS_PER_MS + " ms";
+    }
+    if (stateMachineHangs()) {
+      long restored = node.applying().restoredIndex();
+      return "the state machine has "
+          + (dueIndex > appliedIndex ? "applied nothing" : "not finished a snapshot")
+          + " after entry "
+          + appliedIndex
+          + " for "
+          + (node.monotonicNanos() - appliedNanos) / NANOS_PER_MS
+          + " ms"
+          + (restored > appliedIndex
+              ? ", and has yet to restore the snapshot up to entry " + restored
+              : "");
+    }
+    return behind
+        ? "the state machine is "
+            + (node.state().commitIndex() - node.snapshots().appliedIndex())
+            + " entries behind, for which the log has no more room: it takes new ones only as fast"
+            + " as they are applied"
+        : "";
+  }
+}

@@ -1,0 +1,91 @@
+package io.pekkoraft.transport;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells of processes that Artery reaches and no connection does. One that answers nothing at all is
+ * down, which is no obstacle.
+ */
+final class ConnectionProblems {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionProblems.class);
+
+  private static final String OFF = "pekko-raft.lane.enabled is off there";
+  private static final long NEVER = Long.MIN_VALUE;
+
+  /**
+   * @param answeredNanos when it first answered over Artery though there was no connection
+   * @param isTold whether this has lasted long enough to be told
+   */
+  private record Obstacle(String reason, long answeredNanos, boolean isTold) {}
+
+  /** Written by the lane's thread and that of what Artery brings. */
+  private final Map<String, Obstacle> obstacles = new ConcurrentHashMap<>();
+
+  private final LongSupplier clock;
+  private final long toleratedNanos;
+
+  /**
+   * @param toleratedNanos how long a process that starts may take until it is connected
+   */
+  ConnectionProblems(LongSupplier clock, long toleratedNanos) {
+    this.clock = clock;
+    this.toleratedNanos = toleratedNanos;
+  }
+
+  /** No connection to the process could be opened. */
+  void failed(String process, String reason) {
+    Obstacle before = obstacles.getOrDefault(process, new Obstacle(reason, NEVER, false));
+    Obstacle now =
+        obstacles.compute(
+            process,
+            (same, present) -> {
+              if (present != null && present.reason().equals(OFF)) {
+                return present; // where it listened before, nobody listens
+              }
+              long answered = present == null ? NEVER : present.answeredNanos();
+              boolean lasts = answered != NEVER && clock.getAsLong() - answered > toleratedNanos;
+              return new Obstacle(reason, answered, lasts);
+            });
+    if (now.isTold() && !before.isTold()) {
+      LOG.warn(
+          "there is no connection to {}: {}. Artery carries what is said to it until that is mended"
+              + " (where a process is found: pekko-raft.lane.host and port), or for good if you"
+              + " turn pekko-raft.lane.enabled off.",
+          process,
+          reason);
+    }
+  }
+
+  /** The process has said over Artery where it listens. */
+  void answered(String process) {
+    long now = clock.getAsLong();
+    obstacles.computeIfPresent(
+        process,
+        (same, before) ->
+            before.reason().equals(OFF)
+                ? null
+                : before.answeredNanos() == NEVER
+                    ? new Obstacle(before.reason(), now, false)
+                    : before);
+  }
+
+  /** The process has said over Artery that it listens nowhere. */
+  void off(String process) {
+    obstacles.put(process, new Obstacle(OFF, clock.getAsLong(), true));
+  }
+
+  /** There is a connection. */
+  void overcome(String process) {
+    obstacles.remove(process);
+  }
+
+  /** Why Artery has to carry what is said to the process; empty if it need not. */
+  String describe(String process) {
+    Obstacle obstacle = obstacles.get(process);
+    return obstacle != null && obstacle.isTold() ? obstacle.reason() : "";
+  }
+}

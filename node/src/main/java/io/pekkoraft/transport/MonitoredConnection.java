@@ -1,0 +1,88 @@
+package io.pekkoraft.transport;
+
+/**
+ * A connection on which both processes may speak, and whether the other end still answers. Whoever
+ * has heard something says something, or at the next tick that it has heard; silence beyond that
+ * means that nothing arrives there, or that nothing comes back. Time is that of {@link
+ * TcpTransport#now}.
+ */
+final class MonitoredConnection {
+  private static final long ANSWERED = -1;
+
+  private final Connection connection;
+  private final long life;
+
+  /** When something was said after which nothing has been heard. */
+  private long unansweredSince = ANSWERED;
+
+  private long usedAt;
+  private boolean owesAnswer;
+
+  /**
+   * @param life random number of the other process's start
+   */
+  MonitoredConnection(Connection connection, long life, long now) {
+    this.connection = connection;
+    this.life = life;
+    this.usedAt = now;
+  }
+
+  long life() {
+    return life;
+  }
+
+  void send(long now, OutgoingMessage letter) {
+    said(now);
+    connection.send(letter);
+  }
+
+  private void said(long now) {
+    if (unansweredSince == ANSWERED) {
+      unansweredSince = now;
+    }
+    usedAt = now;
+    owesAnswer = false;
+  }
+
+  long waitingBytes() {
+    return connection.waitingBytes();
+  }
+
+  /** The other process speaks by it. */
+  void heard(long now) {
+    unansweredSince = ANSWERED;
+    usedAt = now;
+    owesAnswer = true;
+  }
+
+  /** The other end has heard what was said. */
+  void heardAnswer() {
+    unansweredSince = ANSWERED;
+  }
+
+  /** To be called at each tick. */
+  void answer() {
+    if (owesAnswer) {
+      owesAnswer = false;
+      connection.send(Frames.heard());
+    }
+  }
+
+  /** To be called at each tick while it is spoken by this one: asks if there is nothing to say. */
+  void ask(long now) {
+    if (now - usedAt >= TcpTransport.PATIENCE / 2) {
+      said(now);
+      connection.send(Frames.question());
+    }
+  }
+
+  /** Whether an answer is missing for too long, or nobody speaks by it. */
+  boolean isSilent(long now) {
+    return (unansweredSince != ANSWERED && now - unansweredSince > TcpTransport.PATIENCE)
+        || now - usedAt > TcpTransport.PATIENCE;
+  }
+
+  void close() {
+    connection.close();
+  }
+}

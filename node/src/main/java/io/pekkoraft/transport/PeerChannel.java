@@ -1,0 +1,264 @@
+package io.pekkoraft.transport;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What there is between this process and another one for one kind of traffic: mostly one
+ * connection, for both directions, whoever opened it.
+ *
+ * <p>Silence is not trusted: beside a connection that does not answer within an election timeout
+ * another one is opened, and takes its place as soon as it answers. What the old one did not carry
+ * is lost, as messages may be. If the other one does not answer either, there is none.
+ */
+final class PeerChannel {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
+
+  private static final int BETWEEN_ATTEMPTS = TcpTransport.PATIENCE / 2;
+
+  private final TcpTransport lane;
+  private final String process;
+  private final Traffic traffic;
+  private final List<MonitoredConnection> carriers = new ArrayList<>(2);
+
+  /** By which is spoken: one of {@link #carriers}. Read by any thread. */
+  private volatile @Nullable MonitoredConnection current;
+
+  private @Nullable Attempt attempt;
+  private long nextAttempt;
+
+  /** Attempts in a row in which a process was there, but too slow: each gets twice the time. */
+  private int tooSlow;
+
+  PeerChannel(TcpTransport lane, String process, Traffic traffic) {
+    this.lane = lane;
+    this.process = process;
+    this.traffic = traffic;
+  }
+
+  /** Whether it carries messages. On any thread. */
+  boolean isOpen() {
+    return current != null;
+  }
+
+  /** Whether nothing hangs on it: neither a connection nor the attempt to open one. */
+  boolean isIdle() {
+    return carriers.isEmpty() && attempt == null;
+  }
+
+  /** Sends a message; false if there is no connection, or none for a message so large. */
+  boolean send(OutgoingMessage letter) {
+    MonitoredConnection carrier = current;
+    if (carrier == null) {
+      return false;
+    }
+    if (letter.length() > Frames.MAX_BYTES) {
+      return false;
+    }
+    if (carrier.waitingBytes() > lane.settings().maxWaitingBytes()) {
+      lane.dropped(Transport.Drop.TOO_MUCH_WAITS);
+      LOG.debug("too much waits for {}: a message is dropped", process);
+    } else {
+      carrier.send(lane.now(), letter);
+    }
+    return true;
+  }
+
+  /** Sees to it that there will be a connection. */
+  void open() {
+    if (current == null) {
+      connect();
+    }
+  }
+
+  private void connect() {
+    if (attempt != null || lane.now() < nextAttempt) {
+      return;
+    }
+    ListenAddress place = lane.place(process);
+    if (place == null) {
+      return;
+    }
+    nextAttempt = lane.now() + BETWEEN_ATTEMPTS;
+    Attempt begun = new Attempt(place);
+    attempt = begun;
+    begun.connection = lane.connections().connect(place.host(), place.port(), begun);
+  }
+
+  /** From now on it is spoken by this one. */
+  MonitoredConnection add(Connection connection, long life) {
+    MonitoredConnection carrier = new MonitoredConnection(connection, life, lane.now());
+    removeIf(other -> other.life() != life); // of a process that is no more
+    carriers.add(carrier);
+    current = carrier;
+    lane.reached(process);
+    return carrier;
+  }
+
+  void remove(MonitoredConnection carrier) {
+    carriers.remove(carrier);
+    carrier.close();
+    if (current == carrier) {
+      current = carriers.isEmpty() ? null : carriers.get(carriers.size() - 1);
+      if (current == null) {
+        LOG.debug("no connection to {} for {} any more", process, traffic);
+      }
+    }
+  }
+
+  /** The other end has closed it, or it broke. */
+  void closed(MonitoredConnection carrier) {
+    remove(carrier);
+    if (carriers.isEmpty() && traffic == Traffic.URGENT) {
+      lane.closedBy(process);
+      open(); // it may only have thought this process silent
+    }
+  }
+
+  private void removeIf(Predicate<MonitoredConnection> which) {
+    for (int i = carriers.size() - 1; i >= 0; i--) {
+      MonitoredConnection carrier = carriers.get(i);
+      if (which.test(carrier)) {
+        remove(carrier);
+      }
+    }
+  }
+
+  private void removeSilent() {
+    removeIf(carrier -> carrier.isSilent(lane.now()));
+  }
+
+  void received(MonitoredConnection carrier, ByteBuffer frame) {
+    if (frame.get(frame.position()) == Frames.HEARD) {
+      carrier.heardAnswer();
+    } else {
+      heard(carrier);
+      lane.deliver(process, frame);
+    }
+  }
+
+  /** The other process speaks by this one. */
+  void heard(MonitoredConnection carrier) {
+    carrier.heard(lane.now());
+    if (carrier != current && lane.follows(process)) {
+      current = carrier; // both had opened one, and one is enough
+    }
+  }
+
+  void tick() {
+    long now = lane.now();
+    removeIf(carrier -> carrier != current && carrier.isSilent(now));
+    for (int i = 0; i < carriers.size(); i++) {
+      carriers.get(i).answer();
+    }
+    Attempt begun = attempt;
+    if (begun != null && now - begun.since > begun.patience()) {
+      tooSlow = Math.min(tooSlow + (begun.isThere ? 1 : 0), TcpSettings.MOST_DOUBLINGS);
+      begun.end("no answer in time");
+    }
+    MonitoredConnection carrier = current;
+    if (carrier != null) {
+      carrier.ask(now);
+      if (carrier.isSilent(now)) {
+        connect();
+      }
+    }
+  }
+
+  void close() {
+    if (attempt != null) {
+      attempt.end("the lane is closed");
+    }
+    removeIf(carrier -> true);
+  }
+
+  /** A connection that this process opens. */
+  private final class Attempt implements Connection.Listener {
+    private final ListenAddress place;
+    private final long since = lane.now();
+    private @Nullable Connection connection;
+    private @Nullable MonitoredConnection carrier;
+    private boolean isThere;
+
+    Attempt(ListenAddress place) {
+      this.place = place;
+    }
+
+    private int patience() {
+      return isThere ? TcpTransport.PATIENCE << tooSlow : TcpTransport.PATIENCE;
+    }
+
+    @Override
+    public void answered() {
+      isThere = true;
+    }
+
+    @Override
+    public void opened() {
+      if (connection != null) {
+        String objection = connection.objection(process);
+        if (objection.isEmpty()) {
+          connection.send(lane.hello(process, traffic, place.secret()));
+        } else {
+          end(objection);
+        }
+      }
+    }
+
+    @Override
+    public void arriving() {
+      if (carrier != null) {
+        heard(carrier);
+      }
+    }
+
+    @Override
+    public void received(ByteBuffer frame) {
+      if (carrier != null) {
+        PeerChannel.this.received(carrier, frame);
+      } else if (frame.get(frame.position()) == Frames.WELCOME) {
+        welcomed(Frames.readWelcome(frame));
+      } else {
+        end("refused: " + Frames.readRefusal(frame));
+      }
+    }
+
+    private void welcomed(Frames.Welcome welcome) {
+      if (welcome.version() < Frames.OLDEST_VERSION || welcome.version() > Frames.VERSION) {
+        end(Frames.onlySpoken() + ", there " + welcome.version());
+      } else if (connection != null) {
+        attempt = null;
+        tooSlow = 0;
+        // One that the other process opened meanwhile stays: it may speak by it.
+        removeSilent();
+        carrier = add(connection, welcome.life());
+      }
+    }
+
+    @Override
+    public void closed(String reason) {
+      if (carrier != null) {
+        PeerChannel.this.closed(carrier);
+      } else {
+        end(reason);
+      }
+    }
+
+    private void end(String reason) {
+      if (attempt == this) {
+        attempt = null;
+        LOG.debug("{} at {}:{} for {}: {}", process, place.host(), place.port(), traffic, reason);
+        removeSilent();
+        lane.unreachable(process, "at " + place.host() + ":" + place.port() + ", " + reason);
+      }
+      if (connection != null) {
+        connection.close();
+      }
+    }
+  }
+}

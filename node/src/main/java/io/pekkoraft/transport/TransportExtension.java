@@ -1,0 +1,413 @@
+package io.pekkoraft.transport;
+
+import com.typesafe.config.Config;
+import io.netty.channel.Channel;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.time.TimeAndChance;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.remote.RARP;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link Transport} of an actor system: its lane, and Artery where there is none. */
+final class TransportExtension implements Transport, Extension {
+  static final Id ID = new Id();
+
+  /** So many election timeouts may pass until a process that starts is connected. */
+  private static final int TOLERATED = 20;
+
+  private static final int MOST_KNOWN = 1_000;
+
+  /** Makes one for each actor system. */
+  static final class Id extends ExtensionId<TransportExtension> {
+    @Override
+    public TransportExtension createExtension(ActorSystem<?> system) {
+      return new TransportExtension(system);
+    }
+  }
+
+  private final ActorSystem<?> system;
+  private final TimeAndChance world;
+  private final Drops drops = new Drops();
+  private final MessageFrames messages;
+  private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+  private final Address own;
+  private final Duration tolerated;
+  private final ConnectionProblems obstacles;
+
+  /** Of messages that go in parts over Artery. */
+  private final AtomicLong numbers;
+
+  private volatile @Nullable Opened opened;
+  private volatile @Nullable CertificateExpiry expiry;
+
+  private record Watcher(
+      Supplier<? extends Collection<String>> processes, Consumer<String> closed) {}
+
+  /**
+   * @param lane null if Artery carries all
+   */
+  private record Opened(@Nullable TcpTransport lane) {}
+
+  private TransportExtension(ActorSystem<?> system) {
+    this.system = system;
+    world = TimeAndChance.of(system);
+    messages = new MessageFrames(system, drops);
+    own = ((ExtendedActorSystem) Adapter.toClassic(system)).provider().getDefaultAddress();
+    Duration patience = system.settings().config().getDuration("pekko-raft.election-timeout");
+    tolerated = patience.multipliedBy(TOLERATED);
+    obstacles = new ConnectionProblems(world::monotonicNanos, tolerated.toNanos());
+    numbers = new AtomicLong(world.newLife());
+  }
+
+  // --- the beginning and the end
+
+  private @Nullable TcpTransport lane() {
+    Opened present = opened;
+    return present == null ? open(null) : present.lane();
+  }
+
+  synchronized @Nullable TcpTransport open(@Nullable Storage directory) {
+    Opened present = opened;
+    if (present == null) {
+      Config config = system.settings().config().getConfig("pekko-raft");
+      boolean isWanted = own.host().isDefined() && config.getBoolean("lane.enabled");
+      ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
+      SSLEngineProvider engines = own.host().isDefined() ? Tls.provider(classic) : null;
+      if (engines != null && expiry == null) {
+        expiry = Tls.watchExpiry(classic, engines);
+      }
+      if (own.host().isDefined()) {
+        ActorRef<Object> unused =
+            start(
+                PartsActor.create(messages::deliver, world::monotonicNanos, tolerated),
+                PartsActor.NAME,
+                Props.empty(),
+                Part.class,
+                Part::process);
+      }
+      present = new Opened(isWanted ? open(config, directory, engines) : null);
+      opened = present;
+      if (own.host().isDefined() && !isWanted) {
+        tellThatItIsOff();
+      }
+    }
+    return present.lane();
+  }
+
+  private void tellThatItIsOff() {
+    ActorRef<Object> unused =
+        start(
+            ListenAddressActor.create(
+                new PlaceStatement(own.toString(), null, false),
+                statement -> {},
+                world::monotonicNanos,
+                tolerated.toNanos()),
+            ListenAddressActor.NAME,
+            Props.empty(),
+            PlaceStatement.class,
+            PlaceStatement::process);
+  }
+
+  private TcpTransport open(
+      Config config, @Nullable Storage directory, @Nullable SSLEngineProvider engines) {
+    TcpSettings settings =
+        new TcpSettings(config.getDuration("election-timeout").toNanos(), 64 << 20, MOST_KNOWN);
+    Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    ConnectionsSetup given = system.settings().setup().get(ConnectionsSetup.class).orElse(null);
+    return given == null
+        ? openSockets(
+            config, settings, blocking, new ListenAddressFile(directory, blocking), engines)
+        : open(given, settings, new ListenAddressFile(null, blocking));
+  }
+
+  private TcpTransport open(
+      ConnectionsSetup given, TcpSettings settings, ListenAddressFile memory) {
+    ListenAddress place =
+        new ListenAddress(own.getHost().orElseThrow(), given.port(), Secret.random(world.random()));
+    TcpTransport lane = open(given.connections(), settings, place, memory);
+    given.listen(lane::accept);
+    return lane;
+  }
+
+  private TcpTransport openSockets(
+      Config config,
+      TcpSettings settings,
+      Executor blocking,
+      ListenAddressFile memory,
+      @Nullable SSLEngineProvider engines) {
+    ListenAddress before = memory.here();
+    Listening listening =
+        Listening.of(config.getConfig("lane"), own.getHost().orElseThrow(), arteryBindHost());
+    ServerSocketChannel bound = listening.bind(before);
+    ListenAddress place =
+        new ListenAddress(
+            listening.host(),
+            listening.announced(bound),
+            before == null ? Secret.random(world.random()) : before.secret());
+    memory.keepHere(place);
+
+    long patience = settings.patienceNanos();
+    Loop loop = Loop.of(Adapter.toClassic(system).eventStream());
+    Tls tls = engines == null ? null : new Tls(engines, blocking, settings.greetingNanos());
+    Sockets sockets =
+        new Sockets(loop.thread(), blocking, HostResolver.ofThisMachine(patience), tls, patience);
+    TcpTransport lane = open(sockets, settings, place, memory);
+    Channel server = sockets.listen(bound, lane::accept);
+    // Before the system is said to have ended: who starts it again wants the same port.
+    Adapter.toClassic(system)
+        .registerOnTermination(
+            () -> {
+              sockets.execute(lane::close);
+              boolean unused = server.close().awaitUninterruptibly(patience, TimeUnit.NANOSECONDS);
+              loop.release();
+              memory.close();
+            });
+    return lane;
+  }
+
+  private TcpTransport open(
+      Connections connections,
+      TcpSettings settings,
+      ListenAddress place,
+      ListenAddressFile memory) {
+    Around around = new Around(memory);
+    TcpTransport lane =
+        new TcpTransport(connections, settings, around, own.toString(), world.newLife(), place);
+    connections.execute(() -> memory.others().forEach(lane::learn));
+    around.places =
+        start(
+            ListenAddressActor.create(
+                new PlaceStatement(own.toString(), place, true),
+                statement -> learn(lane, statement),
+                world::monotonicNanos,
+                settings.patienceNanos()),
+            ListenAddressActor.NAME,
+            Props.empty(),
+            PlaceStatement.class,
+            PlaceStatement::process);
+    return lane;
+  }
+
+  private void learn(TcpTransport lane, PlaceStatement statement) {
+    String process = statement.process();
+    ListenAddress place = statement.place();
+    if (place == null) {
+      obstacles.off(process);
+    } else {
+      obstacles.answered(process);
+      lane.connections().execute(() -> lane.learn(process, place));
+    }
+  }
+
+  private String arteryBindHost() {
+    return ((RARP) RARP.apply(Adapter.toClassic(system)))
+        .provider()
+        .remoteSettings()
+        .Artery()
+        .Bind()
+        .Hostname();
+  }
+
+  private final class Around implements TcpTransport.Surroundings {
+    private final String self = own.toString();
+    private final ListenAddressFile memory;
+    private volatile @Nullable ActorRef<Object> places;
+
+    Around(ListenAddressFile memory) {
+      this.memory = memory;
+    }
+
+    @Override
+    public void deliver(String process, ByteBuffer message) {
+      messages.deliver(process, message);
+    }
+
+    @Override
+    public void dropped(Drop why) {
+      drops.add(why);
+    }
+
+    @Override
+    public void ask(String process) {
+      ActorRef<Object> actor = places;
+      if (actor != null) {
+        actor.tell(new ListenAddressActor.Ask(process));
+      }
+    }
+
+    @Override
+    public void closedBy(String process) {
+      for (Watcher watcher : watchers) {
+        if (watcher.processes().get().contains(process)) {
+          watcher.closed().accept(process);
+        }
+      }
+    }
+
+    @Override
+    public void forEachKept(Consumer<String> action) {
+      for (Watcher watcher : watchers) {
+        watcher.processes().get().stream()
+            .filter(process -> !process.equals(self))
+            .sorted() // the same in each run of a simulation
+            .forEach(action);
+      }
+    }
+
+    @Override
+    public void learnt(String process, ListenAddress place) {
+      memory.keep(process, place);
+    }
+
+    @Override
+    public void unreachable(String process, String reason) {
+      obstacles.failed(process, reason);
+      ask(process);
+    }
+
+    @Override
+    public void reached(String process) {
+      obstacles.overcome(process);
+    }
+
+    @Override
+    public void forgotten(String process) {
+      obstacles.overcome(process);
+    }
+  }
+
+  @Override
+  public <T, M extends T> ActorRef<T> start(
+      Behavior<T> behavior, String name, Props props, Class<M> heard, Speaker<M> speaker) {
+    ActorRef<T> started =
+        system.systemActorOf(
+            OverArtery.checked(
+                behavior, heard, (from, m) -> messages.maySay(from, name, speaker, m)),
+            name,
+            props);
+    messages.receive(name, started, heard, speaker);
+    return started;
+  }
+
+  @Override
+  public Runnable watch(Supplier<? extends Collection<String>> processes, Consumer<String> closed) {
+    Watcher watcher = new Watcher(processes, closed);
+    watchers.add(watcher);
+    return () -> watchers.remove(watcher);
+  }
+
+  @Override
+  public boolean isConnected(String process) {
+    TcpTransport present = lane();
+    return present != null && present.isOpen(process);
+  }
+
+  @Override
+  public long dropped(Drop why) {
+    return drops.count(why);
+  }
+
+  @Override
+  public double certificateSecondsLeft() {
+    CertificateExpiry watched = expiry;
+    return watched == null ? Double.NaN : watched.secondsLeft();
+  }
+
+  @Override
+  public String describe(String process) {
+    if (process.equals(own.toString())) {
+      return "this process";
+    }
+    String obstacle = obstacles.describe(process);
+    return isConnected(process)
+        ? "a connection"
+        : lane() == null
+            ? "Artery: pekko-raft.lane.enabled is off"
+            : "Artery: " + (obstacle.isEmpty() ? "there is no connection now" : obstacle);
+  }
+
+  @Override
+  public Recipient recipient(String process, String actor) {
+    Recipient there = OverArtery.recipient(system, process + "/system/" + actor);
+    if (process.equals(own.toString())) {
+      return there;
+    }
+    Recipient distant = byArtery(process, actor, there);
+    TcpTransport present = lane();
+    return present == null ? distant : new DistantActor(present, process, actor, distant);
+  }
+
+  private Recipient byArtery(String process, String actor, Recipient there) {
+    Config config = system.settings().config();
+    return new ArteryActor(
+        there,
+        OverArtery.recipient(system, process + "/system/" + PartsActor.NAME),
+        new ArteryActor.Frame(
+            RemotingCheck.frameBytes(config, "/system/" + actor),
+            RemotingCheck.frameBytes(config, "/system/" + PartsActor.NAME)),
+        messages,
+        own.toString(),
+        actor,
+        numbers::incrementAndGet);
+  }
+
+  /** Reached by the lane if there is a connection, else by Artery. */
+  private final class DistantActor implements Recipient {
+    private final TcpTransport lane;
+    private final String process;
+    private final String actor;
+    private final Recipient artery;
+
+    DistantActor(TcpTransport lane, String process, String actor, Recipient artery) {
+      this.lane = lane;
+      this.process = process;
+      this.actor = actor;
+      this.artery = artery;
+    }
+
+    @Override
+    public void tell(Object message) {
+      Connections loop = lane.connections();
+      if (lane.isOpen(process)) {
+        OutgoingMessage letter =
+            new OutgoingMessage(
+                actor, message, messages.head(actor, message), messages.body(message));
+        if (loop.isHere()) {
+          send(letter);
+        } else {
+          loop.execute(() -> send(letter));
+        }
+      } else {
+        artery.tell(message);
+        loop.execute(() -> lane.open(process, Traffic.of(message)));
+      }
+    }
+
+    private void send(OutgoingMessage letter) {
+      if (!lane.send(process, letter)) {
+        artery.tell(letter.message());
+      }
+    }
+  }
+}

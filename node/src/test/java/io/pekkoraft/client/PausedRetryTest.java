@@ -1,0 +1,69 @@
+package io.pekkoraft.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Test;
+
+class PausedRetryTest {
+  private final Thread testThread = Thread.currentThread();
+  private final CompletableFuture<Void> retryIsPaused = new CompletableFuture<>();
+  private final CompletableFuture<Void> retryGoesOn = new CompletableFuture<>();
+  private final CompletableFuture<Duration> secondAttempt = new CompletableFuture<>();
+  private final AtomicInteger attempts = new AtomicInteger();
+
+  /** The thread of the retry pauses just when it has read the clock. */
+  private long nanos() {
+    if (!Thread.currentThread().equals(testThread)) {
+      retryIsPaused.complete(null);
+      retryGoesOn.join();
+    }
+    return 0;
+  }
+
+  private CompletionStage<Outcome> attempt(Duration left) {
+    if (attempts.incrementAndGet() == 1) {
+      return CompletableFuture.completedFuture(new Outcome.NoLeader("an election is under way"));
+    }
+    secondAttempt.complete(left);
+    return new CompletableFuture<>();
+  }
+
+  @Test
+  void a_request_that_ends_while_its_retry_is_about_to_be_sent_may_have_been_done()
+      throws Exception {
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(),
+            "test",
+            BootstrapSetup.create(ConfigFactory.load())
+                .and(new TimeAndChance(this::nanos, new Random(1))));
+    try {
+      RequestQueue gate = new RequestQueue(1, () -> 0, Duration.ofMillis(1));
+      CompletableFuture<Outcome> answer =
+          RetriedRequest.until(system, gate, Duration.ofHours(1), this::attempt);
+      retryIsPaused.get(60, TimeUnit.SECONDS);
+
+      system.terminate(); // runs the timer of the deadline
+      Outcome outcome = answer.get(60, TimeUnit.SECONDS);
+      retryGoesOn.complete(null);
+
+      assertThat(secondAttempt.get(60, TimeUnit.SECONDS)).isPositive();
+      assertThat(outcome).isInstanceOf(Outcome.Indeterminate.class);
+    } finally {
+      retryGoesOn.complete(null);
+      system.terminate();
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.pekkoraft.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.Test;
+
+class RetriedRequestTest {
+  @Test
+  void only_what_may_act_twice_waits_all_its_time_for_an_answer_that_may_be_lost() {
+    RequestQueue gate = new RequestQueue(1, () -> 0, Duration.ofMillis(50));
+    List<Duration> waits = new ArrayList<>();
+    Function<Duration, CompletionStage<Outcome>> unanswered =
+        wait -> {
+          waits.add(wait);
+          return new CompletableFuture<>();
+        };
+    ActorTestKit kit = ActorTestKit.create();
+    try {
+      Duration hour = Duration.ofHours(1);
+      assertThat(RetriedRequest.until(kit.system(), gate, hour, unanswered)).isNotDone();
+      assertThat(RetriedRequest.untilItMayAct(kit.system(), gate, hour, unanswered)).isNotDone();
+    } finally {
+      kit.shutdownTestKit();
+    }
+    assertThat(waits.get(0)).isEqualTo(Duration.ofSeconds(2));
+    assertThat(waits.get(1)).isGreaterThan(Duration.ofMinutes(59));
+  }
+}

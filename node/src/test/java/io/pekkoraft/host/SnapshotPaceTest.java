@@ -1,0 +1,172 @@
+package io.pekkoraft.host;
+
+import static io.pekkoraft.host.SnapshotPace.STEP;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.ReadConsistency;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A captured state is written beside commands. */
+class SnapshotPaceTest extends LoneMember {
+  private static final Map<String, String> SLOW =
+      Map.of(
+          "pekko-raft.snapshot-bytes-per-second-under-load", "1 MiB",
+          "pekko-raft.retained-log-bytes", "1 MiB",
+          "pekko-raft.snapshot-dispatcher.thread-pool-executor.fixed-pool-size", "1");
+
+  /** Its writer holds the only thread until it may go on; then it writes beside commands. */
+  private static final class Held extends Sum {
+    final CompletableFuture<Thread> writer = new CompletableFuture<>();
+    final CompletableFuture<Runnable> beforeEachStep = new CompletableFuture<>();
+    final CompletableFuture<String> ended = new CompletableFuture<>();
+    volatile int steps;
+
+    @Override
+    public byte[] query(byte[] query) {
+      return query;
+    }
+
+    @Override
+    public CapturedState capture() {
+      return out -> {
+        writer.complete(Thread.currentThread());
+        Runnable request = beforeEachStep.join();
+        try {
+          for (int step = 0; step < steps; step++) {
+            request.run();
+            out.write(new byte[STEP]);
+          }
+          ended.complete("whole");
+        } catch (IOException failed) {
+          ended.complete(String.valueOf(failed.getMessage()));
+          throw failed;
+        }
+      };
+    }
+
+    void release() {
+      beforeEachStep.complete(() -> {});
+    }
+  }
+
+  private final Held machine = new Held();
+
+  @AfterEach
+  void release() {
+    machine.release();
+  }
+
+  private RaftGroup member(ActorSystem<Void> system) {
+    RaftGroup group = led(node(system, machine, "snapshots"));
+    propose(group, new byte[1]);
+    return group;
+  }
+
+  private static void await(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      assertThat(Thread.currentThread().isInterrupted()).as("the test's time is over").isFalse();
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  /** Whether snapshots would not give way to a request. */
+  private static boolean hurries(ActorSystem<?> system) {
+    long now = System.nanoTime();
+    SnapshotBudget.of(system).load(now);
+    return !SnapshotBudget.of(system).givesWay(now);
+  }
+
+  private static boolean rests(Thread writer) {
+    return writer.getState() == Thread.State.TIMED_WAITING
+        && Arrays.stream(writer.getStackTrace())
+            .anyMatch(frame -> frame.getClassName().startsWith(SnapshotPace.class.getName() + "$"));
+  }
+
+  @Test
+  void it_gives_way_to_commands_and_does_not_hold_up_a_stop() {
+    RaftGroup group = member(start(SLOW));
+    machine.steps = 1000;
+    machine.beforeEachStep.complete(
+        () -> {
+          var unused = group.propose(new byte[1], TIMEOUT);
+        });
+    var unused = group.snapshot(Duration.ofHours(1));
+    await(() -> machine.ended.isDone() || rests(machine.writer.join()));
+    stop();
+    assertThat(machine.ended).isCompletedWithValue("the member stops");
+  }
+
+  @Test
+  void reads_are_load_too() {
+    ActorSystem<Void> system = start(SLOW);
+    RaftGroup group = member(system);
+    SnapshotBudget budget = SnapshotBudget.of(system);
+    await(() -> !budget.givesWay(System.nanoTime()));
+    long before = System.nanoTime();
+    var unused =
+        group.read(new byte[1], ReadConsistency.local(), TIMEOUT).toCompletableFuture().join();
+    assertThat(budget.givesWay(before)).isTrue();
+  }
+
+  @Test
+  void it_hurries_while_another_member_needs_its_thread_to_stop() {
+    ActorSystem<Void> system = start(SLOW);
+    RaftGroup other = led(node(system, "other", new Sum(), "snapshots of the other"));
+    var unused = member(system).snapshot(Duration.ofHours(1));
+    await(machine.writer::isDone);
+    var stopped = other.stop(TIMEOUT).toCompletableFuture();
+    await(() -> hurries(system));
+    machine.release();
+    assertThat(stopped.join()).isNotNull();
+    await(() -> !hurries(system));
+  }
+
+  @Test
+  void too_few_bytes_are_refused_before_a_member_starts() {
+    String key = "pekko-raft.snapshot-bytes-per-second-under-load";
+    assertThatThrownBy(() -> node(start(Map.of(key, "1 KiB")), new Sum(), "snapshots"))
+        .hasMessageContaining(key);
+  }
+
+  @Test
+  void one_that_is_asked_for_hurries_when_its_caller_cannot_wait() {
+    ActorSystem<Void> system = start(SLOW);
+    var unused = member(system).snapshot(Duration.ofMillis(1));
+    await(() -> hurries(system));
+  }
+
+  @Test
+  void all_bytes_arrive_however_they_are_written_also_by_a_clock_that_stands_still()
+      throws IOException {
+    byte[] state = new byte[20 * STEP];
+    new SplittableRandom(1).nextBytes(state);
+    SnapshotBudget budget = new SnapshotBudget(0, 32 << 20, 0);
+    budget.load(0);
+    CapturedState captured =
+        out -> {
+          out.write(state, 0, STEP - 1);
+          out.write(state[STEP - 1]);
+          out.write(state[STEP]);
+          out.write(state, STEP + 1, state.length - STEP - 1);
+        };
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    SnapshotPace pace = new SnapshotPace(budget, () -> 0);
+    pace.paced(captured).writeTo(written);
+    assertThat(pace.writtenBytes()).isEqualTo(state.length);
+    assertThat(written.toByteArray()).isEqualTo(state);
+  }
+}

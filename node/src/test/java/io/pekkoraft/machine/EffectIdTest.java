@@ -1,0 +1,103 @@
+package io.pekkoraft.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.layout.SessionEntry;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.LogEntry;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Which ids effects have, in a log that goes through several epochs. */
+class EffectIdTest {
+
+  private final Applier.Machine mailer =
+      new Witness() {
+        @Override
+        public byte[] apply(CommandContext context, LogEntry command) {
+          context.effect(new byte[0]);
+          return new byte[0];
+        }
+      };
+
+  private ProtocolState state = new ProtocolState();
+  private long index;
+  private long term = 1;
+
+  private void append(SessionRequest request) {
+    byte[] payload = SessionEntry.toPayload(request.toBytes(), 1);
+    state.apply(
+        LogEntry.following(0, ++index, term, LogEntry.Kind.SESSION, payload), false, mailer);
+  }
+
+  private void mail() {
+    append(new SessionRequest.Timed(new byte[0]));
+  }
+
+  private void restoreSnapshot() throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    state.write(out);
+    state = SessionSnapshot.read(new ByteArrayInputStream(out.toByteArray())).own();
+  }
+
+  private List<String> ids() {
+    return state.effects().waiting().stream().map(Effect::id).toList();
+  }
+
+  private static String id(long epoch, long term, long index) {
+    return new Effect(index, 0, new byte[0], new NamedEpoch(epoch, term).origin(term)).id();
+  }
+
+  private String idOfSecondEntryIn(long entryTerm) {
+    state = new ProtocolState();
+    index = 0;
+    term = 1;
+    append(new SessionRequest.NameEpoch(1, 0xa));
+    term = entryTerm;
+    mail();
+    return ids().get(0);
+  }
+
+  /** A recovery commits the whole log of a survivor, also entries that a later leader replaced. */
+  @Test
+  void a_recovered_entry_does_not_reuse_the_id_of_the_entry_that_had_replaced_it() {
+    assertThat(idOfSecondEntryIn(1)).isNotEqualTo(idOfSecondEntryIn(2));
+  }
+
+  @Test
+  void an_effect_that_may_have_been_carried_out_keeps_its_id_when_the_epoch_is_named() {
+    mail();
+    mail();
+    append(new SessionRequest.NameEpoch(2, 0xa));
+    mail();
+    assertThat(ids()).containsExactly("1-0", id(0xa, 1, 2), id(0xa, 1, 4));
+
+    append(new SessionRequest.EffectDone(2, 0));
+    assertThat(ids()).containsExactly("1-0", id(0xa, 1, 4));
+  }
+
+  @Test
+  void after_a_restore_waiting_effects_keep_their_ids_and_no_new_one_has_the_old_epoch()
+      throws IOException {
+    append(new SessionRequest.NameEpoch(1, 0xa));
+    restoreSnapshot();
+    term = 2;
+    mail();
+    restoreSnapshot();
+
+    term = GroupIdentity.TERMS + 1;
+    mail();
+    assertThat(ids()).containsExactly(id(0xa, 2, 2), "3-0");
+    append(new SessionRequest.NameEpoch(3, 0xb));
+    mail();
+    restoreSnapshot();
+
+    assertThat(ids()).containsExactly(id(0xa, 2, 2), id(0xb, term, 3), id(0xb, term, 5));
+  }
+}

@@ -1,0 +1,76 @@
+package io.pekkoraft.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.NodeCommand;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What commands have resulted in is compared among members, in short. */
+class ResultHashesTest {
+  private static final NodeId LEADER = NodeId.of("a");
+  private static final int NOBODY = 0;
+
+  /** As many as there are from {@code first} to {@code last}; the result is the index. */
+  private static void apply(ResultHashes results, int first, int last, int otherAt) {
+    int[] hashes =
+        IntStream.rangeClosed(first, last).map(index -> index == otherAt ? -1 : index).toArray();
+    results.applied(new NodeCommand.Applied(last, 0, 0, 0, 1, hashes));
+  }
+
+  private static ResultHashes from(int restored) {
+    ResultHashes results = new ResultHashes();
+    if (restored > 0) {
+      results.applied(new NodeCommand.Applied(restored));
+    }
+    return results;
+  }
+
+  @Test
+  void the_first_command_with_another_result_is_found() {
+    ResultHashes leader = from(0);
+    ResultHashes follower = from(0);
+    apply(leader, 1, 1500, NOBODY);
+    apply(follower, 1, 7, NOBODY);
+    apply(follower, 8, 1500, 900);
+    assertThat(follower.hashAt(899)).isEqualTo(leader.hashAt(899)).isNotZero();
+    for (int index = 900; index <= 1500; index++) {
+      assertThat(follower.hashAt(index)).isNotEqualTo(leader.hashAt(index));
+    }
+    assertThat(follower.compare(LEADER, 1500, leader.since(400, 1500))).isEqualTo(900);
+    assertThat(follower.differsAt(LEADER)).isEqualTo(900);
+    assertThat(follower.differsAt(NodeId.of("b"))).isZero();
+    assertThat(follower.trouble()).contains("from entry 900 on").contains("that of a");
+
+    follower.applied(new NodeCommand.Applied(1500)); // it has another state now
+    assertThat(follower.differsAt(LEADER)).isZero();
+    assertThat(follower.trouble()).isEmpty();
+  }
+
+  @Test
+  void a_state_that_came_from_another_member_is_compared_after_two_blocks_at_most() {
+    for (int restored : new int[] {1, 700, 1023, 1024, 1025, 2048}) {
+      ResultHashes leader = from(0);
+      ResultHashes follower = from(restored);
+      apply(leader, 1, 5000, NOBODY);
+      apply(follower, restored + 1, 5000, NOBODY);
+      for (int index = 1000; index <= 5000; index++) {
+        int own = follower.hashAt(index);
+        assertThat(own == 0 || leader.hashAt(index) == 0 || own == leader.hashAt(index)).isTrue();
+        assertThat(own != 0 || index <= restored + 2 * ResultHashes.BLOCK || index <= 904).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void of_what_is_not_known_nothing_is_said() {
+    ResultHashes results = from(0);
+    assertThat(results.hashAt(0)).isZero();
+    assertThat(results.hashAt(1)).isZero();
+    apply(results, 1, 10_000, NOBODY);
+    assertThat(results.hashAt(10_001)).isZero();
+    assertThat(results.hashAt(10_000 - 4 * ResultHashes.BLOCK)).isZero();
+    assertThat(results.hashAt(10_000 - 4 * ResultHashes.BLOCK + 1)).isNotZero();
+  }
+}

@@ -1,0 +1,332 @@
+package io.pekkoraft.machine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.layout.SessionEntry;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Which commands of sessions take effect, and what is told of those that do not. */
+class SessionTableTest {
+  private static final long SECOND = 1_000_000_000L;
+
+  private ProtocolState table = new ProtocolState();
+
+  /** What the state machine was given; its answer to each is how many there were. */
+  private final List<String> applied = new ArrayList<>();
+
+  private long index;
+  private long second;
+
+  private Outcome ask(SessionRequest request) {
+    return ask(request, false);
+  }
+
+  private Outcome ask(SessionRequest request, boolean isSkipped) {
+    byte[] payload = SessionEntry.toPayload(request.toBytes(), second * SECOND);
+    LogEntry entry = LogEntry.following(0, ++index, 1, LogEntry.Kind.SESSION, payload);
+    return table.apply(entry, isSkipped, machine(this::apply));
+  }
+
+  private static Applier.Machine machine(Function<LogEntry, byte[]> apply) {
+    return new Witness() {
+      @Override
+      public byte[] apply(CommandContext context, LogEntry command) {
+        return apply.apply(command);
+      }
+    };
+  }
+
+  private byte[] apply(LogEntry command) {
+    assertThat(command.kind()).isEqualTo(LogEntry.Kind.COMMAND);
+    assertThat(command.index()).isEqualTo(index);
+    applied.add(new String(command.payload(), UTF_8));
+    return String.valueOf(applied.size()).getBytes(UTF_8);
+  }
+
+  private long open(long seconds) {
+    return committed(ask(new SessionRequest.Open(seconds * SECOND))).index();
+  }
+
+  private Outcome command(long session, long number, long unanswered, String command) {
+    return ask(new SessionRequest.Command(session, number, unanswered, command.getBytes(UTF_8)));
+  }
+
+  private Outcome keyed(String key, String command) {
+    return ask(new SessionRequest.Keyed(key, 10 * SECOND, command.getBytes(UTF_8)));
+  }
+
+  private static Outcome.Committed committed(Outcome outcome) {
+    assertThat(outcome).isInstanceOf(Outcome.Committed.class);
+    return (Outcome.Committed) outcome;
+  }
+
+  private static void isAnswer(Outcome outcome, long index, String result) {
+    assertThat(committed(outcome).index()).isEqualTo(index);
+    assertThat(committed(outcome).result()).asString(UTF_8).isEqualTo(result);
+  }
+
+  private static void isRefusal(Outcome outcome, String reason) {
+    assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
+    assertThat(((Outcome.Rejected) outcome).reason()).contains(reason);
+  }
+
+  @Test
+  void a_command_that_is_asked_again_gets_the_first_answer() {
+    long session = open(10);
+    isAnswer(command(session, 1, 1, "x"), 2, "1");
+    isAnswer(command(session, 2, 1, "y"), 3, "2");
+    isAnswer(command(session, 1, 1, "x"), 2, "1");
+    isAnswer(command(session, 2, 2, "y"), 3, "2");
+    assertThat(applied).containsExactly("x", "y");
+  }
+
+  @Test
+  void what_the_client_has_had_an_answer_to_is_forgotten_and_never_done_again() {
+    long session = open(10);
+    command(session, 1, 1, "x");
+    command(session, 2, 2, "y");
+    isRefusal(command(session, 1, 1, "x"), "has had the answer");
+    ask(new SessionRequest.KeepAlive(session, 4));
+    isRefusal(command(session, 3, 3, "given up, and late"), "has had the answer");
+    assertThat(applied).containsExactly("x", "y");
+  }
+
+  @Test
+  void a_session_ends_when_it_was_not_used_for_its_time_to_live() {
+    long session = open(10);
+    long other = open(11);
+    second = 9;
+    ask(new SessionRequest.KeepAlive(session, 1));
+    assertThat(table.dueNanos()).isEqualTo(11 * SECOND);
+    second = 11;
+    isAnswer(command(session, 1, 1, "x"), 4, "1");
+    isRefusal(command(other, 1, 1, "y"), "session 2 is over");
+    assertThat(table.dueNanos()).isEqualTo(21 * SECOND);
+    second = 21;
+    ask(new SessionRequest.Tick());
+    assertThat(table.dueNanos()).isEqualTo(SessionTable.NEVER);
+    isRefusal(command(session, 2, 1, "z"), "open another");
+    assertThat(applied).containsExactly("x");
+  }
+
+  @Test
+  void a_closed_session_is_over() {
+    long session = open(10);
+    ask(new SessionRequest.Close(session));
+    isRefusal(command(session, 1, 1, "x"), "is over");
+    isRefusal(ask(new SessionRequest.Close(session)), "is over");
+    assertThat(table.dueNanos()).isEqualTo(SessionTable.NEVER);
+  }
+
+  @Test
+  void log_time_never_goes_back() {
+    second = 5;
+    long session = open(10);
+    second = 1;
+    command(session, 1, 1, "x");
+    assertThat(table.logTimeNanos()).isEqualTo(5 * SECOND);
+    assertThat(table.dueNanos()).isEqualTo(15 * SECOND);
+  }
+
+  @Test
+  void a_key_gets_the_same_answer_until_its_time_is_over() {
+    isAnswer(keyed("k", "x"), 1, "1");
+    second = 9;
+    isAnswer(keyed("k", "x"), 1, "1");
+    isRefusal(keyed("k", "y"), "used for another command, at index 1");
+    isRefusal(command(1, 2, 1, "z"), "is over"); // nobody's numbers
+    second = 10;
+    isAnswer(keyed("k", "y"), 5, "2");
+    assertThat(applied).containsExactly("x", "y");
+  }
+
+  @Test
+  void a_skipped_command_has_no_effect_and_is_not_tried_again() {
+    long session = open(10);
+    SessionRequest poison = new SessionRequest.Command(session, 1, 1, "poison".getBytes(UTF_8));
+    isRefusal(ask(poison, true), "entry 2 is skipped");
+    isRefusal(ask(poison), "entry 2 is skipped");
+    table = again(table);
+    isRefusal(ask(poison), "entry 2 is skipped");
+    assertThat(applied).isEmpty();
+  }
+
+  @Test
+  void answers_that_nobody_confirms_are_bounded() {
+    long session = open(10);
+    for (int number = 1; number <= SessionTable.MAX_ANSWERS; number++) {
+      committed(command(session, number, 1, "x"));
+    }
+    long next = SessionTable.MAX_ANSWERS + 1L;
+    assertThat(command(session, next, 1, "x")).isInstanceOf(Outcome.Overloaded.class);
+    assertThat(applied).hasSize(SessionTable.MAX_ANSWERS);
+    committed(command(session, next, next, "x"));
+  }
+
+  @Test
+  void answers_are_bounded_in_bytes_too_in_each_session_and_in_all() {
+    SessionRequest.Command[] last = new SessionRequest.Command[1];
+    int sessions = 0;
+    Outcome outcome = new Outcome.TimedOut(java.time.Duration.ZERO);
+    while (!(outcome instanceof Outcome.Overloaded)) {
+      outcome = ask(new SessionRequest.Open(SECOND));
+      long session = index;
+      for (int number = 1; outcome instanceof Outcome.Committed; number++) {
+        last[0] = new SessionRequest.Command(session, number, 1, new byte[0]);
+        byte[] payload = SessionEntry.toPayload(last[0].toBytes(), 0);
+        LogEntry entry = LogEntry.following(0, ++index, 1, LogEntry.Kind.SESSION, payload);
+        outcome = table.apply(entry, false, machine(command -> new byte[1 << 20]));
+        assertThat(number).isLessThanOrEqualTo(5);
+      }
+      sessions++;
+      outcome =
+          table.sessions().bytes() < SessionTable.MAX_BYTES ? new Outcome.NotLeader(null) : outcome;
+    }
+    assertThat(sessions).isBetween(16, 17);
+    assertThat(ask(new SessionRequest.Open(SECOND))).isInstanceOf(Outcome.Overloaded.class);
+    assertThat(keyed("k", "x")).isInstanceOf(Outcome.Overloaded.class);
+    committed(ask(new SessionRequest.Close(1)));
+    committed(keyed("k", "x"));
+  }
+
+  private Outcome answeredWithOneMebibyte(SessionRequest request) {
+    byte[] payload = SessionEntry.toPayload(request.toBytes(), 0);
+    LogEntry entry = LogEntry.following(0, ++index, 1, LogEntry.Kind.SESSION, payload);
+    return table.apply(entry, false, machine(command -> new byte[1 << 20]));
+  }
+
+  @Test
+  void the_lowest_command_of_a_full_session_is_admitted_once_the_log_has_named_an_epoch() {
+    long session = open(10);
+    for (int number = 2; number <= 5; number++) {
+      committed(
+          answeredWithOneMebibyte(new SessionRequest.Command(session, number, 1, new byte[0])));
+    }
+    assertThat(table.needsEpoch()).isFalse();
+    assertThat(command(session, 1, 1, "x")).isInstanceOf(Outcome.Overloaded.class);
+    assertThat(table.needsEpoch()).isTrue();
+
+    ask(new SessionRequest.NameEpoch(0, 7));
+    table = again(table);
+
+    assertThat(command(session, 6, 1, "y")).isInstanceOf(Outcome.Overloaded.class);
+    committed(command(session, 1, 1, "x"));
+    committed(command(session, 6, 6, "y"));
+  }
+
+  @Test
+  void a_table_that_is_full_of_keys_has_bounded_room_for_sessions() {
+    long holder = open(10);
+    for (int key = 0; table.sessions().bytes() < SessionTable.MAX_BYTES; key++) {
+      committed(answeredWithOneMebibyte(new SessionRequest.Keyed("k" + key, SECOND, new byte[0])));
+    }
+    assertThat(command(holder, 1, 1, "proof")).isInstanceOf(Outcome.Overloaded.class);
+
+    ask(new SessionRequest.NameEpoch(0, 7));
+
+    assertThat(keyed("one more", "x")).isInstanceOf(Outcome.Overloaded.class);
+    committed(command(holder, 1, 1, "proof"));
+    committed(command(holder, 2, 1, "another"));
+    List<Long> others = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      others.add(open(10));
+    }
+    assertThat(others)
+        .map(one -> answeredWithOneMebibyte(new SessionRequest.Command(one, 1, 1, new byte[0])))
+        .filteredOn(Outcome.Committed.class::isInstance)
+        .hasSize((int) ((2 * SessionTable.RESERVED_BYTES) >> 20));
+  }
+
+  // --- snapshots
+
+  private static byte[] snapshot(ProtocolState table, byte[] state) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try {
+      SessionSnapshot.write(
+          table,
+          out,
+          to -> {
+            to.write(state, 0, state.length / 2);
+            to.write(state, state.length / 2, state.length - state.length / 2);
+          });
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+    return out.toByteArray();
+  }
+
+  private static ProtocolState again(ProtocolState table) {
+    byte[] state = "state".getBytes(UTF_8);
+    try {
+      SessionSnapshot.Parts parts =
+          SessionSnapshot.read(new ByteArrayInputStream(snapshot(table, state)));
+      assertThat(parts.state().readAllBytes()).isEqualTo(state);
+      return parts.own();
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void a_snapshot_holds_all_of_it() {
+    second = 3;
+    long session = open(10);
+    command(session, 1, 1, "x");
+    command(session, 2, 1, "y");
+    command(session, 3, 2, "z");
+    keyed("k", "w");
+    ProtocolState before = table;
+    table = again(table);
+    assertThat(snapshot(table, new byte[0])).isEqualTo(snapshot(before, new byte[0]));
+    assertThat(table.sessions().bytes()).isEqualTo(before.sessions().bytes());
+    assertThat(table.dueNanos()).isEqualTo(13 * SECOND);
+    isAnswer(command(session, 2, 2, "y"), 3, "2");
+    isAnswer(keyed("k", "w"), 5, "4");
+    isRefusal(command(session, 1, 1, "x"), "has had the answer");
+    assertThat(applied).containsExactly("x", "y", "z", "w");
+  }
+
+  @Test
+  void without_sessions_a_snapshot_is_the_state_alone() throws IOException {
+    for (byte[] state : List.of(new byte[0], new byte[7], new byte[8], new byte[1000])) {
+      byte[] written = snapshot(table, state);
+      assertThat(written).isEqualTo(state);
+      assertThat(SessionSnapshot.read(new ByteArrayInputStream(written)).state().readAllBytes())
+          .isEqualTo(state);
+    }
+  }
+
+  @Test
+  void a_state_that_looks_like_sessions_is_not_taken_for_them() throws IOException {
+    byte[] state = ByteBuffer.allocate(30).putLong(SnapshotFiles.PROTOCOLS_OWN).array();
+    SessionSnapshot.Parts parts =
+        SessionSnapshot.read(new ByteArrayInputStream(snapshot(table, state)));
+    assertThat(parts.state().readAllBytes()).isEqualTo(state);
+    assertThat(parts.own().logTimeNanos()).isZero();
+  }
+
+  @Test
+  void sessions_of_a_later_version_are_refused() {
+    second = 1;
+    open(10);
+    byte[] written = snapshot(table, new byte[0]);
+    written[11] = 6;
+    assertThatThrownBy(() -> SessionSnapshot.read(new ByteArrayInputStream(written)))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("format version 6");
+  }
+}

@@ -1,0 +1,213 @@
+package io.pekkoraft.machine;
+
+import static io.pekkoraft.role.RoleUnderTest.A;
+import static io.pekkoraft.role.RoleUnderTest.B;
+import static io.pekkoraft.role.RoleUnderTest.C;
+import static io.pekkoraft.role.RoleUnderTest.slice;
+import static io.pekkoraft.role.RoleUnderTest.terms;
+import static io.pekkoraft.role.replication.ReplicationTest.accept;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.PeerMessage.InstallSnapshot;
+import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.message.PeerMessage.PreVoteRequest;
+import io.pekkoraft.message.PeerMessage.TimeoutNow;
+import io.pekkoraft.message.PeerMessage.VoteReply;
+import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.SnapshotWanted;
+import io.pekkoraft.role.OutcomeTest;
+import io.pekkoraft.role.RoleUnderTest;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A member that votes and acknowledges, without commands and without a state. */
+class WitnessTest {
+  private static final LogEntry[] LOG = terms(1, 1, 1, 2);
+  private static final NodeId D = NodeId.of("d");
+  private static final NodeId E = NodeId.of("e");
+  private static final int COMMAND = 10_000;
+
+  private static RoleUnderTest groupWithWitness(NodeId witness) {
+    Configuration full = RoleUnderTest.configuration("a", "b", "c");
+    Configuration members =
+        full.withVoter(new Member(witness, 1, "pekko://" + witness.value(), true));
+    return new RoleUnderTest(RoleUnderTest.SETTINGS, 0, members);
+  }
+
+  private static RoleUnderTest witness() {
+    return RoleUnderTest.recovered(groupWithWitness(A), 2);
+  }
+
+  @Test
+  void it_keeps_the_log_without_its_commands_and_votes_by_it() {
+    RoleUnderTest node = witness();
+    node.greeted();
+    node.from(B, new AppendEntries(2, slice(LOG, 0, 4).forWitness(), 0, 0, 0));
+    node.persistAll();
+    assertThat(node.lastTo(B, AppendReply.class).index()).isEqualTo(4);
+    assertThat(node.log()).allMatch(LogEntry::lacksPayload);
+    assertThat(node.state().log().lastHash()).isEqualTo(LOG[3].hash());
+
+    node.elapse(3_000);
+    node.from(C, new VoteRequest(3, LOG[2].position(), 0));
+    assertThat(node.lastTo(C, VoteReply.class).verdict().granted()).isFalse();
+    node.from(C, new VoteRequest(4, LOG[3].position(), 0));
+    node.persistAll();
+    assertThat(node.lastTo(C, VoteReply.class).verdict().granted()).isTrue();
+  }
+
+  @Test
+  void it_never_stands_for_election_not_even_when_it_is_asked_to() {
+    RoleUnderTest node = witness();
+    for (int i = 0; i < 5; i++) {
+      node.elapse(3_000);
+      node.fire(Timeout.ELECTION);
+    }
+    assertThat(node.kind()).isEqualTo(RaftStatus.Role.FOLLOWER);
+    assertThat(node.sentOf(PreVoteRequest.class)).isEmpty();
+
+    node.from(B, new Heartbeat(2, 0, 1, 7));
+    node.from(B, new TimeoutNow(2, 7, node.state().log().last(), 0));
+    assertThat(node.kind()).isEqualTo(RaftStatus.Role.FOLLOWER);
+  }
+
+  @Test
+  void it_refuses_requests_and_says_whom_to_ask() {
+    RoleUnderTest node = witness();
+    node.from(B, new Heartbeat(2, 0, 1, 0));
+    OutcomeTest.Request request = new OutcomeTest.Request(8);
+    node.deliver(new NodeCommand.Proposals(List.of(request)));
+
+    assertThat(request.outcomes.get(0))
+        .isInstanceOfSatisfying(
+            Outcome.MemberFailed.class,
+            refused -> assertThat(refused.reason()).contains("witness", "ask b, which leads"));
+  }
+
+  @Test
+  void a_snapshot_is_its_descriptor_alone() {
+    RoleUnderTest node = witness();
+    SnapshotDescriptor snapshot =
+        new SnapshotDescriptor(
+            LOG[3].position(), LOG[3].hash(), node.state().configuration(), "", 0, "");
+    node.from(B, new InstallSnapshot(2, snapshot, 0, new Bytes(new byte[0]), 5, 0));
+    node.persistAll();
+
+    assertThat(node.lastTo(B, InstallSnapshotReply.class).done()).isTrue();
+    assertThat(node.state().log().base()).isEqualTo(LOG[3].position());
+  }
+
+  @Test
+  void who_is_no_witness_takes_no_log_without_commands() {
+    RoleUnderTest node = RoleUnderTest.follower(2);
+    node.from(B, new AppendEntries(2, slice(LOG, 0, 4).forWitness(), 0, 0, 0));
+    assertThat(node.kind()).isEqualTo(RaftStatus.Role.FAILED);
+  }
+
+  // --- the leader
+
+  @Test
+  void a_witness_is_not_ahead_of_a_full_member_that_keeps_up() {
+    RoleUnderTest leader = groupWithWitness(C);
+    RoleUnderTest.recovered(leader, 2, LOG).win().persistAll();
+    answerProbe(leader, B);
+    answerProbe(leader, C);
+    leader.forgetSent();
+
+    leader.deliver(new NodeCommand.Proposals(List.of(new OutcomeTest.Request(8))));
+    leader.persistAll();
+    AppendEntries toB = leader.lastTo(B, AppendEntries.class);
+    assertThat(toB.slice().entries()).noneMatch(LogEntry::lacksPayload);
+    assertThat(leader.sentTo(C, AppendEntries.class)).isEmpty();
+
+    leader.from(B, new AppendReply(3, toB.sentNanos(), true, 5, 6, 0));
+    assertThat(leader.state().commitIndex()).isEqualTo(6);
+    assertThat(leader.lastTo(C, AppendEntries.class).slice().entries())
+        .hasSize(1)
+        .allMatch(LogEntry::lacksPayload);
+  }
+
+  @Test
+  void a_witness_stands_in_for_a_full_member_that_is_silent() {
+    RoleUnderTest leader = groupWithWitness(C);
+    RoleUnderTest.recovered(leader, 2, LOG).win().persistAll();
+    answerProbe(leader, B);
+    answerProbe(leader, C);
+    leader.deliver(new NodeCommand.Proposals(List.of(new OutcomeTest.Request(8))));
+    leader.persistAll();
+    leader.forgetSent();
+    for (int i = 0; i < 11; i++) {
+      leader.beat(1);
+      Heartbeat heartbeat = leader.lastTo(C, Heartbeat.class);
+      leader.from(C, new HeartbeatReply(3, heartbeat.sentNanos(), 5, 5));
+    }
+
+    AppendEntries append = leader.lastTo(C, AppendEntries.class);
+    assertThat(append.slice().lastIndex()).isEqualTo(6);
+    leader.from(C, new AppendReply(3, append.sentNanos(), true, 5, 6, 0));
+    assertThat(leader.state().commitIndex()).isEqualTo(6);
+  }
+
+  /** Entries that were read in vain would be read again at once, without end. */
+  @Test
+  void the_log_is_read_from_disk_for_a_witness_only_when_it_may_have_more() {
+    Configuration members =
+        RoleUnderTest.configuration("a", "b", "c", "d", "e")
+            .withVoter(new Member(C, 1, "pekko://c", true));
+    RoleUnderTest leader =
+        new RoleUnderTest(RoleUnderTest.settings(16, 4 * LogEntry.heapBytes(COMMAND)), 0, members);
+    RoleUnderTest.recovered(leader, 2, LOG).win().persistAll();
+    List.of(B, D, E, C).forEach(follower -> accept(leader, follower));
+    takeSnapshot(leader, 4);
+    // While d fetches that snapshot, the log above it stays on disk.
+    leader.from(D, new SnapshotWanted(3, 4, leader.state().snapshot(), 0, 0));
+
+    // The witness waits for b, which is slow. The entries that both lack leave the heap.
+    for (int i = 0; i < 3; i++) {
+      leader.deliver(new NodeCommand.Proposals(List.of(new OutcomeTest.Request(COMMAND))));
+      leader.persistAll();
+      accept(leader, D);
+      accept(leader, E);
+    }
+    takeSnapshot(leader, 8);
+    assertThat(leader.state().log().reaches(5)).isFalse();
+    leader.from(C, new HeartbeatReply(3, leader.ports.now, 5, 5));
+    assertThat(leader.ports.logRead).isEmpty();
+
+    accept(leader, B);
+    assertThat(leader.ports.logRead).containsExactly(5L);
+  }
+
+  private static void takeSnapshot(RoleUnderTest leader, long index) {
+    leader.deliver(new NodeCommand.Applied(index));
+    leader.deliver(new NodeCommand.SnapshotTaken(index, "snapshot-" + index, 10, "hash"));
+  }
+
+  /** The leader's first entry is the fifth. */
+  private static void answerProbe(RoleUnderTest leader, NodeId follower) {
+    AppendEntries probe = leader.lastTo(follower, AppendEntries.class);
+    leader.from(
+        follower,
+        new AppendReply(
+            3,
+            probe.sentNanos(),
+            true,
+            probe.slice().previous().index(),
+            probe.slice().lastIndex(),
+            0));
+  }
+}

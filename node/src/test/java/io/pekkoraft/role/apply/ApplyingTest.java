@@ -1,0 +1,35 @@
+package io.pekkoraft.role.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.role.RoleUnderTest;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+class ApplyingTest {
+
+  /**
+   * Or a leader would say nothing for so long that the others elect another one, and what a slow
+   * state machine has yet to do would be in memory twice.
+   */
+  @Test
+  void of_a_long_log_that_is_committed_at_once_a_part_waits_at_the_state_machine() {
+    int part = (int) (1 + (Applying.MOST_BYTES_AHEAD - 1) / LogEntry.heapBytes(0));
+    long[] terms = new long[2 * part + 5];
+    Arrays.fill(terms, 1);
+    RoleUnderTest node = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a");
+    RoleUnderTest.recovered(node, 1, RoleUnderTest.terms(terms)).win().persistAll();
+
+    assertThat(node.state().commitIndex()).isEqualTo(terms.length + 1);
+    int given = 0;
+    for (int parts = 1; given < terms.length + 1; parts++) {
+      given = node.ports.applied.size();
+      long bytes = node.state().log().heapBytes(0, given);
+      assertThat(bytes / Applying.MOST_BYTES_AHEAD).isLessThanOrEqualTo(parts);
+      node.deliver(new NodeCommand.Applied(given));
+    }
+    assertThat(node.ports.applied).isEqualTo(node.log());
+  }
+}

@@ -1,0 +1,115 @@
+package io.pekkoraft.role.membership;
+
+import static io.pekkoraft.role.RoleUnderTest.B;
+import static io.pekkoraft.role.RoleUnderTest.C;
+import static io.pekkoraft.role.RoleUnderTest.GROUP;
+import static io.pekkoraft.role.replication.ReplicationTest.accept;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.layout.SessionEntry;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.role.RoleUnderTest;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** When a leader has the log name its epoch, and when effects wait for that. */
+class EpochNamingTest {
+
+  private static final long EARLIER = Feature.allBut(List.of("epochs"));
+
+  private final RoleUnderTest leader = RoleUnderTest.leader(1);
+
+  @BeforeEach
+  void commitFirstEntry() {
+    accept(leader, B);
+    assertThat(leader.state().commitIndex()).isEqualTo(1);
+  }
+
+  private void answers(NodeId member, long features) {
+    leader.features = features;
+    leader.restart(member, 100 + features);
+    leader.from(
+        member,
+        new HeartbeatReply(leader.state().term(), leader.ports.now, 1, 1, 0, 1, 0, 0, 0, 1, 0, 0));
+  }
+
+  private void applied(long epoch, boolean withEffect) {
+    leader.deliver(
+        new NodeCommand.Applied(
+            1, 0, Long.MAX_VALUE, withEffect ? 1 : 0, 1, new int[0], 0, 0, epoch, withEffect));
+    leader.beat(2);
+  }
+
+  private List<SessionRequest> appended() {
+    return leader.log().stream()
+        .filter(entry -> entry.kind() == LogEntry.Kind.SESSION)
+        .map(entry -> SessionEntry.ofPayload(entry.payload()).request())
+        .toList();
+  }
+
+  @Test
+  void an_epoch_is_named_once_when_it_is_needed_and_effects_wait_for_it() {
+    answers(B, Feature.ALL);
+    answers(C, Feature.ALL);
+    applied(0, false);
+    applied(GROUP.incarnation(), true);
+    assertThat(appended()).isEmpty();
+    int carried = leader.ports.carried;
+
+    applied(GROUP.incarnation() + 1, true);
+
+    assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(2, GROUP.incarnation()));
+    assertThat(leader.ports.carried).isEqualTo(carried).isPositive();
+  }
+
+  @Test
+  void beside_an_earlier_version_effects_are_carried_out_and_keep_their_ids_after_its_upgrade() {
+    answers(B, Feature.ALL);
+    answers(C, EARLIER);
+    applied(0, true);
+    assertThat(appended()).isEmpty();
+    assertThat(leader.ports.carried).isPositive();
+
+    answers(C, Feature.ALL);
+    leader.beat(1);
+
+    assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(2, GROUP.incarnation()));
+  }
+
+  /** It may have been stopped in order to be started with the earlier version. */
+  @Test
+  void a_silent_member_holds_up_the_first_naming_but_not_the_effects() {
+    silenceC();
+    applied(0, true);
+    assertThat(appended()).isEmpty();
+    assertThat(leader.ports.carried).isPositive();
+
+    answers(C, Feature.ALL);
+    leader.beat(1);
+
+    assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(2, GROUP.incarnation()));
+  }
+
+  @Test
+  void a_silent_member_does_not_hold_up_a_log_that_has_named_an_earlier_epoch() {
+    silenceC();
+
+    applied(GROUP.incarnation() + 1, true);
+
+    assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(1, GROUP.incarnation()));
+  }
+
+  private void silenceC() {
+    answers(C, Feature.ALL);
+    for (int i = 0; i < 100; i++) {
+      answers(B, Feature.ALL);
+      leader.beat(1);
+    }
+  }
+}

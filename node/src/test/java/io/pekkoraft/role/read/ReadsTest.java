@@ -1,0 +1,502 @@
+package io.pekkoraft.role.read;
+
+import static io.pekkoraft.role.RoleUnderTest.A;
+import static io.pekkoraft.role.RoleUnderTest.B;
+import static io.pekkoraft.role.RoleUnderTest.C;
+import static io.pekkoraft.role.RoleUnderTest.slice;
+import static io.pekkoraft.role.RoleUnderTest.terms;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.PeerMessage.OtherLife;
+import io.pekkoraft.message.PeerMessage.ReadIndexReply;
+import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
+import io.pekkoraft.role.OutcomeTest;
+import io.pekkoraft.role.OutcomeTest.Request;
+import io.pekkoraft.role.RoleUnderTest;
+import io.pekkoraft.role.leadership.LeadershipTransferTest;
+import io.pekkoraft.role.replication.ReplicationTest;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Reads that cost no entry (thesis 6.4). */
+class ReadsTest {
+
+  private static Request read(RoleUnderTest node, ReadConsistency consistency) {
+    Request read = Request.read(3, consistency);
+    node.deliver(new NodeCommand.Proposals(List.of(read)));
+    return read;
+  }
+
+  private static Request read(RoleUnderTest node) {
+    return read(node, ReadConsistency.linearizable());
+  }
+
+  /** The peer answers the newest heartbeat. */
+  private static void answer(RoleUnderTest leader, NodeId peer) {
+    answer(leader, peer, leader.lastTo(peer, Heartbeat.class));
+  }
+
+  private static void answer(RoleUnderTest leader, NodeId peer, Heartbeat heartbeat) {
+    long last = leader.state().log().lastIndex();
+    leader.from(peer, new HeartbeatReply(leader.state().term(), heartbeat.sentNanos(), last, last));
+  }
+
+  /** Its own entry is committed, and the state machine has it. */
+  private static RoleUnderTest leader() {
+    RoleUnderTest leader = RoleUnderTest.leader(1, terms(1, 1));
+    AppendEntries append = leader.lastTo(B, AppendEntries.class);
+    leader.from(
+        B, new AppendReply(2, append.sentNanos(), true, append.slice().previous().index(), 3, 0));
+    assertThat(leader.state().commitIndex()).isEqualTo(3);
+    leader.forgetSent();
+    return leader;
+  }
+
+  @Test
+  void a_read_asks_the_voters_at_once_and_costs_no_entry() {
+    RoleUnderTest leader = leader();
+    Request read = read(leader);
+    assertThat(leader.sentTo(B, Heartbeat.class)).hasSize(1);
+    assertThat(leader.sentTo(C, Heartbeat.class)).hasSize(1);
+    assertThat(leader.ports.queried).isEmpty();
+
+    answer(leader, C);
+    assertThat(leader.ports.queried).containsExactly(read);
+    assertThat(leader.state().log().lastIndex()).isEqualTo(3);
+  }
+
+  @Test
+  void an_answer_to_what_was_sent_before_confirms_nothing() {
+    RoleUnderTest leader = leader();
+    leader.beat(1);
+    Heartbeat before = leader.lastTo(B, Heartbeat.class);
+    Request read = read(leader); // in the same instant
+    answer(leader, B, before);
+    assertThat(leader.ports.queried).isEmpty();
+
+    answer(leader, B);
+    assertThat(leader.ports.queried).containsExactly(read);
+  }
+
+  @Test
+  void whoever_comes_while_a_round_is_under_way_joins_the_next() {
+    RoleUnderTest leader = leader();
+    Request first = read(leader);
+    Heartbeat asked = leader.lastTo(B, Heartbeat.class);
+    Request second = read(leader);
+    Request third = read(leader);
+    assertThat(leader.sentTo(B, Heartbeat.class)).hasSize(1);
+
+    answer(leader, B, asked);
+    assertThat(leader.ports.queried).containsExactly(first);
+    assertThat(leader.sentTo(B, Heartbeat.class)).hasSize(2);
+    answer(leader, C, asked); // late
+    assertThat(leader.ports.queried).containsExactly(first);
+
+    answer(leader, B);
+    assertThat(leader.ports.queried).containsExactly(first, second, third);
+  }
+
+  @Test
+  void a_new_leader_does_not_know_what_is_committed_before_its_own_entry_is() {
+    RoleUnderTest leader = RoleUnderTest.leader(1, terms(1, 1));
+    Request read = read(leader);
+    leader.beat(1);
+    answer(leader, B); // it has that entry
+    assertThat(leader.state().commitIndex()).isEqualTo(3);
+    assertThat(leader.ports.queried).isEmpty();
+
+    answer(leader, B);
+    assertThat(leader.ports.queried).containsExactly(read);
+  }
+
+  @Test
+  void a_group_of_one_asks_nobody() {
+    RoleUnderTest alone =
+        RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a"), 1);
+    alone.win().persistAll();
+    Request read = read(alone);
+    assertThat(alone.ports.queried).containsExactly(read);
+  }
+
+  @Test
+  void an_append_that_a_reads_heartbeat_has_overtaken_is_not_lost() {
+    RoleUnderTest leader = leader();
+    Request command = OutcomeTest.propose(leader, 1);
+    int appends = leader.sentTo(B, AppendEntries.class).size();
+    Request read = read(leader);
+    Heartbeat asked = leader.lastTo(B, Heartbeat.class);
+    leader.from(B, new HeartbeatReply(2, asked.sentNanos(), 3, 3));
+    assertThat(leader.ports.queried).containsExactly(read);
+    assertThat(leader.sentTo(B, AppendEntries.class)).hasSize(appends);
+
+    leader.beat(1);
+    Heartbeat beat = leader.lastTo(B, Heartbeat.class);
+    leader.from(B, new HeartbeatReply(2, beat.sentNanos(), 3, 3));
+    assertThat(leader.sentTo(B, AppendEntries.class)).hasSizeGreaterThan(appends);
+    assertThat(command.outcomes).isEmpty();
+  }
+
+  @Test
+  void whoever_leads_no_more_refuses_the_reads_that_wait() {
+    RoleUnderTest leader = leader();
+    Request read = read(leader);
+    leader.from(B, new Heartbeat(3, 0, 0, 0));
+    assertThat(read.outcomes)
+        .containsExactly(new Outcome.NoLeader("this node stopped leading in term 2"));
+    assertThat(leader.ports.queried).isEmpty();
+  }
+
+  @Test
+  void a_leader_that_hears_no_majority_refuses_with_the_reason() {
+    RoleUnderTest leader = leader();
+    leader.beat(9);
+    Request read = read(leader);
+    assertThat(read.outcomes).singleElement().isInstanceOf(Outcome.NoLeader.class);
+    assertThat(read.outcomes.get(0).toString()).contains("has not heard a majority");
+  }
+
+  @Test
+  void without_a_leader_a_read_is_refused_unless_the_own_state_will_do() {
+    RoleUnderTest node = RoleUnderTest.follower(1, terms(1, 1));
+    Request linearizable = read(node);
+    assertThat(linearizable.outcomes).singleElement().isInstanceOf(Outcome.NoLeader.class);
+
+    Request local = read(node, ReadConsistency.local());
+    assertThat(node.ports.queried).containsExactly(local);
+  }
+
+  @Test
+  void a_read_that_names_an_index_waits_until_the_state_machine_was_given_it() {
+    RoleUnderTest leader = leader();
+    Request known = read(leader, ReadConsistency.notBefore(3));
+    Request ahead = read(leader, ReadConsistency.notBefore(4));
+    assertThat(leader.ports.queried).containsExactly(known);
+
+    Request command = OutcomeTest.propose(leader, 1);
+    leader.persistAll();
+    answer(leader, C, new Heartbeat(2, 0, leader.ports.now, 0));
+    assertThat(leader.ports.appliedRequests).contains(command);
+    assertThat(leader.ports.queried).containsExactly(known, ahead);
+  }
+
+  @Test
+  void a_state_that_may_hold_a_half_of_a_command_is_not_read() {
+    RoleUnderTest leader = leader();
+    leader.deliver(new NodeCommand.StateMachineFailed(2, new IllegalStateException("simulated")));
+    Request local = read(leader, ReadConsistency.local());
+    assertThat(local.outcomes).singleElement().isInstanceOf(Outcome.MemberFailed.class);
+    assertThat(local.outcomes.get(0).toString()).contains("simulated");
+  }
+
+  @Test
+  void a_failed_member_answers_no_read() {
+    RoleUnderTest leader = leader();
+    Request waits = read(leader, ReadConsistency.notBefore(9));
+    leader.deliver(new NodeCommand.StorageFailed(new IllegalStateException("simulated")));
+    Request comes = read(leader, ReadConsistency.local());
+    assertThat(waits.outcomes).singleElement().isInstanceOf(Outcome.MemberFailed.class);
+    assertThat(comes.outcomes).singleElement().isInstanceOf(Outcome.MemberFailed.class);
+  }
+
+  // --- members that do not lead
+
+  /** Follows b in term 2, and has its entries. */
+  private static RoleUnderTest follower() {
+    RoleUnderTest node = RoleUnderTest.follower(2, terms(1, 1, 2));
+    node.from(B, new AppendEntries(2, slice(terms(1, 1, 2), 3, 3), 2, 1, 0));
+    assertThat(node.state().commitIndex()).isEqualTo(2);
+    node.forgetSent();
+    return node;
+  }
+
+  private static ReadIndexRequest question(RoleUnderTest node) {
+    return node.lastTo(B, ReadIndexRequest.class);
+  }
+
+  @Test
+  void a_follower_asks_the_leader_once_for_all_and_answers_by_its_own_state() {
+    RoleUnderTest node = follower();
+    Request first = read(node);
+    Request second = read(node);
+    Request third = read(node);
+    assertThat(node.sentTo(B, ReadIndexRequest.class)).hasSize(1);
+
+    node.from(B, new ReadIndexReply(2, question(node).round(), 3));
+    assertThat(node.state().commitIndex()).isEqualTo(3);
+    assertThat(node.ports.queried).containsExactly(first);
+
+    assertThat(node.sentTo(B, ReadIndexRequest.class)).hasSize(2);
+    node.from(B, new ReadIndexReply(2, question(node).round(), 3));
+    assertThat(node.ports.queried).containsExactly(first, second, third);
+  }
+
+  @Test
+  void a_follower_that_lags_answers_when_it_has_what_the_leader_names() {
+    RoleUnderTest node = follower();
+    Request read = read(node);
+    node.from(B, new ReadIndexReply(2, question(node).round(), 4));
+    assertThat(node.ports.queried).isEmpty();
+
+    LogEntry[] log = terms(1, 1, 2, 2);
+    node.from(B, new AppendEntries(2, slice(log, 3, 4), 4, 2, 0));
+    assertThat(node.ports.queried).containsExactly(read);
+  }
+
+  @Test
+  void a_late_answer_is_no_answer_to_newer_reads() {
+    RoleUnderTest node = follower();
+    Request first = read(node);
+    long round = question(node).round();
+    Request second = read(node);
+    node.from(B, new ReadIndexReply(2, round, 2));
+    node.from(B, new ReadIndexReply(2, round, 2)); // once more
+    assertThat(node.ports.queried).containsExactly(first);
+    assertThat(second.outcomes).isEmpty();
+  }
+
+  @Test
+  void a_question_that_was_lost_is_asked_again_under_its_number() {
+    RoleUnderTest node = follower();
+    Request read = read(node);
+    long round = question(node).round();
+    node.forgetSent();
+    node.from(B, new Heartbeat(2, 2, 2, 0));
+    assertThat(node.sentTo(B, ReadIndexRequest.class)).isEmpty();
+
+    node.elapse(200);
+    node.from(B, new Heartbeat(2, 2, 3, 0));
+    assertThat(question(node).round()).isEqualTo(round);
+    assertThat(read.outcomes).isEmpty();
+  }
+
+  @Test
+  void the_next_leader_is_asked_what_the_one_before_has_not_answered() {
+    RoleUnderTest node = follower();
+    Request read = read(node);
+    long before = question(node).round();
+    node.from(C, new Heartbeat(3, 0, 1, 0));
+    ReadIndexRequest again = node.lastTo(C, ReadIndexRequest.class);
+    assertThat(again.term()).isEqualTo(3);
+    assertThat(again.round()).isGreaterThan(before);
+
+    node.from(B, new ReadIndexReply(2, before, 2));
+    assertThat(node.ports.queried).isEmpty();
+    node.from(C, new ReadIndexReply(3, again.round(), 2));
+    assertThat(node.ports.queried).containsExactly(read);
+  }
+
+  @Test
+  void reads_whose_leader_is_lost_are_refused() {
+    RoleUnderTest node = follower();
+    Request read = read(node);
+    node.elapse(5_000);
+    node.fire(NodeCommand.Timeout.ELECTION);
+    assertThat(read.outcomes).singleElement().isInstanceOf(Outcome.NoLeader.class);
+  }
+
+  @Test
+  void whoever_is_asked_and_does_not_lead_says_so() {
+    RoleUnderTest asked = follower();
+    asked.from(C, new ReadIndexRequest(2, 7, false));
+    assertThat(asked.lastTo(C, ReadIndexReply.class)).isEqualTo(new ReadIndexReply(2, 7, 0));
+
+    RoleUnderTest asks = follower();
+    Request read = read(asks);
+    asks.from(B, new ReadIndexReply(2, question(asks).round(), 0));
+    assertThat(read.outcomes)
+        .containsExactly(new Outcome.NoLeader("b leads no more, or hears no majority"));
+  }
+
+  @Test
+  void a_leader_answers_another_member_when_a_majority_has_confirmed_it() {
+    RoleUnderTest leader = leader();
+    leader.from(C, new ReadIndexRequest(2, 7, false));
+    assertThat(leader.sentTo(C, ReadIndexReply.class)).isEmpty();
+    answer(leader, B);
+    assertThat(leader.lastTo(C, ReadIndexReply.class)).isEqualTo(new ReadIndexReply(2, 7, 3));
+  }
+
+  @Test
+  void a_member_that_has_restarted_is_not_told_what_its_last_life_has_asked() {
+    RoleUnderTest leader = leader();
+    leader.from(C, new ReadIndexRequest(2, 7, false));
+    leader.restart(C, 101);
+    leader.from(C, new OtherLife(2));
+    answer(leader, B);
+    assertThat(leader.sentTo(C, ReadIndexReply.class)).isEmpty();
+  }
+
+  @Test
+  void learners_do_not_confirm_a_leader() {
+    Configuration members =
+        new Configuration(
+            RoleUnderTest.configuration("a", "b", "c").voters(),
+            List.of(),
+            List.of(new Member(NodeId.of("d"), 1, "x"), new Member(NodeId.of("e"), 1, "x")));
+    RoleUnderTest leader =
+        RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, members), 1);
+    leader.win().persistAll();
+    leader.beat(1);
+    answer(leader, B);
+    assertThat(leader.state().commitIndex()).isEqualTo(1);
+    Request read = read(leader);
+    Heartbeat asked = leader.lastTo(B, Heartbeat.class);
+    answer(leader, NodeId.of("d"), asked);
+    answer(leader, NodeId.of("e"), asked);
+    assertThat(leader.ports.queried).isEmpty();
+    answer(leader, C, asked);
+    assertThat(leader.ports.queried).containsExactly(read);
+  }
+
+  // --- leases
+
+  private static HeartbeatReply promise(RoleUnderTest leader, NodeId peer) {
+    Heartbeat heartbeat = leader.lastTo(peer, Heartbeat.class);
+    long last = leader.state().log().lastIndex();
+    return ReplicationTest.heartbeatReply(2, heartbeat.sentNanos(), last, last);
+  }
+
+  /** Has applied its own entry, and a majority's promise of just now. */
+  private static RoleUnderTest leaderWithLease() {
+    RoleUnderTest leader = leader();
+    leader.deliver(new NodeCommand.Applied(3));
+    leader.beat(1);
+    leader.from(B, promise(leader, B));
+    assertThat(leader.ports.leadership()).isNotNull();
+    leader.forgetSent();
+    return leader;
+  }
+
+  @Test
+  void a_lease_answers_at_once_and_asks_nobody() {
+    RoleUnderTest leader = leaderWithLease();
+    Request read = read(leader, ReadConsistency.lease());
+    assertThat(leader.ports.queried).containsExactly(read);
+
+    leader.from(C, new ReadIndexRequest(2, 7, true));
+    assertThat(leader.lastTo(C, ReadIndexReply.class)).isEqualTo(new ReadIndexReply(2, 7, 3));
+    assertThat(leader.sentOf(Heartbeat.class)).isEmpty();
+  }
+
+  @Test
+  void after_a_pause_the_lease_is_over_and_a_majority_is_asked() {
+    RoleUnderTest leader = leaderWithLease();
+    leader.elapse(819);
+    Request read = read(leader, ReadConsistency.lease());
+    assertThat(leader.ports.queried).isEmpty();
+    answer(leader, B);
+    assertThat(leader.ports.queried).containsExactly(read);
+  }
+
+  @Test
+  void while_the_leadership_is_handed_over_a_majority_is_asked() {
+    RoleUnderTest leader = leaderWithLease();
+    var unused = LeadershipTransferTest.transfer(leader, B, 500);
+    leader.forgetSent();
+    Request read = read(leader, ReadConsistency.lease());
+    assertThat(leader.ports.queried).isEmpty();
+    answer(leader, C);
+    assertThat(leader.ports.queried).containsExactly(read);
+  }
+
+  // --- a bound in time
+
+  private static ReadConsistency atMost(long millis) {
+    return ReadConsistency.atMost(Duration.ofMillis(millis));
+  }
+
+  @Test
+  void the_age_of_a_followers_state_is_that_of_the_echo_and_the_leaders_own() {
+    RoleUnderTest node = follower();
+    long echo = node.ports.now;
+    node.elapse(40);
+    node.from(B, new Heartbeat(2, 3, 2, 0, 0, echo - 50 * RoleUnderTest.MILLI));
+    node.elapse(10); // 100 ms in all; 122 ms if the clocks drift as they may
+
+    Request served = read(node, atMost(123));
+    assertThat(node.ports.queried).containsExactly(served);
+    Request asks = read(node, atMost(121));
+    assertThat(node.ports.queried).containsExactly(served);
+    assertThat(question(node).byLease()).isFalse();
+    assertThat(asks.outcomes).isEmpty();
+  }
+
+  @Test
+  void a_bound_is_kept_without_a_leader_too_and_refused_when_it_cannot_be() {
+    RoleUnderTest node = follower();
+    node.from(B, new Heartbeat(2, 3, 2, 0, 0, node.ports.now - 1));
+    node.elapse(5_000);
+    node.fire(NodeCommand.Timeout.ELECTION);
+    Request served = read(node, atMost(10_000));
+    Request refused = read(node, atMost(5_000));
+    assertThat(node.ports.queried).containsExactly(served);
+    assertThat(refused.outcomes).singleElement().isInstanceOf(Outcome.NoLeader.class);
+  }
+
+  @Test
+  void what_the_leader_had_committed_has_to_be_here_before_it_proves_an_age() {
+    RoleUnderTest node = follower();
+    node.from(B, new Heartbeat(2, 4, 2, 0, 0, node.ports.now - 1));
+    Request read = read(node, atMost(1_000));
+    assertThat(node.ports.queried).isEmpty();
+    assertThat(read.outcomes).isEmpty();
+
+    node.from(B, new AppendEntries(2, slice(terms(1, 1, 2, 2), 3, 4), 4, 3, 0));
+    Request next = read(node, atMost(1_000));
+    assertThat(node.ports.queried).containsExactly(next);
+  }
+
+  @Test
+  void a_leader_knows_by_its_majority_how_old_its_state_is() {
+    RoleUnderTest leader = leaderWithLease();
+    leader.elapse(100);
+    Request served = read(leader, atMost(123));
+    Request asks = read(leader, atMost(121));
+    assertThat(leader.ports.queried).containsExactly(served);
+    answer(leader, B);
+    assertThat(leader.ports.queried).containsExactly(served, asks);
+  }
+
+  @Test
+  void a_leader_says_by_each_followers_clock_until_when_it_certainly_led() {
+    RoleUnderTest leader = leaderWithLease();
+    Heartbeat none = beatTo(leader, C);
+    assertThat(none.provenNanos()).isEqualTo(Heartbeat.NOTHING_PROVEN);
+
+    leader.from(C, new HeartbeatReply(2, none.sentNanos(), 3, 3, 0, 0, 0, 0, 77, 1, 0, 0));
+    Heartbeat next = beatTo(leader, C);
+    assertThat(next.provenNanos()).isEqualTo(77 - 100 * RoleUnderTest.MILLI);
+
+    leader.restart(C, 101); // another clock
+    leader.from(C, new OtherLife(2));
+    assertThat(beatTo(leader, C).provenNanos()).isEqualTo(Heartbeat.NOTHING_PROVEN);
+  }
+
+  private static Heartbeat beatTo(RoleUnderTest leader, NodeId peer) {
+    leader.beat(1);
+    return leader.lastTo(peer, Heartbeat.class);
+  }
+
+  @Test
+  void a_query_is_no_longer_than_a_command() {
+    RoleUnderTest leader = leader();
+    int limit = RoleUnderTest.SETTINGS.maxCommandBytes();
+    Request read = Request.read(limit + 1, ReadConsistency.local());
+    leader.deliver(new NodeCommand.Proposals(List.of(read)));
+    assertThat(read.outcomes).containsExactly(new Outcome.TooLarge(limit));
+    assertThat(leader.role().leader()).isEqualTo(A);
+  }
+}

@@ -1,0 +1,105 @@
+package io.pekkoraft.role.replication;
+
+import static io.pekkoraft.role.RoleUnderTest.B;
+import static io.pekkoraft.role.RoleUnderTest.MILLI;
+import static io.pekkoraft.role.replication.ReplicationTest.accept;
+import static io.pekkoraft.role.replication.ReplicationTest.caughtUp;
+import static io.pekkoraft.role.replication.ReplicationTest.heartbeatReply;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.layout.SessionEntry;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.role.OutcomeTest;
+import io.pekkoraft.role.RoleUnderTest;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What a leader says how late it is; its clock begins anywhere, and may be fast or slow. */
+class LogClockTest {
+  private static final long HOUR = 3_600_000 * MILLI;
+
+  private static OutcomeTest.Request ask(RoleUnderTest leader) {
+    byte[] request = new SessionRequest.Open(HOUR).toBytes();
+    OutcomeTest.Request asked = new OutcomeTest.Request(LogEntry.Kind.SESSION, request, 0);
+    leader.deliver(new NodeCommand.Proposals(List.of(asked)));
+    return asked;
+  }
+
+  private static SessionEntry last(RoleUnderTest leader) {
+    LogEntry last = leader.log().get(leader.log().size() - 1);
+    assertThat(last.kind()).isEqualTo(LogEntry.Kind.SESSION);
+    return SessionEntry.ofPayload(last.payload());
+  }
+
+  private static void hear(RoleUnderTest leader) {
+    long last = leader.state().log().lastIndex();
+    leader.from(B, heartbeatReply(2, leader.ports.now, last, last));
+  }
+
+  @Test
+  void it_goes_on_from_where_earlier_leaders_left_it_once_that_is_known() {
+    RoleUnderTest leader = caughtUp();
+    leader.elapse(300);
+    hear(leader);
+    leader.deliver(new NodeCommand.Applied(1, HOUR - 5, Long.MAX_VALUE));
+    assertThat(ask(leader).outcomes.get(0)).isInstanceOf(Outcome.NoLeader.class);
+
+    leader.deliver(new NodeCommand.Applied(2, HOUR, Long.MAX_VALUE));
+    assertThat(ask(leader).outcomes).isEmpty();
+    long first = last(leader).logTimeNanos();
+    assertThat(first).isEqualTo(HOUR);
+
+    accept(leader, B);
+    leader.persistAll();
+    leader.deliver(new NodeCommand.Applied(3, first, Long.MAX_VALUE));
+    leader.elapse(500);
+    hear(leader);
+    ask(leader);
+    assertThat(last(leader).logTimeNanos()).isEqualTo(first + 500 * MILLI);
+  }
+
+  /** Such a command counts its time to live from the newest log time of earlier leaders. */
+  @Test
+  void it_does_not_jump_over_a_command_that_was_appended_before_it_was_known() {
+    RoleUnderTest leader = caughtUp();
+    for (int i = 0; i < 10; i++) {
+      leader.elapse(400);
+      hear(leader);
+    }
+    byte[] timed = new SessionRequest.Timed(new byte[1]).toBytes();
+    leader.deliver(
+        new NodeCommand.Proposals(
+            List.of(new OutcomeTest.Request(LogEntry.Kind.SESSION, timed, 0))));
+    assertThat(last(leader).logTimeNanos()).isEqualTo(SessionEntry.UNKNOWN);
+
+    leader.deliver(new NodeCommand.Applied(2, HOUR, Long.MAX_VALUE));
+    leader.elapse(100);
+    ask(leader);
+    assertThat(last(leader).logTimeNanos()).isEqualTo(HOUR + 100 * MILLI);
+  }
+
+  @Test
+  void when_something_is_due_the_leader_says_once_how_late_it_is() {
+    RoleUnderTest leader = caughtUp();
+    leader.deliver(new NodeCommand.Applied(2, HOUR, HOUR + 5_000 * MILLI));
+    for (int i = 0; i < 10; i++) {
+      leader.elapse(400);
+      hear(leader);
+      leader.fire(Timeout.HEARTBEAT);
+    }
+    assertThat(leader.state().log().lastIndex()).isEqualTo(2);
+
+    for (int i = 0; i < 10; i++) {
+      leader.elapse(400);
+      hear(leader);
+      leader.fire(Timeout.HEARTBEAT);
+    }
+    assertThat(leader.state().log().lastIndex()).isEqualTo(3);
+    assertThat(last(leader).request()).isEqualTo(new SessionRequest.Tick());
+    assertThat(last(leader).logTimeNanos()).isGreaterThanOrEqualTo(HOUR + 5_000 * MILLI);
+  }
+}

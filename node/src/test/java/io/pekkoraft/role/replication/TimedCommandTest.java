@@ -1,0 +1,60 @@
+package io.pekkoraft.role.replication;
+
+import static io.pekkoraft.role.RoleUnderTest.B;
+import static io.pekkoraft.role.RoleUnderTest.terms;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.role.CommandTimes;
+import io.pekkoraft.role.OutcomeTest.Request;
+import io.pekkoraft.role.RoleUnderTest;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The stages of a command tell a slow disk of the leader from slow followers. */
+class TimedCommandTest {
+  private static final long STEP_NANOS = 1_000_000;
+
+  private final RoleUnderTest leader = RoleUnderTest.leader(1, terms(1, 1));
+
+  @BeforeEach
+  void propose() {
+    acknowledge();
+    leader.deliver(new NodeCommand.Applied(3));
+    leader.deliver(new NodeCommand.Proposals(List.of(new Request(1))));
+  }
+
+  private void acknowledge() {
+    AppendEntries append = leader.lastTo(B, AppendEntries.class);
+    long last = leader.state().log().lastIndex();
+    leader.from(
+        B,
+        new AppendReply(2, append.sentNanos(), true, append.slice().previous().index(), last, 0));
+  }
+
+  private void aMillisecondApart(Runnable first, Runnable second) {
+    for (Runnable step : List.of(first, second, () -> leader.deliver(new NodeCommand.Applied(4)))) {
+      leader.elapse(1);
+      step.run();
+    }
+  }
+
+  @Test
+  void with_a_slow_disk_it_is_replicated_before_it_is_committed() {
+    aMillisecondApart(this::acknowledge, leader::persistAll);
+    assertThat(leader.ports.timed)
+        .containsExactly(
+            new CommandTimes(0, 2 * STEP_NANOS, STEP_NANOS, 2 * STEP_NANOS, 3 * STEP_NANOS));
+  }
+
+  @Test
+  void with_slow_followers_it_is_durable_before_it_is_committed() {
+    aMillisecondApart(leader::persistAll, this::acknowledge);
+    assertThat(leader.ports.timed)
+        .containsExactly(
+            new CommandTimes(0, STEP_NANOS, 2 * STEP_NANOS, 2 * STEP_NANOS, 3 * STEP_NANOS));
+  }
+}

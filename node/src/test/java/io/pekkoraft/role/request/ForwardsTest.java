@@ -1,0 +1,434 @@
+package io.pekkoraft.role.request;
+
+import static io.pekkoraft.role.OutcomeTest.propose;
+import static io.pekkoraft.role.RoleUnderTest.B;
+import static io.pekkoraft.role.RoleUnderTest.C;
+import static io.pekkoraft.role.RoleUnderTest.slice;
+import static io.pekkoraft.role.replication.ReplicationTest.accept;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.log.ChainHash;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Bundles;
+import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.Header;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.PeerMessage.Answered;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.ForwardProposal;
+import io.pekkoraft.message.PeerMessage.ForwardReply;
+import io.pekkoraft.message.PeerMessage.Forwarded;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.PeerMessage.InstallSnapshot;
+import io.pekkoraft.message.PeerMessage.Placed;
+import io.pekkoraft.role.OutcomeTest;
+import io.pekkoraft.role.RoleUnderTest;
+import io.pekkoraft.role.replication.ReplicationTest;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What becomes of forwarded requests when their leader does not answer. Leader b of term 2 dies, c
+ * leads term 3; this node is their follower, and its clients' commands have 5 and 6 bytes.
+ */
+class ForwardsTest {
+
+  /** A log whose entries have these terms, and so many bytes; none for a leader's first. */
+  private static LogEntry[] log(int... termsAndBytes) {
+    List<LogEntry> log = new ArrayList<>();
+    long hash = ChainHash.EMPTY;
+    for (int i = 0; i < termsAndBytes.length; i += 2) {
+      int bytes = termsAndBytes[i + 1];
+      LogEntry.Kind kind = bytes == 0 ? LogEntry.Kind.NO_OP : LogEntry.Kind.COMMAND;
+      LogEntry entry =
+          LogEntry.following(hash, log.size() + 1, termsAndBytes[i], kind, new byte[bytes]);
+      log.add(entry);
+      hash = entry.hash();
+    }
+    return log.toArray(LogEntry[]::new);
+  }
+
+  private static RoleUnderTest followerOfB() {
+    RoleUnderTest node = RoleUnderTest.follower(1);
+    append(node, B, 2, log(2, 0), 0, 0);
+    return node;
+  }
+
+  /** The leader's log after {@code previous}, with the places of this node's requests in it. */
+  private static void append(
+      RoleUnderTest node,
+      NodeId leader,
+      long term,
+      LogEntry[] log,
+      int previous,
+      long commit,
+      Placed... placed) {
+    node.from(
+        leader,
+        new AppendEntries(
+            term, slice(log, previous, log.length), commit, 0, 0, 0, List.of(placed)));
+  }
+
+  private static long numberOfLastTo(RoleUnderTest node, NodeId leader) {
+    return node.lastForwardedTo(leader).requestId();
+  }
+
+  // --- the member that forwarded
+
+  private static List<Forwarded> forwardedWhileBLeadsFor(RoleUnderTest node, int seconds) {
+    for (int i = 0; i < 10 * seconds; i++) {
+      node.elapse(100);
+      node.from(B, new Heartbeat(2, 0, 0, 0));
+    }
+    return node.sentTo(B, ForwardProposal.class).stream()
+        .flatMap(forward -> forward.requests().stream())
+        .toList();
+  }
+
+  @Test
+  void a_request_that_the_leader_says_nothing_of_is_sent_again_as_it_was_less_and_less_often() {
+    RoleUnderTest node = followerOfB();
+    propose(node, 5);
+    Forwarded request = node.lastForwardedTo(B);
+
+    assertThat(forwardedWhileBLeadsFor(node, 6)).containsExactly(request, request, request);
+  }
+
+  @Test
+  void a_request_that_the_leader_has_is_not_sent_again() {
+    RoleUnderTest node = followerOfB();
+    propose(node, 5);
+    Forwarded request = node.lastForwardedTo(B);
+    append(node, B, 2, log(2, 0, 2, 5), 1, 0, new Placed(2, request.requestId()));
+
+    assertThat(forwardedWhileBLeadsFor(node, 6)).containsExactly(request);
+  }
+
+  @Test
+  void a_request_in_the_log_is_answered_by_this_nodes_own_state_machine() {
+    RoleUnderTest node = followerOfB();
+    OutcomeTest.Request request = propose(node, 5);
+    append(node, B, 2, log(2, 0, 2, 5), 1, 0, new Placed(2, numberOfLastTo(node, B)));
+    assertThat(node.ports.appliedRequests).isEmpty();
+
+    append(node, C, 3, log(2, 0, 2, 5, 3, 0), 2, 3);
+    apply(node, 2, new Outcome.Committed(2, new byte[0]));
+    assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.Committed.class);
+    assertThat(node.sentTo(C, ForwardProposal.class)).isEmpty();
+  }
+
+  /** This node's state machine says what became of the entry. */
+  private static void apply(RoleUnderTest node, int index, Outcome outcome) {
+    ClientRequest waiting = node.ports.appliedRequests.get(index - 1);
+    assertThat(waiting).as("who waits for entry " + index).isNotNull();
+    waiting.complete(outcome);
+  }
+
+  @Test
+  void a_request_that_is_not_applied_here_is_answered_by_the_leader_if_there_is_one() {
+    for (boolean leaderDies : new boolean[] {false, true}) {
+      RoleUnderTest node = followerOfB();
+      OutcomeTest.Request request = propose(node, 5);
+      long number = numberOfLastTo(node, B);
+      append(node, B, 2, log(2, 0, 2, 5), 1, 2, new Placed(2, number));
+      apply(node, 2, new Outcome.Indeterminate("the state machine threw"));
+      assertThat(request.outcomes).isEmpty();
+
+      if (leaderDies) {
+        append(node, C, 3, log(2, 0, 2, 5, 3, 0), 2, 3);
+        assertThat(request.outcomes)
+            .singleElement()
+            .isInstanceOfSatisfying(
+                Outcome.Indeterminate.class,
+                unknown -> assertThat(unknown.reason()).contains("threw", "leader of term 2"));
+      } else {
+        node.from(B, new ForwardReply(2, number, new Outcome.Committed(2, new byte[0])));
+        assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.Committed.class);
+      }
+    }
+  }
+
+  @Test
+  void a_request_that_was_not_appended_goes_to_the_next_leader_once_that_is_certain() {
+    RoleUnderTest node = followerOfB();
+    OutcomeTest.Request request = propose(node, 5);
+    append(node, B, 2, log(2, 0, 2, 5), 1, 0); // the same command of another client
+    append(node, C, 3, log(2, 0, 2, 5, 3, 0), 2, 2);
+    assertThat(node.sentTo(C, ForwardProposal.class)).isEmpty(); // b's entries may yet win
+
+    node.from(C, new Heartbeat(3, 3, 1, 0));
+    assertThat(node.lastTo(C, ForwardProposal.class).term()).isEqualTo(3);
+    Forwarded again = node.lastForwardedTo(C);
+    node.from(B, new ForwardReply(2, again.requestId() - 1, new Outcome.NotLeader(null))); // late
+    assertThat(request.outcomes).isEmpty();
+    node.from(C, new ForwardReply(3, again.requestId(), new Outcome.Committed(4, new byte[0])));
+    assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.Committed.class);
+  }
+
+  @Test
+  void a_request_whose_entry_was_replaced_goes_to_the_next_leader() {
+    RoleUnderTest node = followerOfB();
+    propose(node, 5);
+    append(node, B, 2, log(2, 0, 2, 5), 1, 0, new Placed(2, numberOfLastTo(node, B)));
+    append(node, C, 3, log(2, 0, 3, 0), 1, 2);
+
+    assertThat(node.ports.appliedRequests).containsExactly(null, null);
+    assertThat(node.sentTo(C, ForwardProposal.class)).hasSize(1);
+  }
+
+  @Test
+  void a_request_that_may_be_an_entry_of_which_nobody_told_is_indeterminate() {
+    RoleUnderTest node = followerOfB();
+    OutcomeTest.Request inDoubt = propose(node, 5);
+    OutcomeTest.Request other = propose(node, 6);
+    append(node, C, 3, log(2, 0, 2, 5, 3, 0), 1, 3); // the second entry never came from b
+
+    assertThat(inDoubt.outcomes).singleElement().isInstanceOf(Outcome.Indeterminate.class);
+    assertThat(other.outcomes).isEmpty();
+    assertThat(node.sentTo(C, ForwardProposal.class))
+        .flatExtracting(ForwardProposal::requests)
+        .extracting(forwarded -> forwarded.command().length())
+        .containsExactly(6);
+  }
+
+  @Test
+  void a_leader_that_does_not_know_this_life_cannot_tell_of_its_requests() {
+    RoleUnderTest node = followerOfB();
+    OutcomeTest.Request request = propose(node, 5);
+    Header known = node.headerFrom(B);
+    Header unknown =
+        new Header(known.group(), B, 1, known.fromLife(), known.to(), 1, Header.UNKNOWN_LIFE);
+    node.deliver(
+        new Envelope(unknown, new AppendEntries(2, slice(log(2, 0, 2, 5), 1, 2), 0, 0, 0)));
+    append(node, C, 3, log(2, 0, 2, 5, 3, 0), 2, 3);
+
+    assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.Indeterminate.class);
+  }
+
+  @Test
+  void a_request_that_may_be_in_a_snapshot_is_indeterminate_at_once() {
+    RoleUnderTest node = followerOfB();
+    OutcomeTest.Request request = propose(node, 5);
+    LogEntry last = log(2, 0, 2, 5, 3, 0)[2];
+    SnapshotDescriptor snapshot =
+        new SnapshotDescriptor(
+            last.position(),
+            last.hash(),
+            RoleUnderTest.configuration("a", "b", "c"),
+            "snapshot",
+            1,
+            "hash");
+    node.from(C, new InstallSnapshot(3, snapshot, 0, new Bytes(new byte[1]), 0, 0));
+    node.deliver(new NodeCommand.SnapshotPartStored(snapshot, 1, true));
+
+    assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.Indeterminate.class);
+  }
+
+  @Test
+  void a_leader_that_is_in_doubt_is_not_the_last_word() {
+    RoleUnderTest node = followerOfB();
+    OutcomeTest.Request request = propose(node, 5);
+    long number = numberOfLastTo(node, B);
+    node.from(B, new ForwardReply(2, number, new Outcome.Indeterminate("it stopped leading")));
+    assertThat(request.outcomes).isEmpty();
+
+    node.from(B, new ForwardReply(2, number, new Outcome.Committed(2, new byte[0])));
+    assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.Committed.class);
+  }
+
+  @Test
+  void a_request_that_a_former_leader_refuses_waits_for_the_next_one() {
+    RoleUnderTest node = followerOfB();
+    OutcomeTest.Request request = propose(node, 5);
+    node.from(B, new ForwardReply(2, numberOfLastTo(node, B), new Outcome.NotLeader(C)));
+    assertThat(request.outcomes).isEmpty();
+
+    node.from(C, new Heartbeat(3, 0, 0, 0));
+    assertThat(node.sentTo(C, ForwardProposal.class)).hasSize(1);
+  }
+
+  @Test
+  void a_request_that_a_former_leader_refuses_is_refused_when_no_leader_comes() {
+    RoleUnderTest node = followerOfB();
+    OutcomeTest.Request request = propose(node, 5);
+    node.from(B, new ForwardReply(2, numberOfLastTo(node, B), new Outcome.NotLeader(null)));
+    node.elapse(2_000);
+    node.fire(Timeout.ELECTION);
+
+    assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.NoLeader.class);
+  }
+
+  @Test
+  void a_member_that_becomes_the_leader_takes_its_own_requests() {
+    RoleUnderTest node = followerOfB();
+    OutcomeTest.Request kept = propose(node, 5);
+    append(node, B, 2, log(2, 0, 2, 5), 1, 0, new Placed(2, numberOfLastTo(node, B)));
+    OutcomeTest.Request lost = propose(node, 6);
+    node.persistAll().win().persistAll();
+    accept(node, C);
+
+    apply(node, 2, new Outcome.Committed(2, new byte[0]));
+    assertThat(kept.outcomes).singleElement().isInstanceOf(Outcome.Committed.class);
+    assertThat(node.state().log().entry(4).payload()).hasSize(6);
+    node.persistAll();
+    accept(node, C);
+    assertThat(node.ports.appliedRequests.get(3)).isSameAs(lost);
+  }
+
+  @Test
+  void requests_that_came_together_are_forwarded_together_in_their_order() {
+    RoleUnderTest node = followerOfB();
+    List<ClientRequest> requests = new ArrayList<>();
+    for (int i = 0; i < Bundles.MOST + 1; i++) {
+      requests.add(new OutcomeTest.Request(i % 7));
+    }
+    node.deliver(new NodeCommand.Proposals(requests));
+
+    List<ForwardProposal> sent = node.sentTo(B, ForwardProposal.class);
+    assertThat(sent).extracting(all -> all.requests().size()).containsExactly(Bundles.MOST, 1);
+    assertThat(sent)
+        .flatExtracting(ForwardProposal::requests)
+        .extracting(Forwarded::command)
+        .isEqualTo(requests.stream().map(request -> new Bytes(request.command())).toList());
+  }
+
+  @Test
+  void no_message_has_more_bytes_than_an_append() {
+    RoleUnderTest node = followerOfB();
+    int most = RoleUnderTest.SETTINGS.maxAppendBytes();
+    int largest = RoleUnderTest.SETTINGS.maxCommandBytes();
+    int fit = most / largest;
+    node.deliver(
+        new NodeCommand.Proposals(
+            Collections.nCopies(fit + 1, 0).stream()
+                .<ClientRequest>map(each -> new OutcomeTest.Request(largest))
+                .toList()));
+
+    assertThat(node.sentTo(B, ForwardProposal.class))
+        .extracting(all -> all.requests().size())
+        .containsExactly(fit, 1);
+  }
+
+  @Test
+  void each_request_of_a_message_ends_for_itself() {
+    RoleUnderTest node = followerOfB();
+    List<OutcomeTest.Request> requests =
+        List.of(new OutcomeTest.Request(1), new OutcomeTest.Request(2), new OutcomeTest.Request(3));
+    node.deliver(new NodeCommand.Proposals(List.copyOf(requests)));
+    long first = node.lastTo(B, ForwardProposal.class).requests().get(0).requestId();
+    node.from(
+        B,
+        new ForwardReply(
+            2,
+            List.of(
+                new Answered(first + 2, new Outcome.NotLeader(null)),
+                new Answered(first, new Outcome.Rejected("no")))));
+    assertThat(requests.get(0).outcomes).containsExactly(new Outcome.Rejected("no"));
+    assertThat(requests.get(1).outcomes).isEmpty();
+
+    node.from(C, new Heartbeat(3, 0, 0, 0)); // the one that was refused goes on
+    assertThat(node.lastForwardedTo(C).command().length()).isEqualTo(3);
+    assertThat(node.sentTo(C, ForwardProposal.class)).hasSize(1);
+  }
+
+  // --- the leader
+
+  @Test
+  void what_was_forwarded_together_is_appended_at_once_and_answered_together() {
+    RoleUnderTest leader = ReplicationTest.caughtUp(); // of term 2, two entries
+    leader.forgetSent();
+    List<Forwarded> requests = new ArrayList<>();
+    for (int bytes : new int[] {5, RoleUnderTest.SETTINGS.maxCommandBytes() + 1, 6}) {
+      requests.add(
+          new Forwarded(17 + requests.size(), new Bytes(new byte[bytes]), LogEntry.Kind.COMMAND));
+    }
+    leader.from(B, new ForwardProposal(2, requests));
+    assertThat(leader.sentTo(C, AppendEntries.class)).hasSize(1);
+    assertThat(leader.lastTo(B, AppendEntries.class).placed())
+        .containsExactly(new Placed(3, 17), new Placed(4, 19));
+    assertThat(leader.lastOutcomeTo(B)).isInstanceOf(Outcome.TooLarge.class);
+
+    accept(leader, C);
+    leader.persistAll();
+    for (int index = 3; index <= 4; index++) {
+      apply(leader, index, new Outcome.Committed(index, new byte[0]));
+    }
+    assertThat(leader.sentTo(B, ForwardReply.class)).hasSize(1);
+    leader.deliver(new NodeCommand.Applied(4));
+    assertThat(leader.lastTo(B, ForwardReply.class).outcomes())
+        .extracting(Answered::requestId)
+        .containsExactly(17L, 19L);
+  }
+
+  @Test
+  void results_that_fill_a_message_wait_for_no_more() {
+    RoleUnderTest leader = ReplicationTest.caughtUp();
+    forward(leader, B, 17);
+    accept(leader, C);
+    leader.persistAll();
+    byte[] result = new byte[RoleUnderTest.SETTINGS.maxAppendBytes()];
+    apply(leader, 3, new Outcome.Committed(3, result));
+
+    assertThat(leader.lastOutcomeTo(B)).isInstanceOf(Outcome.Committed.class);
+  }
+
+  private static void forward(RoleUnderTest leader, NodeId from, long requestId) {
+    leader.from(from, new ForwardProposal(2, requestId, new Bytes(new byte[5])));
+  }
+
+  @Test
+  void a_leader_tells_each_follower_which_entries_are_its_requests() {
+    RoleUnderTest leader = ReplicationTest.caughtUp(); // of term 2, two entries
+    forward(leader, B, 17);
+    forward(leader, C, 17);
+    Map<NodeId, List<Placed>> told = Map.of(B, new ArrayList<>(), C, new ArrayList<>());
+    told.forEach(
+        (follower, placed) ->
+            leader
+                .sentTo(follower, AppendEntries.class)
+                .forEach(append -> placed.addAll(append.placed())));
+
+    assertThat(told)
+        .isEqualTo(Map.of(B, List.of(new Placed(3, 17)), C, List.of(new Placed(4, 17))));
+  }
+
+  @Test
+  void a_leader_tells_it_again_with_entries_that_it_sends_again_but_not_to_another_life() {
+    RoleUnderTest leader = ReplicationTest.caughtUp();
+    forward(leader, B, 17);
+    accept(leader, C);
+    leader.persistAll(); // committed, and answered soon
+    leader.from(B, ReplicationTest.heartbeatReply(2, leader.ports.now, 2, 2)); // b lacks it
+    assertThat(leader.lastTo(B, AppendEntries.class).placed()).containsExactly(new Placed(3, 17));
+
+    leader.restart(B, 777);
+    leader.from(B, ReplicationTest.heartbeatReply(2, leader.ports.now, 2, 2));
+    assertThat(leader.lastTo(B, AppendEntries.class).slice().lastIndex()).isEqualTo(3);
+    assertThat(leader.lastTo(B, AppendEntries.class).placed()).isEmpty();
+  }
+
+  @Test
+  void a_result_that_is_too_large_to_be_sent_is_left_to_the_member_that_asked() {
+    RoleUnderTest leader = ReplicationTest.caughtUp();
+    forward(leader, B, 17);
+    accept(leader, C);
+    leader.persistAll();
+    int most = RoleUnderTest.SETTINGS.maxAppendBytes();
+    leader.ports.appliedRequests.get(2).complete(new Outcome.Committed(3, new byte[most + 1]));
+    leader.deliver(new NodeCommand.Applied(3));
+
+    assertThat(leader.lastOutcomeTo(B))
+        .isInstanceOfSatisfying(
+            Outcome.Indeterminate.class,
+            unknown -> assertThat(unknown.reason()).contains("committed at index 3"));
+  }
+}

@@ -1,0 +1,68 @@
+package io.pekkoraft.role.snapshot;
+
+import static io.pekkoraft.role.RoleUnderTest.terms;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.role.RoleUnderTest;
+import io.pekkoraft.role.context.NodePorts.Kept;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** How much of the log stays on disk for members that catch up. */
+class RetentionTest {
+  private static final long LIMIT = RoleUnderTest.SETTINGS.snapshots().keptLogBytes();
+
+  private final RoleUnderTest node =
+      RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a"), 1, terms(1));
+  private final Retention retention = new Retention(node.runtime);
+
+  private SnapshotDescriptor snapshot(long index) {
+    return new SnapshotDescriptor(
+        new LogPosition(1, index), 0, node.state().configuration(), "snapshot-" + index, 10, "ab");
+  }
+
+  @Test
+  void the_log_stays_for_a_member_up_to_the_limit_however_often_it_asks() {
+    retention.needs(NodeId.of("b"), snapshot(10));
+    assertThat(retention.cut(snapshot(20), LIMIT)).isEqualTo(new Kept(11, Set.of(10L)));
+    retention.needs(NodeId.of("b"), snapshot(10));
+    assertThat(retention.cut(snapshot(30), 1)).isEqualTo(new Kept(31, Set.of()));
+  }
+
+  @Test
+  void a_member_is_not_charged_with_the_log_that_stayed_for_an_earlier_one() {
+    retention.needs(NodeId.of("b"), snapshot(10));
+    retention.cut(snapshot(20), LIMIT);
+    retention.needs(NodeId.of("c"), snapshot(20));
+    assertThat(retention.cut(snapshot(30), 1)).isEqualTo(new Kept(21, Set.of(20L)));
+  }
+
+  @Test
+  void a_transfer_hurries_from_half_of_the_limit_on_and_from_its_beginning_if_that_was_too_late() {
+    NodeId member = NodeId.of("b");
+    retention.needs(member, snapshot(10));
+    retention.cut(snapshot(20), LIMIT / 2);
+    assertThat(retention.isScarce()).isFalse();
+    retention.cut(snapshot(30), 1);
+    assertThat(retention.isScarce()).isTrue();
+
+    retention.cut(snapshot(40), LIMIT / 2);
+    retention.needs(member, snapshot(40));
+    retention.cut(snapshot(50), 1);
+    assertThat(retention.isScarce()).isTrue();
+    retention.caughtUp(member);
+    retention.cut(snapshot(60), 1);
+    assertThat(retention.isScarce()).isFalse();
+  }
+
+  @Test
+  void members_that_fetch_the_same_snapshot_share_the_limit() {
+    retention.needs(NodeId.of("b"), snapshot(10));
+    retention.cut(snapshot(20), LIMIT);
+    retention.needs(NodeId.of("c"), snapshot(10));
+    assertThat(retention.cut(snapshot(30), 1)).isEqualTo(new Kept(31, Set.of()));
+  }
+}

@@ -1,0 +1,412 @@
+package io.pekkoraft.role.snapshot;
+
+import static io.pekkoraft.role.RoleUnderTest.B;
+import static io.pekkoraft.role.RoleUnderTest.C;
+import static io.pekkoraft.role.RoleUnderTest.terms;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.HardState;
+import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.FetchSnapshot.Source;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.SnapshotPartRead;
+import io.pekkoraft.message.NodeCommand.SnapshotPartStored;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.message.SnapshotWanted;
+import io.pekkoraft.role.RecordingPorts;
+import io.pekkoraft.role.RoleUnderTest;
+import io.pekkoraft.role.SnapshotWay;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Raft 7, by a member that fetches the snapshot itself: parts of 4 bytes, 3 at a time. */
+class SnapshotFetchTest {
+  private static final LogEntry[] LOG = terms(1, 1, 1, 2);
+  private static final int PART = 4;
+  private static final int LENGTH = 40;
+  private static final SnapshotDescriptor SNAPSHOT =
+      new SnapshotDescriptor(
+          LOG[3].position(),
+          LOG[3].hash(),
+          RoleUnderTest.configuration("a", "b", "c"),
+          "snapshot-4",
+          LENGTH,
+          "hash-4");
+  private static final List<Source> B_THEN_C = List.of(new Source(B, 1), new Source(C, 1));
+
+  private final RoleUnderTest node = RoleUnderTest.follower(2, LOG[0]);
+  private final List<SnapshotWanted> asked = new ArrayList<>();
+  private final List<Long> unanswered = new ArrayList<>();
+  private int stored;
+
+  /** The leader speaks, and says that its log does not reach back to this member's. */
+  private void order(NodeId leader, long term) {
+    node.from(leader, new Heartbeat(term, 0, node.ports.now, 0));
+    node.from(leader, new FetchSnapshot(term, SNAPSHOT.position(), B_THEN_C));
+  }
+
+  /** The parts that were asked for since this was called last. */
+  private List<Long> askedOf(NodeId source) {
+    List<SnapshotWanted> news =
+        node.sentTo(source, SnapshotWanted.class).stream()
+            .filter(wanted -> wanted.maxBytes() > 0)
+            .toList();
+    node.forgetSent();
+    asked.addAll(news);
+    return news.stream().map(SnapshotWanted::offset).toList();
+  }
+
+  private static SnapshotPart part(long term, long offset) {
+    int length = (int) Math.min(PART, LENGTH - offset);
+    return new SnapshotPart(term, SNAPSHOT, offset, new Bytes(new byte[length]));
+  }
+
+  /** The disk has all that it was given. */
+  private void store() {
+    while (stored < node.ports.partsStored.size()) {
+      RecordingPorts.Part part = node.ports.partsStored.get(stored++);
+      long end = part.offset() + part.maxBytes();
+      node.deliver(new SnapshotPartStored(SNAPSHOT, end, end == LENGTH));
+    }
+  }
+
+  /** B gives what it was asked for, in order, until it has given the part that ends there. */
+  private void fetch(long term, long end) {
+    unanswered.addAll(askedOf(B));
+    while (!unanswered.isEmpty() && unanswered.get(0) < end) {
+      node.from(B, part(term, unanswered.remove(0)));
+      store();
+      unanswered.addAll(askedOf(B));
+    }
+  }
+
+  private List<Long> storedOffsets() {
+    return node.ports.partsStored.stream().map(RecordingPorts.Part::offset).toList();
+  }
+
+  @Test
+  void it_is_fetched_from_another_follower_and_then_the_leader_is_told() {
+    order(C, 2);
+    fetch(2, LENGTH);
+    node.persistAll();
+
+    assertThat(storedOffsets()).containsExactly(0L, 4L, 8L, 12L, 16L, 20L, 24L, 28L, 32L, 36L);
+    assertThat(node.ports.restored).containsExactly(SNAPSHOT);
+    node.deliver(new NodeCommand.Applied(4));
+    order(C, 2);
+    assertThat(node.lastTo(C, InstallSnapshotReply.class).done()).isTrue();
+  }
+
+  @Test
+  void a_newcomer_that_fetches_does_not_say_that_it_is_no_member() {
+    RoleUnderTest newcomer =
+        RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "b", "c"), 2);
+    newcomer.from(C, new Heartbeat(2, 0, newcomer.ports.now, 0));
+    assertThat(newcomer.runtime.noMember()).contains("no member");
+    newcomer.from(C, new FetchSnapshot(2, SNAPSHOT.position(), B_THEN_C));
+    assertThat(newcomer.runtime.noMember()).contains("fetches a snapshot");
+  }
+
+  @Test
+  void several_parts_are_on_their_way_at_once() {
+    order(C, 2);
+    askedOf(B);
+    node.from(B, part(2, 0));
+    store();
+    assertThat(askedOf(B)).containsExactly(4L, 8L);
+    assertThat(node.ports.resumedAt).isEmpty();
+  }
+
+  @Test
+  void one_that_finds_parts_of_an_earlier_try_says_that_it_resumes() {
+    order(C, 2);
+    askedOf(B);
+    node.from(B, part(2, 0));
+    node.deliver(new SnapshotPartStored(SNAPSHOT, 24, false));
+    assertThat(askedOf(B)).startsWith(24L);
+    assertThat(node.ports.resumedAt).containsExactly(24L);
+  }
+
+  @Test
+  void it_goes_on_without_a_leader_and_under_the_next_one_and_nothing_is_asked_for_twice() {
+    order(C, 2);
+    fetch(2, 12);
+    node.elapse(900);
+    fetch(2, 16);
+    node.elapse(900);
+    fetch(2, 20);
+    node.elapse(900);
+    node.fire(Timeout.ELECTION);
+    assertThat(node.kind()).isEqualTo(RaftStatus.Role.PRE_CANDIDATE);
+    fetch(2, 24);
+    order(C, 3);
+    fetch(3, LENGTH);
+
+    assertThat(node.ports.restored).containsExactly(SNAPSHOT);
+    assertThat(asked.stream().filter(part -> part.snapshot() != null).map(SnapshotWanted::offset))
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void one_that_is_whole_and_waits_for_a_leader_is_reported_once() {
+    order(C, 2);
+    node.elapse(1800);
+    node.fire(Timeout.ELECTION);
+    fetch(2, LENGTH);
+    assertThat(node.ports.restored).isEmpty();
+
+    for (int i = 0; i < 3; i++) {
+      node.from(B, part(2, 0));
+      node.deliver(new SnapshotPartStored(SNAPSHOT, LENGTH, true));
+    }
+    assertThat(node.ports.fetchedFrom).containsExactly(B);
+    assertThat(node.ports.moved).containsExactly(SnapshotWay.RECEIVED);
+  }
+
+  @Test
+  void a_part_that_is_not_as_it_was_read_is_not_stored_and_asked_for_again() {
+    order(C, 2);
+    askedOf(B);
+    node.from(B, new SnapshotPart(2, SNAPSHOT, 0, new Bytes(new byte[PART]), 1));
+    assertThat(node.ports.partsStored).isEmpty();
+    node.elapse(1000);
+    node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+
+    assertThat(askedOf(B)).containsExactly(0L);
+  }
+
+  @Test
+  void a_lost_part_is_asked_for_again_as_soon_as_a_later_one_comes() {
+    order(C, 2);
+    askedOf(B);
+    node.from(B, part(2, 0));
+    store();
+    assertThat(askedOf(B)).containsExactly(4L, 8L);
+    node.from(B, part(2, 8));
+    assertThat(storedOffsets()).containsExactly(0L);
+    assertThat(askedOf(B)).startsWith(4L);
+    node.from(B, part(2, 4));
+    assertThat(storedOffsets()).containsExactly(0L, 4L, 8L);
+  }
+
+  @Test
+  void whoever_says_nothing_is_given_up_for_the_next() {
+    order(C, 2);
+    assertThat(askedOf(B)).containsExactly(0L);
+    for (int i = 0; i < 5; i++) {
+      node.elapse(1000);
+      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+    }
+    assertThat(askedOf(C)).contains(0L);
+  }
+
+  /** This process stands still; then it reads the leader's heartbeats before any answer. */
+  private void pause() {
+    node.elapse(10_000);
+    for (int i = 0; i < 3; i++) {
+      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+      node.elapse(100);
+    }
+  }
+
+  @Test
+  void a_pause_of_its_own_is_not_held_against_the_source() {
+    order(C, 2);
+    pause();
+    node.from(B, SnapshotPart.writing(2, SNAPSHOT, 0));
+    pause();
+    assertThat(askedOf(C)).as("would write the state too").isEmpty();
+
+    node.from(B, part(2, 0));
+    store();
+    pause();
+    assertThat(askedOf(C)).isEmpty();
+  }
+
+  /** The source says that it writes the snapshot; returns the seconds until the other is asked. */
+  private int secondsOfWriting(NodeId source, NodeId other) {
+    int seconds = 0;
+    for (; seconds < 1000 && askedOf(other).isEmpty(); seconds++) {
+      node.from(source, SnapshotPart.writing(2, SNAPSHOT, 0));
+      node.elapse(1000);
+      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+    }
+    return seconds;
+  }
+
+  @Test
+  void a_source_that_writes_the_snapshot_is_given_time_and_the_next_one_twice_as_much() {
+    order(C, 2);
+    assertThat(secondsOfWriting(B, C)).isEqualTo(120);
+    assertThat(secondsOfWriting(C, B)).isEqualTo(240);
+  }
+
+  @Test
+  void its_time_counts_from_its_last_progress() {
+    order(C, 2);
+    for (int second = 1; second < 500; second++) {
+      node.from(B, SnapshotPart.writing(2, SNAPSHOT, second));
+      node.elapse(1000);
+      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+    }
+    assertThat(secondsOfWriting(B, C)).isEqualTo(120);
+  }
+
+  @Test
+  void a_source_tells_its_progress() {
+    RoleUnderTest giver = withSnapshot();
+    giver.deliver(new NodeCommand.Applied(4));
+    giver.deliver(new SnapshotPartRead(B, SNAPSHOT, 0, new Bytes(new byte[0]))); // writes another
+    giver.ports.capturedBytesWritten = 7;
+    giver.from(B, new SnapshotWanted(2, 5, null, 0, PART));
+    assertThat(giver.lastTo(B, SnapshotPart.class).offset()).isEqualTo(7);
+  }
+
+  @Test
+  void the_others_keep_the_log_above_a_snapshot_while_it_is_written() {
+    order(C, 2);
+    node.from(B, SnapshotPart.writing(2, SNAPSHOT, 0));
+    node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+    assertThat(node.lastTo(C, SnapshotWanted.class))
+        .isEqualTo(new SnapshotWanted(2, 4, SNAPSHOT.withoutState(), 0, 0));
+  }
+
+  @Test
+  void whoever_dies_in_the_midst_is_given_up_though_it_is_asked_again_and_again() {
+    order(C, 2);
+    fetch(2, 12);
+    List<Long> askedOfC = new ArrayList<>();
+    for (int i = 0; i < 60 && askedOfC.isEmpty(); i++) {
+      node.elapse(100);
+      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+      askedOfC.addAll(askedOf(C));
+    }
+    assertThat(askedOfC).containsExactly(0L);
+  }
+
+  @Test
+  void what_an_earlier_start_has_stored_is_not_asked_for() {
+    order(C, 2);
+    askedOf(B);
+    node.from(B, part(2, 0));
+    node.deliver(new SnapshotPartStored(SNAPSHOT, 20, false));
+    assertThat(askedOf(B)).startsWith(20L);
+  }
+
+  /**
+   * What the snapshot holds may have been committed in a term that the leader of this one does not
+   * know of: it must not take this member's word for its own entries.
+   */
+  @Test
+  void a_snapshot_of_a_newer_term_is_not_acknowledged_to_the_leader_of_an_older_one() {
+    order(C, 2);
+    fetch(3, LENGTH);
+    node.persistAll();
+
+    assertThat(node.state().term()).isEqualTo(3);
+    assertThat(node.sentTo(C, InstallSnapshotReply.class)).noneMatch(InstallSnapshotReply::done);
+  }
+
+  // --- the other side
+
+  private static RoleUnderTest withSnapshot() {
+    RoleUnderTest giver = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c");
+    return giver.recover(List.of(new LogBatch(new HardState(2, null), SNAPSHOT, 0, List.of())));
+  }
+
+  private static void giveTo(RoleUnderTest giver, long offset) {
+    long term = giver.state().term();
+    giver.from(B, new SnapshotWanted(term, 4, offset == 0 ? null : SNAPSHOT, offset, PART));
+    giver.deliver(new SnapshotPartRead(B, SNAPSHOT, offset, new Bytes(new byte[PART])));
+    SnapshotPart part = giver.lastTo(B, SnapshotPart.class);
+    assertThat(part).isEqualTo(part(term, offset));
+  }
+
+  @Test
+  void a_member_gives_parts_whatever_its_role_becomes() {
+    RoleUnderTest giver = withSnapshot();
+    giveTo(giver, 0);
+    giver.win();
+    assertThat(giver.kind()).isEqualTo(RaftStatus.Role.LEADER);
+    giveTo(giver, 4);
+    giver.from(C, new Heartbeat(7, 0, 1, 0));
+    assertThat(giver.kind()).isEqualTo(RaftStatus.Role.FOLLOWER);
+    giveTo(giver, 8);
+  }
+
+  @Test
+  void whoever_has_none_that_is_new_enough_says_so_and_writes_one() {
+    RoleUnderTest giver = withSnapshot();
+    giver.from(B, new SnapshotWanted(2, 5, null, 0, PART));
+    assertThat(giver.lastTo(B, SnapshotPart.class)).isEqualTo(SnapshotPart.none(2));
+  }
+
+  @Test
+  void a_member_that_cannot_read_its_snapshot_writes_another_and_gives_that() {
+    RoleUnderTest giver = withSnapshot();
+    giver.from(C, new AppendEntries(2, RoleUnderTest.slice(terms(1, 1, 1, 2, 2), 4, 5), 5, 0, 0));
+    giver.persistAll().deliver(new NodeCommand.Applied(5));
+    giveTo(giver, 0);
+    giver.deliver(new SnapshotPartRead(B, SNAPSHOT, PART, new Bytes(new byte[0])));
+    assertThat(giver.ports.snapshotsAskedFor).isEqualTo(1);
+
+    giver.deliver(new NodeCommand.SnapshotTaken(5, "snapshot-5", LENGTH, "hash-5"));
+    giver.from(B, new SnapshotWanted(2, 4, null, 0, PART));
+    assertThat(giver.ports.partsRead)
+        .extracting(part -> part.snapshot().file())
+        .containsExactly("snapshot-4", "snapshot-5");
+  }
+
+  /** What B is told, when the newest snapshot of C goes up to there. */
+  private static FetchSnapshot orderWhenCHas(long snapshotIndex) {
+    return leaderWhenCHas(snapshotIndex).lastTo(B, FetchSnapshot.class);
+  }
+
+  private static RoleUnderTest leaderWhenCHas(long snapshotIndex) {
+    RoleUnderTest leader = withSnapshot();
+    leader.win().persistAll();
+    long now = leader.ports.now;
+    leader.from(C, new HeartbeatReply(3, now, 0, 0, 0, 5, 0, snapshotIndex, 0, 1, 0, 0));
+    AppendEntries probe = leader.lastTo(B, AppendEntries.class);
+    leader.from(B, new AppendReply(3, probe.sentNanos(), false, 4, 1, 1));
+    return leader;
+  }
+
+  @Test
+  void a_leader_has_the_others_keep_the_log_before_the_follower_has_said_a_word() {
+    assertThat(leaderWhenCHas(3).sentTo(C, SnapshotWanted.class))
+        .containsExactly(new SnapshotWanted(3, 4, SNAPSHOT, 0, 0));
+  }
+
+  @Test
+  void a_leader_names_the_follower_that_has_the_newest_snapshot_before_itself() {
+    assertThat(orderWhenCHas(5))
+        .isEqualTo(
+            new FetchSnapshot(
+                3,
+                new LogPosition(3, 5),
+                List.of(new Source(C, 1), new Source(RoleUnderTest.A, 1))));
+  }
+
+  @Test
+  void a_leader_names_itself_before_a_follower_that_would_have_to_write_one() {
+    assertThat(orderWhenCHas(3))
+        .isEqualTo(
+            new FetchSnapshot(
+                3, SNAPSHOT.position(), List.of(new Source(RoleUnderTest.A, 1), new Source(C, 1))));
+  }
+}

@@ -1,0 +1,112 @@
+package io.pekkoraft.role.snapshot;
+
+import static io.pekkoraft.role.RoleUnderTest.B;
+import static io.pekkoraft.role.RoleUnderTest.C;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.SnapshotPartRead;
+import io.pekkoraft.message.NodeCommand.SnapshotTaken;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.message.SnapshotWanted;
+import io.pekkoraft.role.RoleUnderTest;
+import io.pekkoraft.role.context.NodePorts;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A follower of C, whose log has room for no entry, writes its state for B. */
+class StateExportTest {
+  private static final LogEntry[] LOG = RoleUnderTest.terms(1, 1, 1, 1);
+  private static final long AN_HOUR = 3_600_000;
+
+  private final RoleUnderTest node =
+      RoleUnderTest.recovered(
+          new RoleUnderTest(RoleUnderTest.settings(16, 50), 0, "a", "b", "c"), 1);
+
+  /** Applies the next entry, at which the state machine's store commits. */
+  private void commit(int index) {
+    int asked = node.ports.snapshotsAskedFor;
+    node.from(
+        C,
+        new AppendEntries(1, RoleUnderTest.slice(LOG, index - 1, index), index, node.ports.now, 0));
+    node.persistAll();
+    node.deliver(new NodeCommand.Applied(index));
+    assertThat(node.ports.snapshotsAskedFor).as("a commit at " + index).isEqualTo(asked + 1);
+    node.deliver(new SnapshotTaken(index, "", 0, ""));
+    assertThat(node.state().snapshotIndex()).isEqualTo(index);
+  }
+
+  private void ask() {
+    node.forgetSent();
+    node.from(B, new SnapshotWanted(1, 1, null, 0, 4));
+  }
+
+  private void written(long index) {
+    node.deliver(new SnapshotTaken(index, "snapshot-" + index, 10, "hash"));
+  }
+
+  private long announced() {
+    SnapshotDescriptor coming = requireNonNull(node.lastTo(B, SnapshotPart.class).snapshot());
+    assertThat(coming.hasState()).isFalse();
+    return coming.index();
+  }
+
+  @Test
+  void the_store_commits_meanwhile_and_the_file_and_the_log_above_it_stay() {
+    commit(1);
+    ask();
+    node.elapse(AN_HOUR);
+    commit(2);
+    ask();
+    assertThat(announced()).isEqualTo(1);
+    written(1);
+    commit(3);
+
+    assertThat(node.ports.kept).isEqualTo(new NodePorts.Kept(2, Set.of(1L)));
+    ask();
+    assertThat(node.ports.partsRead)
+        .extracting(part -> part.snapshot().file())
+        .containsExactly("snapshot-1");
+  }
+
+  @Test
+  void a_file_that_nobody_fetches_goes_and_the_next_member_gets_a_new_one() {
+    commit(1);
+    ask();
+    written(1);
+    node.elapse(AN_HOUR);
+    commit(2);
+
+    assertThat(node.ports.kept).isEqualTo(new NodePorts.Kept(3, Set.of()));
+    ask();
+    assertThat(announced()).isEqualTo(2);
+  }
+
+  @Test
+  void a_file_that_cannot_be_read_is_written_again() {
+    commit(1);
+    ask();
+    written(1);
+    ask();
+    SnapshotDescriptor damaged = node.ports.partsRead.get(0).snapshot();
+    node.deliver(new SnapshotPartRead(B, damaged, 0, new Bytes(new byte[0])));
+
+    ask();
+    assertThat(announced()).isEqualTo(1);
+  }
+
+  @Test
+  void a_commit_leaves_the_newest_entries_in_the_journal_for_a_file_that_another_has_just_begun() {
+    RoleUnderTest roomy = RoleUnderTest.follower(1);
+    roomy.from(C, new AppendEntries(1, RoleUnderTest.slice(LOG, 0, 4), 4, 0, 0));
+    roomy.persistAll().deliver(new NodeCommand.Applied(4));
+    roomy.deliver(new SnapshotTaken(4, "", 0, ""));
+
+    assertThat(roomy.ports.kept).isEqualTo(new NodePorts.Kept(1, Set.of()));
+  }
+}

@@ -1,0 +1,436 @@
+package io.pekkoraft.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.transport.Frames.Hello;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Connections between processes: how they come to be, and how broken ones are replaced. */
+class TcpTransportTest {
+  private static final long PATIENCE = VirtualProcess.PATIENCE;
+  private static final long ROUND_TRIP = 10_000_000;
+
+  private final VirtualNetwork network = new VirtualNetwork(1);
+  private VirtualProcess a = new VirtualProcess(network, "a");
+  private VirtualProcess b = new VirtualProcess(network, "b");
+
+  private void connect() {
+    a.say("b", "first");
+    network.elapse(ROUND_TRIP);
+    a.say("b", "second");
+    network.elapse(ROUND_TRIP);
+    assertThat(a.isOpen("b")).isTrue();
+    assertThat(b.isOpen("a")).isTrue();
+  }
+
+  private void talk(long nanos) {
+    for (long talked = 0; talked < nanos; talked += PATIENCE / 10) {
+      a.say("b", "ping");
+      b.say("a", "pong");
+      network.elapse(PATIENCE / 10);
+    }
+  }
+
+  /** Says it until it is heard, and for how long that took. */
+  private long reaches(VirtualProcess from, VirtualProcess to) {
+    long began = network.nowNanos();
+    to.heard.clear();
+    while (to.heard.isEmpty() && network.nowNanos() - began < 20 * PATIENCE) {
+      from.say(to.name, "hello");
+      network.elapse(PATIENCE / 20);
+    }
+    return network.nowNanos() - began;
+  }
+
+  @Test
+  void one_connection_serves_both_directions_whoever_opened_it() {
+    connect();
+    assertThat(a.say("b", "to b")).isTrue();
+    assertThat(b.say("a", "to a")).isTrue();
+    network.elapse(ROUND_TRIP);
+
+    assertThat(b.heard).containsExactly("a: to b");
+    assertThat(a.heard).containsExactly("b: to a");
+    assertThat(network.connections("a", "b")).isEqualTo(1);
+  }
+
+  @Test
+  void each_kind_of_traffic_has_a_connection() {
+    connect();
+    a.say("b", "entries", Traffic.BULK);
+    network.elapse(ROUND_TRIP);
+    assertThat(network.connections("a", "b")).isEqualTo(2);
+  }
+
+  @Test
+  void what_has_no_connection_of_its_kind_yet_goes_by_the_other_one() {
+    connect();
+    assertThat(a.say("b", "a forwarded command", Traffic.BULK)).isTrue();
+    network.elapse(ROUND_TRIP);
+    assertThat(b.heard).contains("a: a forwarded command");
+  }
+
+  @Test
+  void of_two_that_cross_one_is_left_and_nothing_is_lost() {
+    a.say("b", "where are you?");
+    b.say("a", "where are you?");
+    network.elapse(ROUND_TRIP);
+    a.say("b", "now we know");
+    b.say("a", "now we know");
+    network.elapse(ROUND_TRIP);
+    assertThat(network.connections("a", "b")).isEqualTo(2);
+
+    talk(20 * PATIENCE);
+    assertThat(network.connections("a", "b")).isEqualTo(1);
+    assertThat(a.heard).hasSize(200);
+    assertThat(b.heard).hasSize(200);
+  }
+
+  @Test
+  void a_silent_connection_is_replaced() {
+    connect();
+    network.silence("a", "b");
+    network.silence("b", "a");
+    assertThat(reaches(a, b)).isLessThan(PATIENCE * 3 / 2);
+    talk(20 * PATIENCE);
+    assertThat(network.connections("a", "b")).isEqualTo(1);
+    assertThat(network.connections("b", "a")).isEqualTo(1);
+  }
+
+  @Test
+  void one_that_is_silent_in_one_direction_only_is_replaced_though_much_comes_by_it() {
+    connect();
+    network.silence("a", "b");
+    talk(PATIENCE * 3 / 2);
+    b.heard.clear();
+    talk(PATIENCE);
+    assertThat(b.heard).hasSize(10);
+    assertThat(a.heard).hasSize(25);
+  }
+
+  @Test
+  void a_connection_on_which_nothing_is_said_is_known_to_be_broken_before_it_is_needed() {
+    connect();
+    network.elapse(20 * PATIENCE);
+    assertThat(network.connections("a", "b")).isEqualTo(1);
+
+    network.silence("a", "b");
+    network.silence("b", "a");
+    network.elapse(4 * PATIENCE);
+    assertThat(reaches(a, b)).isLessThan(PATIENCE / 10);
+  }
+
+  @Test
+  void what_a_machine_that_is_gone_leaves_behind_is_cleared_away() {
+    connect();
+    b.end(true);
+    network.elapse(5 * PATIENCE);
+    assertThat(a.isOpen("b")).isFalse();
+    assertThat(network.connections()).isZero();
+  }
+
+  @Test
+  void the_end_of_a_process_is_told_at_once_and_no_other_one() {
+    b.say("a", "crosses");
+    connect();
+    talk(10 * PATIENCE);
+    assertThat(a.closed).isZero(); // though the second connection is
+    b.end(false);
+    network.elapse(ROUND_TRIP);
+    assertThat(a.closed).isEqualTo(1);
+  }
+
+  @Test
+  void where_no_connection_can_be_opened_any_more_artery_carries_on() {
+    connect();
+    network.cut("a", "b");
+    talk(3 * PATIENCE);
+    assertThat(a.isOpen("b")).isFalse();
+    assertThat(a.say("b", "not by the lane")).isFalse();
+  }
+
+  @Test
+  void a_process_that_starts_again_is_found_at_its_new_place() {
+    connect();
+    for (boolean silently : List.of(true, false)) {
+      b.end(silently);
+      b = new VirtualProcess(network, "b");
+      assertThat(reaches(a, b)).isLessThan(2 * PATIENCE);
+      assertThat(reaches(b, a)).isLessThan(2 * PATIENCE);
+      talk(20 * PATIENCE);
+      assertThat(network.connections("a", "b")).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void a_process_that_stood_still_keeps_its_connections() {
+    connect();
+    talk(PATIENCE);
+    a.say("b", "the last");
+    a.pause();
+    network.elapse(PATIENCE / 2); // too short for the other one
+    a.resume();
+    a.say("b", "the next");
+    network.elapse(3 * PATIENCE);
+    assertThat(network.connections("a", "b")).isEqualTo(1);
+  }
+
+  @Test
+  void who_stood_still_for_long_is_connected_again_before_anybody_speaks() {
+    connect();
+    talk(PATIENCE);
+    a.pause();
+    network.elapse(20 * PATIENCE);
+    assertThat(b.isOpen("a")).isFalse();
+    a.resume();
+    network.elapse(2 * PATIENCE);
+    assertThat(a.isOpen("b")).isTrue();
+    assertThat(b.isOpen("a")).isTrue();
+  }
+
+  @Test
+  void members_are_connected_again_after_a_cut_before_anybody_speaks() {
+    a.kept.add("b");
+    connect();
+    network.cut("a", "b");
+    network.cut("b", "a");
+    network.elapse(100 * PATIENCE);
+    assertThat(a.isOpen("b")).isFalse();
+    assertThat(b.isOpen("a")).isFalse();
+    network.heal();
+    network.elapse(2 * PATIENCE);
+    assertThat(b.say("a", "a vote")).isTrue();
+    assertThat(b.say("a", "a forwarded command", Traffic.BULK)).isTrue();
+  }
+
+  @Test
+  void time_in_which_a_process_stood_still_is_no_silence_of_others() {
+    // The machine with both processes is suspended.
+    connect();
+    talk(PATIENCE);
+    a.say("b", "the last");
+    a.pause();
+    b.pause();
+    network.elapse(100 * PATIENCE);
+    a.resume();
+    a.say("b", "the next");
+    b.resume();
+    int before = a.connects + b.connects;
+    talk(10 * PATIENCE);
+    assertThat(a.connects + b.connects).isEqualTo(before);
+
+    // And silence after that is noticed as soon as ever.
+    network.silence("a", "b");
+    network.silence("b", "a");
+    assertThat(reaches(a, b)).isLessThan(PATIENCE * 3 / 2);
+  }
+
+  @Test
+  void a_slow_transfer_that_moves_is_not_silent() {
+    connect();
+    a.say("b", "first", Traffic.BULK);
+    network.elapse(ROUND_TRIP);
+    int before = a.connects;
+    network.slowDown(1_000_000, 100_000);
+    a.say("b", "x".repeat(500_000), Traffic.BULK); // 5 seconds, ten times what an answer may take
+    a.say("b", "x".repeat(300_000), Traffic.BULK);
+    network.elapse(20 * PATIENCE);
+    assertThat(b.heard).containsExactly("a: first", "a: 500000 characters", "a: 300000 characters");
+    assertThat(a.connects).isEqualTo(before);
+  }
+
+  @Test
+  void beyond_the_limit_of_waiting_bytes_messages_are_dropped() {
+    connect();
+    network.slowDown(1_000_000, 1_000_000);
+    for (int i = 0; i < 20; i++) {
+      assertThat(a.say("b", "x".repeat(200_000))).isTrue();
+    }
+    network.elapse(10 * PATIENCE);
+    assertThat(b.heard).hasSize(6);
+    assertThat(a.dropped).hasSize(14).containsOnly(Transport.Drop.TOO_MUCH_WAITS);
+    a.say("b", "goes on");
+    network.elapse(ROUND_TRIP);
+    assertThat(b.heard).hasSize(7);
+  }
+
+  @Test
+  void a_message_that_no_frame_holds_is_left_to_artery() {
+    connect();
+    assertThat(a.say("b", "x".repeat(Frames.MAX_BYTES))).isFalse();
+    assertThat(a.say("b", "x".repeat(Frames.MAX_BYTES - 1))).isTrue();
+  }
+
+  // --- who is let in
+
+  /** What another process hears that connects to b, and how often it was sent away. */
+  private static final class Stranger implements Connection.Listener {
+    private final byte[] greeting;
+    private final List<String> answers = new ArrayList<>();
+    private Connection connection;
+
+    Stranger(VirtualProcess from, VirtualProcess to, byte[] greeting) {
+      this.greeting = greeting;
+      connection = from.connect(to.place.host(), to.place.port(), this);
+    }
+
+    @Override
+    public void opened() {
+      if (greeting.length > 0) {
+        connection.send(greeting);
+      }
+    }
+
+    @Override
+    public void arriving() {}
+
+    @Override
+    public void received(ByteBuffer frame) {
+      byte type = frame.get(frame.position());
+      answers.add(type == Frames.WELCOME ? "welcome" : Frames.readRefusal(frame));
+    }
+
+    @Override
+    public void closed(String reason) {
+      answers.add("closed");
+    }
+  }
+
+  private byte[] hello(int version, String to, Secret secret) {
+    return Frames.write(
+        new Hello(
+            version,
+            VirtualProcess.address("a"),
+            1,
+            VirtualProcess.address(to),
+            Traffic.URGENT,
+            secret,
+            a.place));
+  }
+
+  private List<String> answers(byte[] greeting) {
+    Stranger stranger = new Stranger(a, b, greeting);
+    network.elapse(ROUND_TRIP);
+    return stranger.answers;
+  }
+
+  @Test
+  void only_who_means_this_process_and_knows_its_secret_is_let_in() {
+    Secret right = b.place.secret();
+    assertThat(answers(hello(1, "b", right))).containsExactly("welcome");
+    assertThat(answers(hello(7, "b", right))).containsExactly("welcome");
+    assertThat(answers(hello(1, "b", a.place.secret())))
+        .containsExactly("not by the secret of this process", "closed");
+    assertThat(answers(hello(1, "c", right)))
+        .containsExactly("this is pekko://shop@b:2551, not pekko://shop@c:2551", "closed");
+    assertThat(answers(hello(0, "b", right)))
+        .containsExactly("versions 1 to 1 are spoken here, not 0", "closed");
+  }
+
+  @Test
+  void who_does_not_greet_as_it_should_is_sent_away() {
+    byte[] damaged = hello(1, "b", b.place.secret());
+    damaged[20]++;
+    assertThat(answers(damaged)).containsExactly("closed");
+    assertThat(answers("GET / HTTP/1.1".getBytes(UTF_8))).containsExactly("closed");
+    assertThat(answers("Mmessage".getBytes(UTF_8))).containsExactly("closed");
+    assertThat(b.heard).isEmpty();
+
+    Stranger silent = new Stranger(a, b, new byte[0]);
+    network.elapse(20 * PATIENCE);
+    assertThat(silent.answers).containsExactly("closed");
+    assertThat(network.connections()).isZero();
+  }
+
+  @Test
+  void a_malformed_message_is_dropped_and_the_connection_stays() {
+    Stranger speaks = new Stranger(a, b, hello(1, "b", b.place.secret()));
+    network.elapse(ROUND_TRIP);
+    speaks.connection.send("?what".getBytes(UTF_8));
+    speaks.connection.send("Mgood".getBytes(UTF_8));
+    network.elapse(ROUND_TRIP);
+    assertThat(b.heard).containsExactly("a: good");
+  }
+
+  // --- who is not answered
+
+  @Test
+  void who_never_answers_a_greeting_is_left_and_asked_for_again() {
+    connect();
+    b.end(false);
+    b = new VirtualProcess(network, "b");
+    b.pause(); // its machine opens connections for it
+    network.elapse(ROUND_TRIP);
+    a.asked.clear();
+    for (int i = 0; i < 50; i++) {
+      assertThat(a.say("b", "are you there?")).isFalse();
+      network.elapse(PATIENCE / 10);
+    }
+    assertThat(a.asked).isNotEmpty();
+    assertThat(network.connections("a", "b")).isLessThanOrEqualTo(1);
+  }
+
+  /** What a version that has forgotten the present one answers. */
+  private record NewerDoor(Connection connection) implements Connection.Listener {
+    @Override
+    public void opened() {}
+
+    @Override
+    public void arriving() {}
+
+    @Override
+    public void received(ByteBuffer frame) {
+      connection.send(Frames.refusal("versions 2 to 2 are spoken here, not 1"));
+      connection.close();
+    }
+
+    @Override
+    public void closed(String reason) {}
+  }
+
+  @Test
+  void who_speaks_other_versions_says_which() {
+    b.door = NewerDoor::new;
+    for (int i = 0; i < 20; i++) {
+      assertThat(a.say("b", "hello")).isFalse();
+      network.elapse(PATIENCE / 10);
+    }
+    String reason = "refused: versions 2 to 2 are spoken here, not 1";
+    assertThat(a.obstacles).isNotEmpty().allMatch(told -> told.endsWith(reason));
+  }
+
+  @Test
+  void clients_that_came_and_went_are_forgotten_when_they_are_many() {
+    connect();
+    for (int i = 0; i < VirtualProcess.MOST_KNOWN + 10; i++) {
+      VirtualProcess client = new VirtualProcess(network, "client" + i);
+      client.say("b", "where are you?");
+      network.elapse(ROUND_TRIP);
+      client.say("b", "hello");
+      network.elapse(ROUND_TRIP);
+      client.say("b", "goodbye");
+      network.elapse(ROUND_TRIP);
+      client.end(false);
+      a.say("b", "ping");
+    }
+    assertThat(b.heard).contains("client0: goodbye", "client29: goodbye");
+    assertThat(b.forgotten).hasSize(11).contains("client0", "client10").doesNotContain("a");
+    assertThat(b.isOpen("a")).isTrue();
+  }
+
+  @Test
+  void a_lane_that_is_closed_opens_and_admits_nothing() {
+    connect();
+    b.run(b.lane()::close);
+    network.elapse(ROUND_TRIP);
+    assertThat(network.connections()).isZero();
+    talk(3 * PATIENCE);
+    assertThat(a.isOpen("b")).isFalse();
+    assertThat(b.isOpen("a")).isFalse();
+    assertThat(network.connections()).isZero();
+  }
+}
