@@ -79,6 +79,23 @@ class GroupCommandsTest {
   }
 
   @Test
+  void health_fails_if_a_member_has_a_problem_and_the_leader_applies_none_of_its_entries() {
+    nodes.on("a GET /status", nodes.status("a", ",'lastIndex':12"));
+    nodes.on("b GET /status", nodes.status("b", ",'reason':'the disk hangs'"));
+    assertThat(raft("health").endsWith(1).out())
+        .startsWith("Stalled: writes fail")
+        .contains("b: the disk hangs");
+  }
+
+  @Test
+  void health_succeeds_if_a_member_has_a_problem_and_the_leader_goes_on_applying() {
+    String before = nodes.status("a", ",'lastIndex':12");
+    nodes.on("a GET /status", before, before.replace("'appliedIndex':9", "'appliedIndex':10"));
+    nodes.on("b GET /status", nodes.status("b", ",'reason':'the disk hangs'"));
+    assertThat(raft("health").done()).startsWith("Writes succeed, but b needs attention");
+  }
+
+  @Test
   void health_prefers_the_verdict_of_the_leader() {
     nodes.on(
         "a GET /health",

@@ -28,9 +28,18 @@ public record Deadline(long nanos) {
 
   /** Waits a moment before another attempt, and returns whether there is time for one. */
   public boolean pause() {
+    sleep(Math.min(PAUSE.toNanos(), left().toNanos()));
+    return !hasPassed();
+  }
+
+  /** Waits until then. */
+  void await() {
+    sleep(left().toNanos());
+  }
+
+  private static void sleep(long duration) {
     try {
-      TimeUnit.NANOSECONDS.sleep(Math.min(PAUSE.toNanos(), left().toNanos()));
-      return !hasPassed();
+      TimeUnit.NANOSECONDS.sleep(duration);
     } catch (InterruptedException interrupted) {
       throw RequestFailedException.interrupted();
     }

@@ -54,11 +54,30 @@ public record Health(Verdict verdict, List<Problem> problems) {
                     Verdict.Level.FAILING,
                     "No group: writes fail",
                     "No node that answers is a member of a group."));
+    boolean stalled =
+        verdict.writable()
+            && reports.stream().anyMatch(report -> !report.self().problem().isEmpty())
+            && survey.node(survey.leader()).filter(Health::appliesNothing).isPresent();
     return new Health(
-        verdict,
+        stalled ? Verdict.STALLED : verdict,
         survey.statuses().stream()
             .filter(status -> !status.reason().isEmpty())
             .map(status -> new Problem(List.of(status.node()), status.reason()))
             .toList());
+  }
+
+  /** Asks a leader that has entries to apply a second time, as {@code GET /health} does. */
+  private static boolean appliesNothing(Node leader) {
+    NodeStatus before = leader.status().orElseThrow();
+    if (before.appliedIndex() >= before.lastIndex()) {
+      return false;
+    }
+    Deadline.in(Verdict.STALLED_AFTER).await();
+    return Answer.values(Answer.ofAll(List.of(leader), Admin::status)).stream()
+        .anyMatch(
+            after ->
+                after.node().equals(before.node())
+                    && after.term() == before.term()
+                    && after.appliedIndex() == before.appliedIndex());
   }
 }

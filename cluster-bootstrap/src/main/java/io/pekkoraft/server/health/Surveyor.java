@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Surveyor {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration STALLED_AFTER = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
   private @Nullable CompletableFuture<Survey> round;
@@ -77,7 +76,8 @@ public final class Surveyor {
     var unused =
         system
             .scheduler()
-            .scheduleOnce(STALLED_AFTER, () -> paused.complete(true), system.executionContext());
+            .scheduleOnce(
+                Verdict.STALLED_AFTER, () -> paused.complete(true), system.executionContext());
     return paused
         .thenCompose(over -> askAgain(survey, before, local))
         .handle(

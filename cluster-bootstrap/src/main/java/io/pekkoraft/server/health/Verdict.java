@@ -1,6 +1,7 @@
 package io.pekkoraft.server.health;
 
 import io.pekkoraft.log.Configuration;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
@@ -37,8 +38,11 @@ public record Verdict(Level level, String headline, String detail) {
           "Not started: writes fail",
           "The group has not been started in this process.");
 
+  /** How long a leader has to apply nothing before it counts as {@link #STALLED}. */
+  public static final Duration STALLED_AFTER = Duration.ofSeconds(1);
+
   /** The verdict when the leader has entries to apply, and applies none. */
-  static final Verdict STALLED =
+  public static final Verdict STALLED =
       new Verdict(
           Level.FAILING,
           "Stalled: writes fail",
