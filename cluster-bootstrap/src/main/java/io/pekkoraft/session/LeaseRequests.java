@@ -4,6 +4,7 @@ import io.pekkoraft.coordination.Holding;
 import io.pekkoraft.coordination.HoldingEvent.Granted;
 import io.pekkoraft.coordination.HoldingEvent.LeaseLost;
 import io.pekkoraft.coordination.HoldingEvent.Refused;
+import io.pekkoraft.node.Gate;
 import io.pekkoraft.session.Session.Acquired;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class LeaseRequests {
     }
     Long token;
     try {
-      token = holding.acquire(name, owner, timeToLive.toNanos(), nowNanos);
+      token = holding.acquire(name, owner, Gate.bounded(timeToLive).toNanos(), nowNanos);
     } catch (IllegalArgumentException | IllegalStateException refused) {
       return unknown(String.valueOf(refused.getMessage()));
     }

@@ -16,6 +16,7 @@ import io.pekkoraft.coordination.Pong;
 import io.pekkoraft.coordination.SessionId;
 import io.pekkoraft.coordination.Wishes.Grant;
 import io.pekkoraft.coordination.Wishes.Instance;
+import io.pekkoraft.node.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -188,7 +189,8 @@ final class LocalSession implements Session {
         return CompletableFuture.completedStage(new Acquired.Unknown(ENDED));
       }
       long now = clock.getAsLong();
-      result = leases.acquire(name, owner, timeToLive, now + timeout.toNanos(), lost, now);
+      result =
+          leases.acquire(name, owner, timeToLive, now + Gate.bounded(timeout).toNanos(), lost, now);
     }
     nudge.run();
     return result;
@@ -202,7 +204,7 @@ final class LocalSession implements Session {
         return CompletableFuture.completedStage(false);
       }
       long now = clock.getAsLong();
-      result = leases.release(name, owner, now + timeout.toNanos(), now, unsaid);
+      result = leases.release(name, owner, now + Gate.bounded(timeout).toNanos(), now, unsaid);
     }
     nudge.run();
     return result;
@@ -223,7 +225,7 @@ final class LocalSession implements Session {
           handOver(grant.name(), unsaid);
         }
       }
-      leaving.add(new Leaving(clock.getAsLong() + timeout.toNanos(), result));
+      leaving.add(new Leaving(clock.getAsLong() + Gate.bounded(timeout).toNanos(), result));
     }
     nudge.run();
     return result;

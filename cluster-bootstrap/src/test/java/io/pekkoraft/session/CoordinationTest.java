@@ -8,6 +8,7 @@ import io.pekkoraft.session.Processes.Place;
 import io.pekkoraft.session.Session.Acquired;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -288,6 +289,17 @@ class CoordinationTest {
         .isInstanceOf(Acquired.Unknown.class);
     assertThat(join(a.release("lease/l", "one", shortly))).isFalse();
     join(a.leave(shortly));
+  }
+
+  @Test
+  void a_timeout_may_be_endless_and_a_time_to_live_may_not() {
+    Session a = processes.get("a").session();
+    Duration forever = ChronoUnit.FOREVER.getDuration();
+    assertThat(join(a.acquire("lease/endless", "one", forever, LONG, reason -> {})))
+        .isInstanceOf(Acquired.Unknown.class);
+    assertThat(join(a.acquire("lease/endless", "one", LONG, forever, reason -> {})))
+        .isInstanceOf(Acquired.Granted.class);
+    assertThat(join(a.release("lease/endless", "one", forever))).isTrue();
   }
 
   @Test
