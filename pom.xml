@@ -758,6 +758,8 @@
       <id>extended</id>
       <properties>
         <test.groups>extended</test.groups>
+        <!-- Each of these tests keeps two cores busy by itself. -->
+        <test.forks>1</test.forks>
         <test.compiler/>
         <test.excludedGroups/>
         <japicmp.skip>true</japicmp.skip>
