@@ -1,5 +1,6 @@
 package io.pekkoraft.session;
 
+import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.coordination.Holding;
 import io.pekkoraft.coordination.HoldingEvent.Granted;
 import io.pekkoraft.coordination.HoldingEvent.LeaseLost;
@@ -57,7 +58,7 @@ final class LeaseRequests {
     }
     Long token;
     try {
-      token = holding.acquire(name, owner, timeToLive.toNanos(), nowNanos);
+      token = holding.acquire(name, owner, RequestQueue.bounded(timeToLive).toNanos(), nowNanos);
     } catch (IllegalArgumentException | IllegalStateException refused) {
       return unknown(String.valueOf(refused.getMessage()));
     }

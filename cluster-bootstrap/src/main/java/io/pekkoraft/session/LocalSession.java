@@ -1,5 +1,6 @@
 package io.pekkoraft.session;
 
+import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.coordination.Holding;
 import io.pekkoraft.coordination.HoldingEvent;
 import io.pekkoraft.coordination.HoldingEvent.Assigned;
@@ -188,7 +189,9 @@ final class LocalSession implements Session {
         return CompletableFuture.completedStage(new Acquired.Unknown(ENDED));
       }
       long now = clock.getAsLong();
-      result = leases.acquire(name, owner, timeToLive, now + timeout.toNanos(), lost, now);
+      result =
+          leases.acquire(
+              name, owner, timeToLive, now + RequestQueue.bounded(timeout).toNanos(), lost, now);
     }
     nudge.run();
     return result;
@@ -202,7 +205,8 @@ final class LocalSession implements Session {
         return CompletableFuture.completedStage(false);
       }
       long now = clock.getAsLong();
-      result = leases.release(name, owner, now + timeout.toNanos(), now, unsaid);
+      result =
+          leases.release(name, owner, now + RequestQueue.bounded(timeout).toNanos(), now, unsaid);
     }
     nudge.run();
     return result;
@@ -223,7 +227,7 @@ final class LocalSession implements Session {
           handOver(grant.name(), unsaid);
         }
       }
-      leaving.add(new Leaving(clock.getAsLong() + timeout.toNanos(), result));
+      leaving.add(new Leaving(clock.getAsLong() + RequestQueue.bounded(timeout).toNanos(), result));
     }
     nudge.run();
     return result;
