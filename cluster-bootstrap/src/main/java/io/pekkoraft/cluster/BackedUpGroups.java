@@ -1,5 +1,12 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.cluster.backup.StoredBackup;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.DirectoryRewrite;
+import io.pekkoraft.cluster.directory.GroupDirectory;
+import io.pekkoraft.cluster.directory.LocalDirectory;
+import io.pekkoraft.cluster.recovery.FormedGroups;
+import io.pekkoraft.cluster.recovery.RecoveredGroup;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;

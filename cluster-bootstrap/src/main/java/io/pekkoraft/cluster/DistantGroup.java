@@ -7,6 +7,8 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.client.RemoteClient;
 import io.pekkoraft.cluster.address.Candidates;
+import io.pekkoraft.cluster.config.ContactPoints;
+import io.pekkoraft.cluster.config.OwnAddress;
 import io.pekkoraft.transport.RemotingCheck;
 import java.time.Duration;
 import java.util.Collection;

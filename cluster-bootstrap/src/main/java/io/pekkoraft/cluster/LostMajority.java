@@ -1,6 +1,12 @@
 package io.pekkoraft.cluster;
 
-import io.pekkoraft.cluster.Survivor.Part;
+import io.pekkoraft.cluster.directory.DirectoryRewrite;
+import io.pekkoraft.cluster.directory.LocalDirectory;
+import io.pekkoraft.cluster.directory.LocalNode;
+import io.pekkoraft.cluster.recovery.LostGroup;
+import io.pekkoraft.cluster.recovery.RecoveredGroup;
+import io.pekkoraft.cluster.recovery.Survivor;
+import io.pekkoraft.cluster.recovery.Survivor.Part;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.StoreDirectories;
 import io.pekkoraft.persistence.file.DirectoryStorage;

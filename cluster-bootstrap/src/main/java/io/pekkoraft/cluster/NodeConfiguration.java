@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.cluster.config.ConfigurationReader;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ public record NodeConfiguration(
     return null;
   }
 
-  static String hostAndPort(String host, int port) {
+  public static String hostAndPort(String host, int port) {
     boolean bare = host.contains(":") && !host.startsWith("[");
     return (bare ? "[" + host + "]" : host) + ":" + port;
   }

@@ -1,6 +1,6 @@
 package io.pekkoraft.cluster;
 
-import io.pekkoraft.cluster.distant.RemoteAdmin;
+import io.pekkoraft.cluster.remote.RemoteAdmin;
 import java.io.NotSerializableException;
 import java.util.HashSet;
 import java.util.Set;

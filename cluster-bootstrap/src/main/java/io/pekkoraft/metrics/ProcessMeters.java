@@ -2,7 +2,7 @@ package io.pekkoraft.metrics;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.pekkoraft.cluster.ProductVersion;
+import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.transport.Transport;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;

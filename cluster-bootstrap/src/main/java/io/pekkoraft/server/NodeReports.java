@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.pekkoraft.bootstrap.page.StatusPage;
-import io.pekkoraft.cluster.HostReport;
+import io.pekkoraft.cluster.member.HostReport;
 import io.pekkoraft.server.health.ServerFacts;
 import io.pekkoraft.server.http.NodeLimits;
 import io.pekkoraft.server.http.UsageReport;

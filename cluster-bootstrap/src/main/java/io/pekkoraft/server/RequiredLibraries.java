@@ -1,7 +1,7 @@
 package io.pekkoraft.server;
 
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.cluster.ProductVersion;
+import io.pekkoraft.cluster.config.ProductVersion;
 import java.util.List;
 
 /** The libraries that the server needs, and that an application with embedded groups may lack. */

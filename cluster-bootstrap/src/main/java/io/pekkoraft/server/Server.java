@@ -1,7 +1,7 @@
 package io.pekkoraft.server;
 
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.cluster.ProductVersion;
+import io.pekkoraft.cluster.config.ProductVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package io.pekkoraft.server;
 
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.cluster.ProductVersion;
+import io.pekkoraft.cluster.config.ProductVersion;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -3,7 +3,7 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
-import io.pekkoraft.cluster.ProductVersion;
+import io.pekkoraft.cluster.config.ProductVersion;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

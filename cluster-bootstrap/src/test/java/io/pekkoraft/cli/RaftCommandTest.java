@@ -3,7 +3,7 @@ package io.pekkoraft.cli;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cluster.ProductVersion;
+import io.pekkoraft.cluster.config.ProductVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

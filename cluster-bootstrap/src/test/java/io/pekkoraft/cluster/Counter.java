@@ -12,7 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** Counts distinct commands: one that is repeated counts once, so that it can be retried. */
-class Counter implements StateMachine {
+public class Counter implements StateMachine {
   private final Set<String> seen = new LinkedHashSet<>();
 
   @Override

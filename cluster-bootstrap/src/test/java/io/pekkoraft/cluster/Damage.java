@@ -10,13 +10,13 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /** What befalls a file at rest. */
-enum Damage {
+public enum Damage {
   FLIPPED,
   TRUNCATED,
   EMPTIED,
   REMOVED;
 
-  void to(Path file) {
+  public void to(Path file) {
     to(new DirectoryStorageProvider(), file);
   }
 

@@ -5,6 +5,8 @@ import static io.pekkoraft.cluster.ReadmissionTest.status;
 import static io.pekkoraft.cluster.ReadmissionTest.votes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cluster.directory.DamagedEverywhereTest;
+import io.pekkoraft.cluster.directory.LostMajorityTest;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;

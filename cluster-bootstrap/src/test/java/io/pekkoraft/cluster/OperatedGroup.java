@@ -22,15 +22,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The machines a, b, c… on virtual time, on which a test starts members as an operator would. */
-final class OperatedGroup implements AutoCloseable {
-  static final String JOIN = "pekko-raft.node.join = true\n";
+public final class OperatedGroup implements AutoCloseable {
+  public static final String JOIN = "pekko-raft.node.join = true\n";
   static final Duration SOON = Duration.ofSeconds(20);
   private static final String GROUP = "counter";
 
-  final ApplicationCluster cluster;
+  public final ApplicationCluster cluster;
 
   /** What the processes have told their applications. */
-  final List<String> failures = new ArrayList<>();
+  public final List<String> failures = new ArrayList<>();
 
   private boolean startsGroup;
   private int writes;
@@ -38,7 +38,7 @@ final class OperatedGroup implements AutoCloseable {
   /**
    * @param settings of all processes
    */
-  OperatedGroup(int machines, String settings) {
+  public OperatedGroup(int machines, String settings) {
     cluster =
         ApplicationTestKit.of(
                 system -> {
@@ -60,7 +60,7 @@ final class OperatedGroup implements AutoCloseable {
   /**
    * @param members each as {@code id}, or {@code id@machine} if it is on a machine of another name
    */
-  String listing(String... members) {
+  public String listing(String... members) {
     return Stream.of(members)
         .map(member -> member.split("@", -1))
         .map(
@@ -74,31 +74,31 @@ final class OperatedGroup implements AutoCloseable {
   }
 
   /** Starts the process of a machine with these settings; one that runs is killed first. */
-  void start(String machine, String settings) {
+  public void start(String machine, String settings) {
     cluster.crash(machine);
     cluster.configure(machine, settings);
     cluster.start(machine);
   }
 
-  void form(String... members) {
+  public void form(String... members) {
     Stream.of(members).forEach(member -> start(member, listing(members)));
     awaitMembers(members[0], String.join(", ", members));
     write(members[0]);
   }
 
-  void restart(String machine) {
+  public void restart(String machine) {
     cluster.crash(machine);
     cluster.start(machine);
   }
 
-  void restartOnEmptyDisk(String machine) {
+  public void restartOnEmptyDisk(String machine) {
     cluster.crash(machine);
     cluster.machine(machine).disk().wipe();
     cluster.start(machine);
   }
 
   /** The other files of the data directory stay. */
-  void restartWithoutLog(String machine) {
+  public void restartWithoutLog(String machine) {
     cluster.crash(machine);
     cluster.machine(machine).disk().lose("/data/journal", "0000000000000001.wal");
     cluster.start(machine);
@@ -110,17 +110,17 @@ final class OperatedGroup implements AutoCloseable {
     return cluster.await("an answer of " + machine, SOON.plus(SOON), answer);
   }
 
-  RaftStatus status(String machine) {
+  public RaftStatus status(String machine) {
     return ask(machine, RaftMember::status);
   }
 
-  boolean confirmsWrite(String machine) {
+  public boolean confirmsWrite(String machine) {
     byte[] command = ("write " + ++writes).getBytes(UTF_8);
     return ask(machine, member -> member.propose(command, Duration.ofSeconds(1)))
         instanceof Outcome.Committed;
   }
 
-  void write(String machine) {
+  public void write(String machine) {
     await(machine + " confirms a write", () -> confirmsWrite(machine));
   }
 
@@ -136,14 +136,14 @@ final class OperatedGroup implements AutoCloseable {
     await(leader + " leads", () -> NodeId.of(leader).equals(status(machines[0]).leader()));
   }
 
-  void change(String machine, UnaryOperator<Configuration> how) {
+  public void change(String machine, UnaryOperator<Configuration> how) {
     Configuration present = status(machine).configuration();
     MembershipOutcome outcome =
         ask(machine, member -> member.changeMembers(present, how.apply(present), SOON));
     assertThat(outcome).isInstanceOf(MembershipOutcome.Changed.class);
   }
 
-  String members(String machine) {
+  public String members(String machine) {
     return status(machine).configuration().describe();
   }
 
@@ -153,7 +153,7 @@ final class OperatedGroup implements AutoCloseable {
   }
 
   /** Waits until the process votes with the data directory that it has now. */
-  void awaitVoter(String machine) {
+  public void awaitVoter(String machine) {
     await(
         machine + " votes",
         () -> {
@@ -171,7 +171,7 @@ final class OperatedGroup implements AutoCloseable {
   }
 
   /** Unlike a condition of the cluster, this one may ask the processes. */
-  void await(String what, BooleanSupplier condition) {
+  public void await(String what, BooleanSupplier condition) {
     Duration end = cluster.now().plus(SOON);
     while (!condition.getAsBoolean()) {
       if (cluster.now().compareTo(end) > 0) {
@@ -197,7 +197,7 @@ final class OperatedGroup implements AutoCloseable {
         .collect(Collectors.joining());
   }
 
-  void elapse(int seconds) {
+  public void elapse(int seconds) {
     cluster.elapse(Duration.ofSeconds(seconds));
   }
 

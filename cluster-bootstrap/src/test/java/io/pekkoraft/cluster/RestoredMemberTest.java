@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Somebody puts a backup of a member's data directory back, and starts the member on it. */
 @Tag("slow")
-class RestoredMemberTest {
+public class RestoredMemberTest {
   /** Only the leader that the lost part was acknowledged to notices: it has to stay. */
   private static final String ONE_LEADER =
       "pekko-raft { election-timeout = 3s, node.readmission = by-operator }";
@@ -104,7 +104,7 @@ class RestoredMemberTest {
         .start(RaftGroupSetup.of("counter", new Counter()).onFailure(told::complete));
   }
 
-  static void copy(Path from, Path to) throws IOException {
+  public static void copy(Path from, Path to) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.walk(from)) {
       files = all.toList();

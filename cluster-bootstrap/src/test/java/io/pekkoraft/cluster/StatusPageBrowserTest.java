@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.bootstrap.page.StatusPage;
+import io.pekkoraft.cluster.config.ProductVersion;
+import io.pekkoraft.cluster.member.HostReport;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.health.ServerFacts;
 import io.pekkoraft.server.http.Usage;

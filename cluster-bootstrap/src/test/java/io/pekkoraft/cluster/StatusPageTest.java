@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.bootstrap.page.StatusPage;
+import io.pekkoraft.cluster.member.HostReport;
 import io.pekkoraft.server.http.Usage;
 import io.pekkoraft.server.http.UsageReport;
 import java.net.URI;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.cluster.directory.LostMajorityTest;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.tool.LogTool;
@@ -50,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the present code: {@code src/test/compatibility/StoredData.java} has made them, and says what is
  * in them.
  */
-class StoredDataTest {
+public class StoredDataTest {
   private static final Path STORED = Path.of("src", "test", "compatibility");
   private static final String FIRST = "de3b604.zip";
   private static final String SECOND = "f2333219/nodes.zip";
@@ -58,7 +59,7 @@ class StoredDataTest {
 
   @TempDir Path temp;
 
-  static void unpack(Path into) throws IOException {
+  public static void unpack(Path into) throws IOException {
     unpack(FIRST, into);
   }
 

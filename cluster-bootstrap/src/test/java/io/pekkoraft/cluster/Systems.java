@@ -25,8 +25,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * Processes of an application, each an actor system with a directory and a port of its own; all are
  * ended at the end.
  */
-final class Systems implements AutoCloseable {
-  static final String NAME = "shop";
+public final class Systems implements AutoCloseable {
+  public static final String NAME = "shop";
   private static final Duration DEADLINE = Duration.ofSeconds(60);
 
   private final Path directory;
@@ -36,23 +36,23 @@ final class Systems implements AutoCloseable {
   /**
    * @param directory where each process gets its data directory
    */
-  Systems(Path directory, String... ids) {
+  public Systems(Path directory, String... ids) {
     this.directory = directory;
     for (String id : ids) {
       ports.put(id, FreePorts.take());
     }
   }
 
-  int port(String id) {
+  public int port(String id) {
     return ports.getOrDefault(id, 0);
   }
 
   /** From now on the process listens at another port. */
-  void move(String id) {
+  public void move(String id) {
     ports.put(id, FreePorts.take());
   }
 
-  Path data(String id) {
+  public Path data(String id) {
     return directory.resolve(id);
   }
 
@@ -67,7 +67,7 @@ final class Systems implements AutoCloseable {
   }
 
   /** The setting with these members alone, with hosts. */
-  String members(String... ids) {
+  public String members(String... ids) {
     return "pekko-raft.node.members = " + listed(Stream.of(ids)) + '\n';
   }
 
@@ -85,7 +85,7 @@ final class Systems implements AutoCloseable {
         .collect(Collectors.joining(", ", "pekko-raft.node.members = [", "]\n"));
   }
 
-  static void awaitVoter(RaftGroup group, String id) {
+  public static void awaitVoter(RaftGroup group, String id) {
     await(
         id + " votes",
         () -> group.status().toCompletableFuture().join().configuration().isVoter(NodeId.of(id)));
@@ -118,7 +118,7 @@ final class Systems implements AutoCloseable {
    *
    * @param more configuration above the usual
    */
-  ActorSystem<Void> start(String id, String more) {
+  public ActorSystem<Void> start(String id, String more) {
     return start(id, port(id), more);
   }
 
@@ -159,7 +159,7 @@ final class Systems implements AutoCloseable {
   }
 
   /** Ends a process without a word, as far as an actor system can. */
-  void kill(String id) {
+  public void kill(String id) {
     ActorSystem<Void> system = running.remove(id);
     if (system != null) {
       system.terminate();
@@ -192,7 +192,7 @@ final class Systems implements AutoCloseable {
    *
    * @return the count after it
    */
-  static long count(RaftGroup group, String command) {
+  public static long count(RaftGroup group, String command) {
     long end = System.nanoTime() + DEADLINE.toNanos();
     Outcome outcome;
     do {
@@ -209,7 +209,7 @@ final class Systems implements AutoCloseable {
     throw new AssertionError("'" + command + "' was not committed, the last answer: " + outcome);
   }
 
-  static void await(String what, BooleanSupplier condition) {
+  public static void await(String what, BooleanSupplier condition) {
     long end = System.nanoTime() + DEADLINE.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.cluster.address.Introduction;
 import io.pekkoraft.cluster.address.IntroductionSerializer;
-import io.pekkoraft.cluster.distant.QuestionExamples;
-import io.pekkoraft.cluster.distant.SentSerializer;
 import io.pekkoraft.cluster.formation.FormationExamples;
 import io.pekkoraft.cluster.formation.FormationSerializer;
+import io.pekkoraft.cluster.remote.AdminMessageSerializer;
+import io.pekkoraft.cluster.remote.QuestionExamples;
 import io.pekkoraft.codec.ClientSerializer;
 import io.pekkoraft.codec.EnvelopeSerializer;
 import io.pekkoraft.layout.Frame;
@@ -21,8 +21,8 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.session.CoordinationExamples;
 import io.pekkoraft.session.CoordinationSerializer;
 import io.pekkoraft.transport.GreetingExamples;
-import io.pekkoraft.transport.PartSerializer;
-import io.pekkoraft.transport.PlaceSerializer;
+import io.pekkoraft.transport.ListenAddressSerializer;
+import io.pekkoraft.transport.artery.PartSerializer;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.lang.module.ModuleDescriptor.Version;
@@ -65,12 +65,12 @@ class WireTest {
           entry("member", said -> again(new EnvelopeSerializer(), said)),
           entry("client", said -> again(new ClientSerializer(), said)),
           entry("greeting", GreetingExamples::again),
-          entry("place", said -> again(new PlaceSerializer(), said)),
+          entry("place", said -> again(new ListenAddressSerializer(), said)),
           entry("part", said -> again(new PartSerializer(), said)),
           entry("introduction", said -> again(new IntroductionSerializer(), said)),
           entry("formation", said -> again(new FormationSerializer(), said)),
           entry("coordination", said -> again(new CoordinationSerializer(), said)),
-          entry("sent", said -> again(new SentSerializer(), said)),
+          entry("sent", said -> again(new AdminMessageSerializer(), said)),
           entry("question", QuestionExamples::questionAgain),
           entry("answer", QuestionExamples::answerAgain),
           entry("head", head -> head));

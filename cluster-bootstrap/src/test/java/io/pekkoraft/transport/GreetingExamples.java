@@ -2,6 +2,8 @@ package io.pekkoraft.transport;
 
 import io.pekkoraft.transport.Frames.Hello;
 import io.pekkoraft.transport.Frames.Welcome;
+import io.pekkoraft.transport.artery.Part;
+import io.pekkoraft.transport.artery.PartSerializer;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -28,9 +30,10 @@ public final class GreetingExamples {
     examples.put("greeting welcome", Frames.write(new Welcome(1, -3)));
     examples.put("greeting refusal", Frames.refusal("not by the secret of this process"));
     examples.put("head of a message", Frames.head("actor", -5, "manifest"));
-    PlaceSerializer places = new PlaceSerializer();
-    examples.put("place of a process", places.toBinary(new PlaceStatement(ONE, place, true)));
-    examples.put("place of nobody", places.toBinary(new PlaceStatement(ONE, null, false)));
+    ListenAddressSerializer places = new ListenAddressSerializer();
+    examples.put(
+        "place of a process", places.toBinary(new ListenAddressStatement(ONE, place, true)));
+    examples.put("place of nobody", places.toBinary(new ListenAddressStatement(ONE, null, false)));
     examples.put(
         "part of a message",
         new PartSerializer().toBinary(new Part(ONE, -4, 1, 3, new byte[] {1, 2, 3})));

@@ -1,8 +1,8 @@
 package io.pekkoraft.client;
 
-import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.MemberActors;
 import io.pekkoraft.transport.Transport;
 import java.util.Map;
 import java.util.Set;
@@ -59,7 +59,7 @@ public final class Clients implements Extension {
                           });
                     }),
                 NAME,
-                DispatcherSelector.fromConfig(RaftNode.DISPATCHER),
+                DispatcherSelector.fromConfig(MemberActors.DISPATCHER),
                 ClientEnvelope.class,
                 ClientEnvelope::process);
   }

@@ -2,7 +2,6 @@ package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.message.Bundles;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientEnvelope;
@@ -16,6 +15,7 @@ import io.pekkoraft.message.ClientMessage.View;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.PeerMessage.Answered;
 import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.MemberActors;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -235,7 +235,7 @@ final class RemoteClientActor {
                                     listener)
                                 .behavior())),
             name,
-            DispatcherSelector.fromConfig(RaftNode.DISPATCHER));
+            DispatcherSelector.fromConfig(MemberActors.DISPATCHER));
     gate.open(() -> started.tell(Signal.DRAW));
     return () -> started.tell(Signal.CLOSE);
   }

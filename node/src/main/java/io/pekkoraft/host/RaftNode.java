@@ -35,6 +35,7 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodeIdentity;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.AddressBook;
+import io.pekkoraft.transport.MemberActors;
 import io.pekkoraft.transport.RemotingCheck;
 import io.pekkoraft.transport.Transport;
 import java.io.IOException;
@@ -59,8 +60,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts a member of a group in an actor system. */
 public final class RaftNode {
-  public static final String DISPATCHER = "pekko-raft.member-dispatcher";
-  public static final String NAME_PREFIX = "pekko-raft-";
+  public static final String DISPATCHER = MemberActors.DISPATCHER;
   private static final String STATE_MACHINE_DISPATCHER = "pekko-raft.state-machine-dispatcher";
   private static final String SNAPSHOT_DISPATCHER = "pekko-raft.snapshot-dispatcher";
   private static final String SNAPSHOT_STORAGE = "pekko-raft.snapshot-storage-provider";
@@ -72,7 +72,7 @@ public final class RaftNode {
    * alike.
    */
   public static String actorName(GroupIdentity group) {
-    return NAME_PREFIX + group.group();
+    return MemberActors.name(group.group());
   }
 
   /**

@@ -2,6 +2,8 @@ package io.pekkoraft.transport;
 
 import io.pekkoraft.message.Carried;
 import io.pekkoraft.transport.Transport.Recipient;
+import io.pekkoraft.transport.artery.Part;
+import io.pekkoraft.transport.artery.PartsActor;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
 

@@ -21,8 +21,8 @@ final class ListenAddressActor extends AbstractBehavior<Object> {
   /** Asks the process at this address. */
   record Ask(String process) {}
 
-  private final PlaceStatement own;
-  private final Consumer<PlaceStatement> learnt;
+  private final ListenAddressStatement own;
+  private final Consumer<ListenAddressStatement> learnt;
   private final LongSupplier clock;
   private final long pauseNanos;
 
@@ -31,8 +31,8 @@ final class ListenAddressActor extends AbstractBehavior<Object> {
 
   private ListenAddressActor(
       ActorContext<Object> context,
-      PlaceStatement own,
-      Consumer<PlaceStatement> learnt,
+      ListenAddressStatement own,
+      Consumer<ListenAddressStatement> learnt,
       LongSupplier clock,
       long pauseNanos) {
     super(context);
@@ -48,7 +48,10 @@ final class ListenAddressActor extends AbstractBehavior<Object> {
    * @param pauseNanos between two questions to the same process
    */
   static Behavior<Object> create(
-      PlaceStatement own, Consumer<PlaceStatement> learnt, LongSupplier clock, long pauseNanos) {
+      ListenAddressStatement own,
+      Consumer<ListenAddressStatement> learnt,
+      LongSupplier clock,
+      long pauseNanos) {
     return Behaviors.setup(
         context -> new ListenAddressActor(context, own, learnt, clock, pauseNanos));
   }
@@ -57,7 +60,7 @@ final class ListenAddressActor extends AbstractBehavior<Object> {
   public Receive<Object> createReceive() {
     return newReceiveBuilder()
         .onMessage(Ask.class, this::onAsk)
-        .onMessage(PlaceStatement.class, this::onStatement)
+        .onMessage(ListenAddressStatement.class, this::onStatement)
         .build();
   }
 
@@ -70,15 +73,15 @@ final class ListenAddressActor extends AbstractBehavior<Object> {
     return this;
   }
 
-  private Behavior<Object> onStatement(PlaceStatement statement) {
+  private Behavior<Object> onStatement(ListenAddressStatement statement) {
     learnt.accept(statement);
     if (statement.question()) {
-      tell(statement.process(), new PlaceStatement(own.process(), own.place(), false));
+      tell(statement.process(), new ListenAddressStatement(own.process(), own.place(), false));
     }
     return this;
   }
 
-  private void tell(String process, PlaceStatement statement) {
+  private void tell(String process, ListenAddressStatement statement) {
     try {
       OverArtery.recipient(getContext().getSystem(), process + "/system/" + NAME).tell(statement);
     } catch (IllegalArgumentException malformed) {

@@ -2,6 +2,7 @@ package io.pekkoraft.transport;
 
 import com.typesafe.config.Config;
 import io.netty.channel.EventLoop;
+import io.pekkoraft.transport.loop.Loop;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ThreadFactory;

@@ -1,5 +1,6 @@
 package io.pekkoraft.transport;
 
+import io.pekkoraft.transport.tls.KeyStores;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.actor.ActorSystem;

@@ -1,7 +1,6 @@
 package io.pekkoraft.transport;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.role.NodeSettings;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -18,7 +17,7 @@ public final class RemotingCheck {
   private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
   private static final String LARGE_FRAME = "pekko.remote.artery.advanced.maximum-large-frame-size";
   private static final String LARGE = "pekko.remote.artery.large-message-destinations";
-  private static final String MEMBER = "/system/" + RaftNode.NAME_PREFIX;
+  private static final String MEMBER = "/system/" + MemberActors.NAME_PREFIX;
 
   /** What a message takes, at most, beside its entries or its part of a snapshot. */
   private static final int BYTES_BESIDE = 8 << 10;

@@ -9,6 +9,8 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.pekkoraft.transport.dns.HostResolver;
+import io.pekkoraft.transport.tls.Tls;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.concurrent.Executor;
@@ -19,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@link Connections} by TCP, on one event loop. */
-final class Sockets implements Connections {
+public final class Sockets implements Connections {
   private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
 
   private final EventLoop loop;
@@ -34,7 +36,7 @@ final class Sockets implements Connections {
    * @param tls protects all connections; null if nothing does
    * @param patienceNanos how long connecting may take
    */
-  Sockets(
+  public Sockets(
       EventLoop loop,
       Executor blocking,
       HostResolver names,

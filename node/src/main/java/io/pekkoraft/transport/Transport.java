@@ -1,6 +1,7 @@
 package io.pekkoraft.transport;
 
 import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.transport.artery.Part;
 import java.util.Collection;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public interface Transport {
 
   /** The largest message that is carried whatever carries it. */
-  int MAX_BYTES = 8 << 20;
+  int MAX_BYTES = Part.MAX_MESSAGE_BYTES;
 
   /** Why a message was dropped here. */
   enum Drop {

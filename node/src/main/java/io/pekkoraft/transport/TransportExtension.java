@@ -4,6 +4,12 @@ import com.typesafe.config.Config;
 import io.netty.channel.Channel;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.artery.Part;
+import io.pekkoraft.transport.artery.PartsActor;
+import io.pekkoraft.transport.dns.HostResolver;
+import io.pekkoraft.transport.loop.Loop;
+import io.pekkoraft.transport.tls.CertificateExpiry;
+import io.pekkoraft.transport.tls.Tls;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
@@ -119,14 +125,14 @@ final class TransportExtension implements Transport, Extension {
     ActorRef<Object> unused =
         start(
             ListenAddressActor.create(
-                new PlaceStatement(own.toString(), null, false),
+                new ListenAddressStatement(own.toString(), null, false),
                 statement -> {},
                 world::monotonicNanos,
                 tolerated.toNanos()),
             ListenAddressActor.NAME,
             Props.empty(),
-            PlaceStatement.class,
-            PlaceStatement::process);
+            ListenAddressStatement.class,
+            ListenAddressStatement::process);
   }
 
   private TcpTransport open(
@@ -198,18 +204,18 @@ final class TransportExtension implements Transport, Extension {
     around.places =
         start(
             ListenAddressActor.create(
-                new PlaceStatement(own.toString(), place, true),
+                new ListenAddressStatement(own.toString(), place, true),
                 statement -> learn(lane, statement),
                 world::monotonicNanos,
                 settings.patienceNanos()),
             ListenAddressActor.NAME,
             Props.empty(),
-            PlaceStatement.class,
-            PlaceStatement::process);
+            ListenAddressStatement.class,
+            ListenAddressStatement::process);
     return lane;
   }
 
-  private void learn(TcpTransport lane, PlaceStatement statement) {
+  private void learn(TcpTransport lane, ListenAddressStatement statement) {
     String process = statement.process();
     ListenAddress place = statement.place();
     if (place == null) {

@@ -1,8 +1,9 @@
 /**
- * What carries the messages of pekko-raft from one process to another: connections of its own, the
- * lane, and Artery where there is none. Start at {@link io.pekkoraft.transport.Transport}, then
- * {@link io.pekkoraft.transport.TcpTransport}, whose logic runs on {@link
- * io.pekkoraft.transport.Connections}: sockets in production, a simulated network in tests.
+ * Carries pekko-raft's messages between processes: over its own TCP connections (the settings call
+ * them the lane), and over Artery while there is no connection. Start at {@link
+ * io.pekkoraft.transport.Transport}, then {@link io.pekkoraft.transport.TcpTransport}, whose logic
+ * runs on {@link io.pekkoraft.transport.Connections}: sockets in production, a simulated network in
+ * tests.
  */
 @InternalApi
 @NullMarked

@@ -71,7 +71,8 @@ class MessageFramesTest {
   void an_actor_hears_only_its_own_kind_of_messages() {
     listen(Map.of(NodeId.of("b"), AT_B));
     ListenAddress place = new ListenAddress("10.0.0.2", 1, Secret.random(new Random(1)));
-    assertThatThrownBy(() -> messages.deliver(AT_B, frame(new PlaceStatement(AT_B, place, true))))
+    assertThatThrownBy(
+            () -> messages.deliver(AT_B, frame(new ListenAddressStatement(AT_B, place, true))))
         .isInstanceOf(MalformedBytesException.class);
   }
 }

@@ -87,7 +87,7 @@ class TransportExtensionTest {
     Transport.Recipient nobody = Transport.of(from).recipient(to, "nobody");
     await(
         () -> {
-          nobody.tell(new PlaceStatement(address(from), any, false));
+          nobody.tell(new ListenAddressStatement(address(from), any, false));
           return Transport.of(from).isConnected(to);
         });
   }
@@ -192,7 +192,7 @@ class TransportExtensionTest {
     Transport.Recipient nobody = Transport.of(a).recipient(address(b), "nobody");
     await(
         () -> {
-          nobody.tell(new PlaceStatement(address(a), any, false));
+          nobody.tell(new ListenAddressStatement(address(a), any, false));
           return Transport.of(a).describe(address(b)).contains("refused");
         });
     assertThat(Transport.of(a).describe(address(b))).startsWith("Artery: at 127.0.0.1:");
@@ -208,7 +208,7 @@ class TransportExtensionTest {
     Transport.Recipient nobody = Transport.of(a).recipient(address(b), "nobody");
     await(
         () -> {
-          nobody.tell(new PlaceStatement(address(a), any, false));
+          nobody.tell(new ListenAddressStatement(address(a), any, false));
           return Transport.of(a).describe(address(b)).contains("lane.enabled is off there");
         });
     assertThat(Transport.of(b).describe(address(a)))

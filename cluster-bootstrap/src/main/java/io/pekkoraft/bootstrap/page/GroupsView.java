@@ -1,7 +1,7 @@
 package io.pekkoraft.bootstrap.page;
 
 import io.pekkoraft.cluster.PekkoRaft;
-import io.pekkoraft.cluster.ProductVersion;
+import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.server.health.HealthVerdict;
 import io.pekkoraft.server.health.ServerFacts;
 import io.pekkoraft.server.health.Surveyor;

@@ -71,7 +71,7 @@ public final class Formation {
   /** The shared log was damaged, and events of the formation may be lost. */
   record EventsLost(RuntimeException cause) implements Command {}
 
-  /** The node is another member from now on; for {@link FormationKeeper}. */
+  /** The node is another member from now on; for {@link FormationSupervisor}. */
   record BeginAnew(Settings settings) implements Command {}
 
   /**
@@ -118,8 +118,8 @@ public final class Formation {
     actor.complete(
         Transport.of(system)
             .start(
-                FormationKeeper.create(settings, listener),
-                Voice.actorName(settings.identity().group()),
+                FormationSupervisor.create(settings, listener),
+                FormationSender.actorName(settings.identity().group()),
                 Props.empty(),
                 FormationMessage.class,
                 speaker(settings)));
@@ -129,7 +129,7 @@ public final class Formation {
     return new Transport.Speaker<>() {
       @Override
       public @Nullable String of(FormationMessage message) {
-        return Voice.speaker(message, settings);
+        return FormationSender.speaker(message, settings);
       }
 
       @Override

@@ -79,7 +79,7 @@ public final class FormationActor
   private final Askers askers;
   private final MemberAddresses addresses;
   private final LaterDirectory laterDirectory;
-  private final Voice voice;
+  private final FormationSender voice;
   private List<String> waitingFor = List.of();
   private @Nullable Configuration members;
   private @Nullable NodeId leader;
@@ -104,7 +104,7 @@ public final class FormationActor
     this.listener = listener;
     this.context = context;
     this.timers = timers;
-    this.voice = new Voice(context.getSystem(), settings);
+    this.voice = new FormationSender(context.getSystem(), settings);
     this.askers = new Askers(settings.former());
     this.addresses =
         new MemberAddresses(settings.identity().node(), settings.list(), settings.book());

@@ -2,7 +2,7 @@ package io.pekkoraft.server.http;
 
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
-import io.pekkoraft.cluster.ProductVersion;
+import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.json.Json;

@@ -1,0 +1,319 @@
+package io.pekkoraft.cluster.backup;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.host.OptionalSetting;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.persistence.snapshot.BackupFile;
+import io.pekkoraft.time.TimeAndChance;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Backs up the groups that this process leads, as {@code pekko-raft.backup} says. When the last
+ * backup was made is what the names in the directory say: so a leader goes on from there, whoever
+ * led before. Only backups of the same incarnation of a group are ever deleted.
+ */
+public final class BackupSchedule {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
+  private static final String ROOT = "pekko-raft.backup.";
+  private static final Duration LEAST = Duration.ofSeconds(1);
+  private static final Duration MOST_BETWEEN_LOOKS = Duration.ofMinutes(1);
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+  private static final String ENDING = "-\\d{8}T\\d{6}Z" + Pattern.quote(StoredBackup.SUFFIX);
+  private static final Pattern SCHEDULED = Pattern.compile(".+" + ENDING);
+
+  private final Settings settings;
+  private final Executor mayBlock;
+  private final Map<String, String> told = new ConcurrentHashMap<>();
+  private final Supplier<? extends Map<String, ? extends RaftGroup>> groups;
+  private final Listener listener;
+  private final LongSupplier timeOfDayMicros;
+  private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+  private final Map<String, Pause> pauses = new ConcurrentHashMap<>();
+
+  private record Pause(long sinceMicros, long micros) {}
+
+  /** Called by any thread, after each look at a group. */
+  public interface Listener {
+
+    /**
+     * @param reason why the backup that is due here was not written, or what is wrong with the
+     *     directory; empty if all is well
+     */
+    void troubled(String group, String reason);
+  }
+
+  /**
+   * What is configured.
+   *
+   * @param every zero: never
+   */
+  public record Settings(Duration every, Path directory, int keep) {
+
+    /**
+     * @throws OperatorException naming the key that is wrong
+     */
+    public static Settings of(Config config) {
+      try {
+        Duration every = OptionalSetting.or(Config::getDuration, config, ROOT + "every");
+        String directory = config.getString(ROOT + "directory");
+        int keep = config.getInt(ROOT + "keep");
+        if (every != null && every.compareTo(LEAST) < 0) {
+          throw OperatorException.configuration(ROOT + "every must be a second or more, or off.");
+        }
+        if (every != null && directory.isBlank()) {
+          throw OperatorException.configuration(
+              ROOT + "directory is not set: it says where the backups go.");
+        }
+        if (keep < 1) {
+          throw OperatorException.configuration(ROOT + "keep must be 1 or more.");
+        }
+        return new Settings(every == null ? Duration.ZERO : every, Path.of(directory), keep);
+      } catch (ConfigException wrong) {
+        throw OperatorException.configuration("configuration: " + wrong.getMessage());
+      }
+    }
+  }
+
+  /**
+   * @param groups those that have a member here, by name
+   */
+  BackupSchedule(
+      Settings settings,
+      Supplier<? extends Map<String, ? extends RaftGroup>> groups,
+      Listener listener,
+      LongSupplier timeOfDayMicros,
+      Executor mayBlock) {
+    this.mayBlock = mayBlock;
+    this.settings = settings;
+    this.groups = groups;
+    this.listener = listener;
+    this.timeOfDayMicros = timeOfDayMicros;
+  }
+
+  /** Goes on until the actor system ends. */
+  public static void start(
+      ActorSystem<?> system,
+      Settings settings,
+      Supplier<? extends Map<String, ? extends RaftGroup>> groups,
+      Listener listener) {
+    if (settings.every().isZero()) {
+      return;
+    }
+    var mayBlock = system.dispatchers().lookup(DispatcherSelector.blocking());
+    BackupSchedule schedule =
+        new BackupSchedule(
+            settings, groups, listener, TimeAndChance.of(system)::timeOfDayMicros, mayBlock);
+    Duration between = betweenLooks(settings);
+    system.scheduler().scheduleWithFixedDelay(between, between, schedule::look, mayBlock);
+  }
+
+  /**
+   * Begins the backups that are due.
+   *
+   * @return completed when they are done, or have failed
+   */
+  CompletionStage<?> look() {
+    List<CompletableFuture<?>> begun = new ArrayList<>();
+    groups
+        .get()
+        .forEach(
+            (name, group) -> {
+              if (group.leadership() == null) {
+                listener.troubled(name, "");
+              } else if (!isPaused(name) && underWay.add(name)) {
+                begun.add(
+                    group
+                        .status()
+                        .thenComposeAsync(status -> backUp(status.group(), group), mayBlock)
+                        .handle((warning, failure) -> ended(name, warning, failure))
+                        .toCompletableFuture());
+              }
+            });
+    return CompletableFuture.allOf(begun.toArray(CompletableFuture[]::new));
+  }
+
+  private boolean isPaused(String group) {
+    Pause pause = pauses.get(group);
+    if (pause == null) {
+      return false;
+    }
+    long passed = timeOfDayMicros.getAsLong() - pause.sinceMicros();
+    return passed >= 0 && passed < pause.micros(); // the clock may have been set back
+  }
+
+  /** Each try has the group write a snapshot: after a failure the next one waits, ever longer. */
+  private void tried(String group, boolean written) {
+    if (written) {
+      pauses.remove(group);
+      return;
+    }
+    Pause before = pauses.get(group);
+    long micros = before == null ? micros(betweenLooks(settings)) : 2 * before.micros();
+    pauses.put(
+        group, new Pause(timeOfDayMicros.getAsLong(), Math.min(micros, micros(settings.every()))));
+  }
+
+  private static long micros(Duration time) {
+    return TimeUnit.MICROSECONDS.convert(time);
+  }
+
+  private static Duration betweenLooks(Settings settings) {
+    Duration tenth = settings.every().dividedBy(10);
+    return tenth.compareTo(MOST_BETWEEN_LOOKS) < 0 ? tenth : MOST_BETWEEN_LOOKS;
+  }
+
+  private boolean ended(String group, @Nullable String warning, @Nullable Throwable failure) {
+    String reason = warning == null ? "" : warning;
+    if (failure != null) {
+      reason = "no backup was written to " + settings.directory() + ": " + text(failure);
+    }
+    String before = told.put(group, reason);
+    if (failure != null || (!reason.isEmpty() && !reason.equals(before))) {
+      LOG.warn("{}: {}", group, reason);
+    }
+    listener.troubled(group, reason);
+    return underWay.remove(group);
+  }
+
+  private static String text(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return String.valueOf((cause == null ? failure : cause).getMessage());
+  }
+
+  /** Completes with a warning about the directory, which may be empty. */
+  private CompletionStage<String> backUp(GroupIdentity identity, RaftGroup group) {
+    String name = identity.group();
+    try {
+      Instant now = Instant.EPOCH.plus(timeOfDayMicros.getAsLong(), ChronoUnit.MICROS);
+      Path file = file(name, now);
+      Path before = file(name, now.minus(settings.every()));
+      List<StoredBackup> present = backups(name);
+      String warning = checkOthers(identity, present);
+      boolean isThere =
+          own(identity, present).stream()
+              .anyMatch(one -> one.compareTo(before) > 0 && one.compareTo(file) <= 0);
+      if (isThere) {
+        return CompletableFuture.completedFuture(warning);
+      }
+      BackupFile.deleteUnfinished(settings.directory(), names(name));
+      return group
+          .backup(file, settings.every())
+          .whenComplete((index, failure) -> tried(name, failure == null))
+          .thenApplyAsync(
+              index -> {
+                LOG.info("{}: {} has all up to entry {}", name, file, index);
+                deleteOld(identity);
+                return warning;
+              },
+              mayBlock);
+    } catch (IOException failed) {
+      return CompletableFuture.failedFuture(failed);
+    }
+  }
+
+  /**
+   * A group writes only beside its own backups and those of the groups that it has replaced. Beside
+   * any others its backups could be mistaken for theirs.
+   *
+   * @return a warning if there are backups of a replaced group, else an empty string
+   * @throws IOException if there are backups of another group
+   */
+  private String checkOthers(GroupIdentity own, List<StoredBackup> present) throws IOException {
+    String warning = "";
+    for (StoredBackup backup : present) {
+      GroupIdentity other = backup.group();
+      if (!other.cluster().equals(own.cluster())) {
+        throw new IOException(
+            "it has the backups of the cluster '%s': give '%s' another %sdirectory"
+                .formatted(other.cluster(), own.cluster(), ROOT));
+      }
+      if (!other.equals(own) && !other.isReplacedBy(own)) {
+        throw new IOException(
+            "it has backups of another group of this name, such as %s; this group is %s. If this one was formed or started by mistake, stop it and restore them. Otherwise move them to another directory"
+                .formatted(backup, own));
+      }
+      if (!other.equals(own) && warning.isEmpty()) {
+        warning =
+            "%s has backups from before a restore or recovery, such as %s. They are never deleted: move them to another directory"
+                .formatted(settings.directory(), backup);
+      }
+    }
+    return warning;
+  }
+
+  /** Their order is that of the times. */
+  private Path file(String group, Instant time) {
+    return settings.directory().resolve(group + "-" + TIME.format(time) + StoredBackup.SUFFIX);
+  }
+
+  /** Of the files of a group, as a regular expression. */
+  private static String names(String group) {
+    return Pattern.quote(group) + ENDING;
+  }
+
+  /** Returns the backups of all groups of this name, those made by hand too, the fullest first. */
+  private List<StoredBackup> backups(String group) throws IOException {
+    Predicate<String> ofGroup = Pattern.compile(names(group)).asMatchPredicate();
+    try {
+      return StoredBackup.in(
+              settings.directory(),
+              name -> ofGroup.test(name) || !SCHEDULED.matcher(name).matches(),
+              why -> LOG.debug("{}: passed over: {}", group, why))
+          .stream()
+          .filter(backup -> backup.group().group().equals(group))
+          .toList();
+    } catch (NoSuchFileException missing) {
+      throw new IOException("there is no such directory: create or mount it");
+    }
+  }
+
+  /** Returns the files that a schedule has written of this very incarnation, in the same order. */
+  private static List<Path> own(GroupIdentity identity, List<StoredBackup> backups) {
+    return backups.stream()
+        .filter(backup -> backup.group().equals(identity))
+        .map(StoredBackup::file)
+        .filter(file -> SCHEDULED.matcher(String.valueOf(file.getFileName())).matches())
+        .toList();
+  }
+
+  private void deleteOld(GroupIdentity identity) {
+    try {
+      List<Path> present = own(identity, backups(identity.group()));
+      for (Path old : present.subList(Math.min(settings.keep(), present.size()), present.size())) {
+        Files.deleteIfExists(old);
+      }
+    } catch (IOException failed) {
+      LOG.warn("{}: an old backup stays: {}", identity.group(), failed.toString());
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package io.pekkoraft.cluster.backup;
+
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.persistence.snapshot.BackupFile;
+import io.pekkoraft.persistence.snapshot.BackupHeader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** A backup file, and what its header says. */
+public record StoredBackup(Path file, BackupHeader header) {
+  /** The ending of the files that are read from a directory. */
+  public static final String SUFFIX = ".backup";
+
+  /**
+   * Orders the backups of one incarnation by how much they hold. The time only breaks ties, since
+   * clocks can be wrong and a member can be behind.
+   */
+  private static final Comparator<StoredBackup> FULLEST_FIRST =
+      Comparator.comparing((StoredBackup one) -> one.header.last())
+          .thenComparing(one -> one.header.time())
+          .thenComparing(StoredBackup::file)
+          .reversed();
+
+  /**
+   * Reads the headers of the backups in a directory. Blocks.
+   *
+   * @param names selects the files to read
+   * @param unusable is told why a file was passed over
+   * @return the backups, the fullest first
+   */
+  public static List<StoredBackup> in(
+      Path directory, Predicate<String> names, Consumer<String> unusable) throws IOException {
+    List<StoredBackup> all = new ArrayList<>();
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.sorted().toList()) {
+        String name = String.valueOf(file.getFileName());
+        if (!name.endsWith(SUFFIX) || !names.test(name)) {
+          continue;
+        }
+        try {
+          all.add(new StoredBackup(file, BackupFile.header(file)));
+        } catch (IOException damaged) {
+          unusable.accept(
+              Files.isDirectory(file)
+                  ? file + " is a directory"
+                  : String.valueOf(damaged.getMessage()));
+        }
+      }
+    }
+    all.sort(FULLEST_FIRST);
+    return all;
+  }
+
+  public GroupIdentity group() {
+    return header.group();
+  }
+
+  /** Names the file and says what it holds, so that a person can choose among several. */
+  @Override
+  public String toString() {
+    return "%s (%s of %s, entries to %d)"
+        .formatted(file, group(), header.when(), header.last().index());
+  }
+}

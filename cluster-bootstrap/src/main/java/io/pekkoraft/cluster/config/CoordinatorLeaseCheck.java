@@ -1,0 +1,28 @@
+package io.pekkoraft.cluster.config;
+
+import com.typesafe.config.Config;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns if the coordinator of Pekko's Cluster Sharding has a lease, whose loss it cannot handle.
+ */
+public final class CoordinatorLeaseCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLeaseCheck.class);
+
+  /** Exists only if Sharding is on the class path. */
+  private static final String LEASE = "pekko.cluster.sharding.coordinator-singleton.use-lease";
+
+  private CoordinatorLeaseCheck() {}
+
+  public static void warn(Config config) {
+    if (config.hasPath(LEASE) && !config.getString(LEASE).isEmpty()) {
+      LOG.warn(
+          "Cluster Sharding's coordinator has the lease \"{}\". If it loses the lease, Pekko stops"
+              + " the shard region on its node until the process restarts. Set {} = \"\";"
+              + " otherwise it inherits pekko.cluster.singleton.use-lease. See docs/singleton.md.",
+          config.getString(LEASE),
+          LEASE);
+    }
+  }
+}

@@ -1,0 +1,242 @@
+package io.pekkoraft.cluster.directory;
+
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.address.Incarnation;
+import io.pekkoraft.cluster.formation.Identity;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.StoreDirectories;
+import io.pekkoraft.persistence.file.DirectoryInUseException;
+import io.pekkoraft.persistence.file.DirectoryStorageProvider;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageProvider;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directory that holds all that a node must not forget, in all its groups, and says whose it
+ * is. One process has it at a time.
+ *
+ * <p>It has a number, the <em>incarnation</em>, drawn when the directory is created: a node that
+ * comes back without its directory comes back as another one.
+ */
+public final class DataDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
+  public static final String IDENTITY = "IDENTITY";
+
+  /** Before a group's name: a name alone could be that of another file, or "..". */
+  public static final String GROUP = "group-";
+
+  /** Before a group's name, too; its incarnation follows. */
+  static final String SET_ASIDE = "set-aside-";
+
+  /** So that a disk that loses everything again and again does not fill up. */
+  private static final int MOST_SET_ASIDE = 3;
+
+  private final StorageProvider provider;
+  private final Path path;
+  private final Storage files;
+  private final LocalNode owner;
+  private final LongSupplier random;
+
+  /** Of the groups to which this node has come back as a new member. */
+  private final Map<String, Long> incarnations;
+
+  private DataDirectory(
+      StorageProvider provider,
+      Path path,
+      Storage files,
+      LocalNode owner,
+      LongSupplier random,
+      Map<String, Long> incarnations) {
+    this.provider = provider;
+    this.path = path;
+    this.files = files;
+    this.owner = owner;
+    this.random = random;
+    this.incarnations = incarnations;
+  }
+
+  /**
+   * Opens the directory of a node, creating it if there is none. Blocks.
+   *
+   * @param provider opens it, and the parts of the groups in it
+   * @param random draws the incarnation of a new directory, and of a group that begins anew
+   * @throws OperatorException if it is not this node's, in use, or cannot be used
+   */
+  static DataDirectory open(
+      StorageProvider provider, Path path, String cluster, NodeId node, LongSupplier random) {
+    return open(provider, path, new Ownership.Claim(cluster, node, false, false), random);
+  }
+
+  /** The same, for any kind of node. */
+  public static DataDirectory open(
+      StorageProvider provider, Path path, Ownership.Claim claim, LongSupplier random) {
+    boolean local = provider instanceof DirectoryStorageProvider;
+    Path directory =
+        local ? LocalDirectory.requireUnambiguous(path) : path.toAbsolutePath().normalize();
+    try {
+      if (local) {
+        LocalDirectory.prepare(directory);
+      }
+      Storage files = provider.open(directory);
+      try {
+        DirectoryRewrite.requireFinished(directory, files);
+        Ownership found = Ownership.of(provider, directory, files, claim, random);
+        return new DataDirectory(
+            provider, directory, files, found.owner(), random, found.incarnations());
+      } catch (IOException | RuntimeException failed) {
+        files.close();
+        throw failed;
+      }
+    } catch (DirectoryInUseException used) {
+      throw refuse(
+          directory,
+          "is in use by another process. A node runs once: stop that process, or choose another"
+              + " data directory");
+    } catch (AccessDeniedException denied) {
+      throw refuse(directory, "cannot be used: no permission for " + denied.getFile());
+    } catch (IOException failed) {
+      throw refuse(directory, "cannot be used: " + failed);
+    }
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /** The files in it. */
+  public Storage files() {
+    return files;
+  }
+
+  /** Whose it is. */
+  public LocalNode owner() {
+    return owner;
+  }
+
+  /**
+   * The part of a group, created if there is none. Blocks.
+   *
+   * @param name a valid name, see {@link io.pekkoraft.log.NameRules}
+   * @throws OperatorException if it cannot be used
+   */
+  public synchronized GroupDirectory group(String name) {
+    try {
+      GroupDirectory found = part(name);
+      if (found.hasReturned() && !found.isLater()) {
+        // The first member must not run again. One that has no log finds that it has to come back.
+        LOG.warn(
+            "the data directory {} has lost what {} said of '{}'",
+            path,
+            IncarnationsFile.NAME,
+            name);
+        incarnations.put(name, Incarnation.another(owner.incarnation(), random.getAsLong()));
+        return part(name);
+      }
+      return found;
+    } catch (IOException failed) {
+      throw refuse(path, "cannot be used: " + failed);
+    }
+  }
+
+  /**
+   * Returns the names of the groups of which this directory has had a member. Blocks.
+   *
+   * @throws OperatorException if it cannot be used
+   */
+  public synchronized List<String> groups() {
+    try {
+      List<String> held = new ArrayList<>();
+      for (String directory : provider.directories(path)) {
+        String name = directory.startsWith(GROUP) ? directory.substring(GROUP.length()) : "";
+        if (!name.isEmpty() && (incarnations.containsKey(name) || wasStarted(directory))) {
+          held.add(name);
+        }
+      }
+      return held;
+    } catch (IOException failed) {
+      throw refuse(path, "cannot be used: " + failed);
+    }
+  }
+
+  private boolean wasStarted(String directory) throws IOException {
+    try (Storage part = provider.open(path.resolve(directory))) {
+      return part.list().contains(GroupDirectory.STARTED);
+    }
+  }
+
+  private GroupDirectory part(String name) throws IOException {
+    Long own = incarnations.get(name);
+    return GroupDirectory.open(
+        provider,
+        path.resolve(GROUP + name),
+        own == null ? owner.in(name) : new Identity(owner.cluster(), name, owner.id(), own),
+        own != null,
+        setAside(name).isEmpty());
+  }
+
+  /**
+   * This node is to come back to a group as a new member, with an empty part of this directory.
+   * What the old one had is set aside: {@link #setAside}. Blocks. If it is cut short, the next
+   * start finds that the old member is none any more, and begins anew.
+   *
+   * @throws OperatorException if too much is set aside already, or the disk does not do it
+   */
+  public synchronized void beginAnew(String name) {
+    GroupDirectory before = group(name);
+    try {
+      if (before.wasStarted()) {
+        List<String> kept = setAside(name);
+        if (kept.size() >= MOST_SET_ASIDE) {
+          throw refuse(
+              path,
+              "has lost the group '"
+                  + name
+                  + "' again and again: look after the disk, then delete "
+                  + String.join(", ", kept)
+                  + " in it, and start this process again");
+        }
+        provider.rename(
+            path.resolve(GROUP + name),
+            SET_ASIDE + name + String.format("-%016x", before.identity().incarnation()));
+      }
+      incarnations.put(name, Incarnation.another(owner.incarnation(), random.getAsLong()));
+      IncarnationsFile.write(files, incarnations);
+    } catch (IOException failed) {
+      throw refuse(path, "cannot be used: " + failed);
+    }
+  }
+
+  /** The directories in this one that hold what was set aside of a group. Blocks. */
+  public List<String> setAside(String name) throws IOException {
+    return setAside(provider, path, name);
+  }
+
+  public static List<String> setAside(StorageProvider provider, Path path, String name)
+      throws IOException {
+    Pattern ofGroup = Pattern.compile(Pattern.quote(SET_ASIDE + name) + "-[0-9a-f]{16}");
+    return provider.directories(path).stream()
+        .filter(directory -> ofGroup.matcher(directory).matches())
+        .toList();
+  }
+
+  /** Lets another process have it. To be called when nothing writes into it any more. */
+  @Override
+  public void close() throws IOException {
+    files.close();
+  }
+
+  static OperatorException refuse(Path directory, String what) {
+    return OperatorException.configuration(
+        "the data directory " + directory + " (" + StoreDirectories.DATA_DIR + ") " + what + ".");
+  }
+}

@@ -1,0 +1,196 @@
+package io.pekkoraft.cluster.directory;
+
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.StoreDirectories;
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.DirectoryStorageProvider;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.wal.OfflineLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * A data directory that is written anew, and is there only when it is whole. The one before is kept
+ * beside it.
+ */
+public final class DirectoryRewrite {
+  private static final String UNFINISHED = ".anew";
+  private static final String KEPT = ".kept-";
+
+  /** A file that is there until all else is. Half a log looks like a whole one, and would serve. */
+  private static final String MARK = "UNFINISHED";
+
+  private final Path directory;
+
+  /** Writes a data directory. */
+  public interface Writing {
+    void write(Path into) throws IOException;
+  }
+
+  /** Writes the groups into a new data directory. */
+  public interface Content {
+    void write(DataDirectory data, OfflineLog log) throws IOException;
+  }
+
+  public DirectoryRewrite(Path directory) {
+    this.directory = LocalDirectory.requireUnambiguous(directory);
+  }
+
+  private Path beside(String suffix) {
+    return directory.resolveSibling(directory.getFileName() + suffix);
+  }
+
+  /** Where the present one is kept. */
+  public Path kept() {
+    int number = 1;
+    while (Files.exists(beside(KEPT + number))) {
+      number++;
+    }
+    return beside(KEPT + number);
+  }
+
+  /**
+   * @throws OperatorException if the present one cannot get another name
+   */
+  public void requireMovable() throws IOException {
+    Path parent = Objects.requireNonNull(directory.getParent());
+    if (!Files.getFileStore(directory).equals(Files.getFileStore(parent))) {
+      throw OperatorException.configuration(
+          directory
+              + " is a volume of its own, and cannot be renamed. Say --into "
+              + directory.resolve("anew")
+              + ", and start the process with that as its data directory");
+    }
+  }
+
+  /**
+   * @param directory need not exist
+   * @throws OperatorException if its disk has no room for states of so many bytes, and a log
+   */
+  public static void requireRoom(Path directory, long stateBytes) throws IOException {
+    long bytes = stateBytes + OfflineLog.SEGMENT_SIZE;
+    Path existing = directory.toAbsolutePath();
+    while (!Files.exists(existing)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    long usable = Files.getFileStore(existing).getUsableSpace();
+    if (usable < bytes) {
+      throw OperatorException.refused(
+          "states and log take %d bytes, and the disk of %s has %d left: free some space, or name"
+                  .formatted(bytes, existing, usable)
+              + " another directory");
+    }
+  }
+
+  /** Blocks. */
+  public void replace(Writing writing) throws IOException {
+    Path unfinished = beside(UNFINISHED);
+    if (!isEmpty(unfinished)) {
+      throw leftOver(unfinished);
+    }
+    Path kept = kept();
+    writing.write(unfinished);
+    if (Files.exists(directory)) {
+      Files.move(directory, kept, StandardCopyOption.ATOMIC_MOVE);
+    }
+    Files.move(unfinished, directory, StandardCopyOption.ATOMIC_MOVE);
+    DirectoryStorage.sync(Objects.requireNonNull(directory.getParent()));
+  }
+
+  /**
+   * Writes a data directory that nobody takes before it is whole. Blocks.
+   *
+   * @param into does not exist yet, or is empty
+   */
+  public static void write(
+      Path into, String cluster, NodeId node, LongSupplier random, Content content)
+      throws IOException {
+    Path directory = LocalDirectory.requireUnambiguous(into);
+    requireEmpty(directory);
+    try (DataDirectory data =
+        DataDirectory.open(new DirectoryStorageProvider(), directory, cluster, node, random)) {
+      if (Files.exists(directory.resolve(StoreDirectories.JOURNAL))) {
+        throw notEmpty(directory); // another run was quicker
+      }
+      fill(data, content);
+    }
+  }
+
+  private static void fill(DataDirectory data, Content content) throws IOException {
+    try {
+      data.files().create(MARK).close();
+      data.files().syncDirectory();
+      try (OfflineLog log = OfflineLog.create(data.path().resolve(StoreDirectories.JOURNAL))) {
+        content.write(data, log);
+      }
+      data.files().delete(MARK);
+      data.files().syncDirectory();
+    } catch (IOException failed) {
+      throw unfinished(data.path(), failed.toString(), failed);
+    } catch (OperatorException refused) {
+      throw unfinished(data.path(), refused.getMessage(), refused);
+    }
+  }
+
+  private static IOException unfinished(Path into, String why, Exception cause) {
+    return new IOException(
+        into + " is unfinished (" + why + "): mend that, delete it and begin again", cause);
+  }
+
+  /**
+   * @throws OperatorException if {@link #write} was cut short there
+   */
+  public static void requireFinished(Path directory, Storage files) throws IOException {
+    if (files.list().contains(MARK)) {
+      throw DataDirectory.refuse(
+          directory,
+          "is unfinished: bin/raft recover or restore was cut short. Empty it, and give that"
+              + " command again");
+    }
+  }
+
+  public static boolean isEmpty(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return true;
+    }
+    if (!Files.isDirectory(directory)) {
+      throw OperatorException.refused(directory + " is a file: name a directory");
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.allMatch(LocalDirectory::mayPrecedeIdentity);
+    }
+  }
+
+  /**
+   * @throws OperatorException if there is something in it
+   */
+  public static void requireEmpty(Path directory) throws IOException {
+    if (!isEmpty(directory)) {
+      throw notEmpty(directory);
+    }
+  }
+
+  /** Whether {@link #write} was cut short there, or is under way. */
+  public static boolean isUnfinished(Path directory) {
+    return Files.exists(directory.resolve(MARK));
+  }
+
+  private static OperatorException notEmpty(Path directory) {
+    return isUnfinished(directory)
+        ? leftOver(directory)
+        : OperatorException.configuration(directory + " is not empty: name a new directory");
+  }
+
+  public static OperatorException leftOver(Path directory) {
+    return OperatorException.configuration(
+        directory
+            + " is unfinished. Unless another recover or restore is writing it, delete it and begin"
+            + " again");
+  }
+}

@@ -1,0 +1,113 @@
+package io.pekkoraft.cluster.directory;
+
+import io.pekkoraft.cluster.formation.Identity;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** What a data directory holds for one group alone; its log is in the journal of all groups. */
+public final class GroupDirectory {
+  static final String STARTED = "STARTED";
+  private static final String RETURNED = "RETURNED";
+  public static final String SNAPSHOTS = "snapshots";
+
+  private final StorageProvider provider;
+  private final Path path;
+  private final Identity identity;
+  private final boolean later;
+  private final boolean first;
+  private volatile boolean started;
+  private volatile boolean returned;
+
+  private GroupDirectory(
+      StorageProvider provider,
+      Path path,
+      Identity identity,
+      boolean later,
+      boolean first,
+      boolean started,
+      boolean returned) {
+    this.provider = provider;
+    this.path = path;
+    this.identity = identity;
+    this.later = later;
+    this.first = first;
+    this.started = started;
+    this.returned = returned;
+  }
+
+  /**
+   * Opens it, creating it if there is none. Blocks.
+   *
+   * @param identity who the member is
+   * @param later true if it came back to the group as a new member
+   * @param first true if no member is known to have run here before
+   */
+  static GroupDirectory open(
+      StorageProvider provider, Path path, Identity identity, boolean later, boolean first)
+      throws IOException {
+    try (Storage files = provider.open(path);
+        Storage snapshots = provider.open(path.resolve(SNAPSHOTS))) {
+      boolean marked = files.list().contains(STARTED);
+      if (marked) {
+        files.syncDirectory(); // whoever created it may have been killed before that was durable
+      }
+      // Only a member has snapshots: they say so too, should the mark be lost with the journal.
+      boolean started = marked || !snapshots.list().isEmpty();
+      return new GroupDirectory(
+          provider, path, identity, later, first, started, files.list().contains(RETURNED));
+    }
+  }
+
+  public Identity identity() {
+    return identity;
+  }
+
+  /** True if the member came back to the group as a new one. */
+  public boolean isLater() {
+    return later;
+  }
+
+  /** True if no member is known to have run here before this one: there may be no group yet. */
+  public boolean mayBeFirst() {
+    return first;
+  }
+
+  /** Where the state machine's snapshots are. */
+  public Path snapshots() {
+    return path.resolve(SNAPSHOTS);
+  }
+
+  /**
+   * True if this node's log was founded once: if its journal is empty now, it was lost. A file
+   * beside the journal says so, or a snapshot, because the journal cannot say it of itself.
+   */
+  public boolean wasStarted() {
+    return started;
+  }
+
+  /** True if a member that came back as a new one has run here, whatever INCARNATIONS says now. */
+  boolean hasReturned() {
+    return returned;
+  }
+
+  /** Makes {@link #wasStarted} true for good. Blocks. */
+  public void markStarted() throws IOException {
+    if (!started) {
+      mark(STARTED);
+      started = true;
+    }
+    if (later && !returned) {
+      mark(RETURNED);
+      returned = true;
+    }
+  }
+
+  private void mark(String name) throws IOException {
+    try (Storage files = provider.open(path)) {
+      files.create(name).close();
+      files.syncDirectory();
+    }
+  }
+}

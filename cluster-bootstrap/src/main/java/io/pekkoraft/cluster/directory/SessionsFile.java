@@ -1,0 +1,101 @@
+package io.pekkoraft.cluster.directory;
+
+import io.pekkoraft.coordination.SessionId;
+import io.pekkoraft.persistence.file.DurableText;
+import io.pekkoraft.persistence.file.Storage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The SESSIONS file of a data directory: the newest sessions that this node had, the last one last.
+ *
+ * <pre>
+ * pekko-raft sessions, format 1
+ * pekko://shop@10.0.0.1:2551 = 5f3c1d0a77e2b941
+ * </pre>
+ *
+ * <p>One process at a time has the directory, and one the address. So all that stand here under the
+ * present address are over when the next one begins, and nobody has to wait until their leases have
+ * run out. Under another address a copy of the directory may be in use.
+ */
+public final class SessionsFile {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionsFile.class);
+  private static final String NAME = "SESSIONS";
+  private static final String HEAD = "pekko-raft sessions, format 1";
+
+  /** A process that fails at once may be started several times while a lease lasts. */
+  private static final int KEPT = 16;
+
+  private final Storage directory;
+
+  /**
+   * @param directory the data directory, which this process has for itself
+   */
+  public SessionsFile(Storage directory) {
+    this.directory = directory;
+  }
+
+  /**
+   * A session begins. Blocks.
+   *
+   * @return earlier lives under its name, all of them over
+   */
+  public List<Long> begin(SessionId session) {
+    List<SessionId> earlier = read();
+    List<SessionId> all = new ArrayList<>(earlier);
+    all.add(session);
+    write(all.subList(Math.max(0, all.size() - KEPT), all.size()));
+    return earlier.stream()
+        .filter(one -> one.name().equals(session.name()))
+        .map(SessionId::life)
+        .toList();
+  }
+
+  private List<SessionId> read() {
+    try {
+      if (!directory.list().contains(NAME)) {
+        return List.of();
+      }
+      List<String> lines = DurableText.read(directory, NAME).lines().toList();
+      if (lines.isEmpty() || !lines.get(0).equals(HEAD)) {
+        throw new IllegalArgumentException("it does not start with '" + HEAD + "'");
+      }
+      return lines.subList(1, lines.size()).stream().map(SessionsFile::session).toList();
+    } catch (IOException | IllegalArgumentException damaged) {
+      LOG.warn(
+          "{} in {} is not used, so leases of this process's last life have to run out: {}",
+          NAME,
+          directory.describe(),
+          damaged.toString());
+      return List.of();
+    }
+  }
+
+  private static SessionId session(String line) {
+    int equals = line.indexOf(" = ");
+    if (equals < 0) {
+      throw new IllegalArgumentException("a line is not 'address = life'");
+    }
+    return new SessionId(
+        line.substring(0, equals), Long.parseUnsignedLong(line.substring(equals + 3), 16));
+  }
+
+  private void write(List<SessionId> sessions) {
+    StringBuilder text = new StringBuilder(HEAD).append('\n');
+    for (SessionId session : sessions) {
+      text.append(session.name()).append(" = ");
+      text.append(String.format("%016x", session.life())).append('\n');
+    }
+    try {
+      DurableText.replace(directory, NAME, text.toString());
+    } catch (IOException failed) {
+      LOG.warn(
+          "this session cannot be remembered, so its leases have to run out if the process ends"
+              + " without giving them back: {}",
+          failed.toString());
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.pekkoraft.cluster.formation;
+
+import io.pekkoraft.cluster.formation.Formation.Settings;
+import io.pekkoraft.cluster.formation.MemberList.Entry;
+import io.pekkoraft.transport.Transport;
+import java.util.Collection;
+import java.util.TreeSet;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/** Says things to the {@link FormationActor}s of other nodes. */
+final class FormationSender {
+  private final ActorSystem<?> system;
+  private final Settings settings;
+
+  FormationSender(ActorSystem<?> system, Settings settings) {
+    this.system = system;
+    this.settings = settings;
+  }
+
+  static String actorName(String group) {
+    return "raft-formation-" + group;
+  }
+
+  void tell(String address, FormationMessage message) {
+    Transport.of(system).recipient(address, actorName(settings.identity().group())).tell(message);
+  }
+
+  /** Says to all listed nodes how far this one is. */
+  void tellAll(FormationState state, boolean question) {
+    for (Entry entry : settings.list().entries()) {
+      String address = settings.book().address(entry.id());
+      if (address != null && !entry.id().equals(settings.identity().node())) {
+        tell(address, statement(state, question));
+      }
+    }
+  }
+
+  void answer(Statement question, FormationState state) {
+    if (!question.sender().node().equals(settings.identity().node())) {
+      tell(question.address(), statement(state, false));
+    }
+  }
+
+  private Statement statement(FormationState state, boolean question) {
+    return new Statement(settings.identity(), settings.address(), settings.list(), state, question);
+  }
+
+  /** Who does not know the group yet only asks which it is: it may be none that admits it. */
+  void askForMembers(FormationState state) {
+    askForMembers(state, settings.book().addresses().values());
+  }
+
+  void askForMembers(FormationState state, Collection<String> addresses) {
+    Entry self = settings.list().entry(settings.identity().node());
+    MembersRequest request =
+        new MembersRequest(
+            settings.identity(),
+            settings.address(),
+            state.step().isJoining(),
+            state.step() == FormationState.Step.LEARNS,
+            state.step() == FormationState.Step.RETURNS,
+            self != null && self.witness());
+    for (String address : new TreeSet<>(addresses)) {
+      if (!address.equals(settings.address())) {
+        tell(address, request);
+      }
+    }
+  }
+
+  /**
+   * From where a message may come: a member speaks from where it is listed; who is not is told why
+   * it is no member.
+   */
+  static @Nullable String speaker(FormationMessage message, Settings settings) {
+    if (message instanceof MembersRequest request) {
+      return request.address(); // a newcomer may have the name of a member that was elsewhere
+    }
+    if (message instanceof MembersReply reply) {
+      return settings.book().address(reply.teller().node());
+    }
+    if (message instanceof JoinAnswer answer) {
+      return settings.book().address(answer.teller().node());
+    }
+    return message instanceof Statement statement ? speaker(statement, settings) : null;
+  }
+
+  private static String speaker(Statement statement, Settings settings) {
+    String listed = settings.book().address(statement.sender().node());
+    return listed == null ? statement.address() : listed;
+  }
+}

@@ -1,0 +1,180 @@
+package io.pekkoraft.cluster.member;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands requests to the group's member that runs in this process. Until there is one, they end at
+ * once, and say why.
+ */
+public abstract class MemberRequests implements RaftMember {
+
+  /** What {@link #epoch} goes on saying while no member runs. */
+  private volatile long lastEpoch;
+
+  /** Null until the group is formed, and while this member begins anew. */
+  abstract @Nullable RaftGroup running();
+
+  /** Whether {@link #whyNotStarted} is for good, so that asking again is of no use. */
+  abstract boolean takesNoPart();
+
+  @Override
+  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    Objects.requireNonNull(command, "command");
+    Objects.requireNonNull(timeout, "timeout");
+    RaftGroup running = running();
+    return running == null
+        ? CompletableFuture.completedFuture(withoutGroup())
+        : running.propose(command, timeout);
+  }
+
+  @Override
+  public CompletionStage<Outcome> proposeInTerm(long term, byte[] command, Duration timeout) {
+    Objects.requireNonNull(command, "command");
+    Objects.requireNonNull(timeout, "timeout");
+    RaftGroup running = running();
+    return running == null
+        ? CompletableFuture.completedFuture(withoutGroup())
+        : running.proposeInTerm(term, command, timeout);
+  }
+
+  Outcome withoutGroup() {
+    return takesNoPart()
+        ? new Outcome.MemberFailed(whyNotStarted())
+        : new Outcome.NoLeader(whyNotStarted());
+  }
+
+  @Override
+  public CompletionStage<ReadOutcome> read(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    Objects.requireNonNull(query, "query");
+    Objects.requireNonNull(consistency, "consistency");
+    Objects.requireNonNull(timeout, "timeout");
+    RaftGroup running = running();
+    return running == null
+        ? CompletableFuture.completedFuture(new ReadOutcome.Refused(withoutGroup()))
+        : running.read(query, consistency, timeout);
+  }
+
+  @Override
+  public RaftSession session(Duration timeToLive) {
+    return new MemberSession(this, timeToLive, EpochBinding.NONE);
+  }
+
+  @Override
+  public long epoch() {
+    RaftGroup running = running();
+    if (running != null) {
+      lastEpoch = running.epoch();
+    }
+    return lastEpoch;
+  }
+
+  @Override
+  public RaftClient inEpoch(long epoch) {
+    return new MemberInEpoch(this, epoch);
+  }
+
+  @Override
+  public CompletionStage<Outcome> proposeOnce(
+      String key, Duration remembered, byte[] command, Duration timeout) {
+    Objects.requireNonNull(command, "command");
+    Objects.requireNonNull(timeout, "timeout");
+    RaftGroup running = running();
+    return running == null
+        ? CompletableFuture.completedFuture(withoutGroup())
+        : running.proposeOnce(key, remembered, command, timeout);
+  }
+
+  @Override
+  public CompletionStage<Outcome> skip(long index, long chainHash, Duration timeout) {
+    Objects.requireNonNull(timeout, "timeout");
+    RaftGroup running = running();
+    return running == null
+        ? CompletableFuture.completedFuture(new Outcome.NoLeader(whyNotStarted()))
+        : running.skip(index, chainHash, timeout);
+  }
+
+  @Override
+  public @Nullable Leadership leadership() {
+    RaftGroup running = running();
+    return running == null ? null : running.leadership();
+  }
+
+  @Override
+  public CompletionStage<TransferOutcome> transferLeadership(
+      @Nullable NodeId to, Duration timeout) {
+    RaftGroup running = running();
+    return running == null
+        ? CompletableFuture.completedFuture(new TransferOutcome.NotLeader(null))
+        : running.transferLeadership(to, timeout);
+  }
+
+  @Override
+  public CompletionStage<MembershipOutcome> changeMembers(
+      Configuration expected, Configuration wanted, Duration timeout) {
+    RaftGroup running = running();
+    return running == null
+        ? CompletableFuture.completedFuture(
+            new MembershipOutcome.Refused(MembershipOutcome.Refusal.NOT_ASKED, whyNotStarted()))
+        : running.changeMembers(expected, wanted, timeout);
+  }
+
+  @Override
+  public CompletionStage<Long> snapshot(Duration timeout) {
+    return asked(running -> running.snapshot(timeout));
+  }
+
+  @Override
+  public CompletionStage<InputStream> backup(Duration timeout) {
+    return asked(running -> running.backup(timeout));
+  }
+
+  @Override
+  public CompletionStage<Long> backup(Path file, Duration timeout) {
+    return asked(running -> running.backup(file, timeout));
+  }
+
+  @Override
+  public CompletionStage<InputStream> staleBackup(Duration timeout) {
+    return asked(running -> running.staleBackup(timeout));
+  }
+
+  @Override
+  public CompletionStage<Long> staleBackup(Path file, Duration timeout) {
+    return asked(running -> running.staleBackup(file, timeout));
+  }
+
+  private <T> CompletionStage<T> asked(Function<RaftGroup, CompletionStage<T>> question) {
+    RaftGroup running = running();
+    return running == null
+        ? CompletableFuture.failedFuture(new IOException("no snapshot: " + whyNotStarted()))
+        : question.apply(running);
+  }
+
+  @Override
+  public String record() {
+    RaftGroup running = running();
+    return running == null ? "" : running.record();
+  }
+}

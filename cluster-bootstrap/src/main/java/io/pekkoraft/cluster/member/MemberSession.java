@@ -1,0 +1,87 @@
+package io.pekkoraft.cluster.member;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.client.EpochBinding;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session of a member whose group may not be formed yet. Once it is open it belongs to the member
+ * that was running then, and ends with it: commands of another session must not pass for its own.
+ */
+final class MemberSession implements RaftSession {
+
+  private final MemberRequests member;
+  private final Duration timeToLive;
+  private final EpochBinding ofView;
+
+  private @Nullable RaftGroup openedIn;
+  private @Nullable RaftSession session;
+  private boolean closed;
+
+  MemberSession(MemberRequests member, Duration timeToLive, EpochBinding ofView) {
+    if (timeToLive.isNegative() || timeToLive.isZero()) {
+      throw new IllegalArgumentException("a session has to live for some time, not " + timeToLive);
+    }
+    this.member = member;
+    this.timeToLive = timeToLive;
+    this.ofView = ofView;
+  }
+
+  @Override
+  public synchronized long id() {
+    return session == null ? 0 : session.id();
+  }
+
+  @Override
+  public synchronized long epoch() {
+    return session == null ? 0 : session.epoch();
+  }
+
+  @Override
+  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    Objects.requireNonNull(command, "command");
+    Objects.requireNonNull(timeout, "timeout");
+    RaftSession present;
+    synchronized (this) {
+      RaftGroup running = member.running();
+      if (closed) {
+        return refused(new Outcome.Rejected("this session was closed; open another"));
+      }
+      if (running != openedIn && id() != 0) {
+        return refused(
+            new Outcome.Rejected(
+                "session " + id() + " is over: the member that opened it has ended; open another"));
+      }
+      if (running == null) {
+        return refused(member.withoutGroup());
+      }
+      if (!ofView.admits(running.epoch())) {
+        return refused(EpochBinding.refusal(running.epoch()));
+      }
+      if (session == null || running != openedIn) {
+        openedIn = running;
+        session = running.session(timeToLive);
+      }
+      present = session;
+    }
+    return present.propose(command, timeout);
+  }
+
+  private static CompletionStage<Outcome> refused(Outcome why) {
+    return CompletableFuture.completedFuture(why);
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (session != null) {
+      session.close();
+    }
+  }
+}

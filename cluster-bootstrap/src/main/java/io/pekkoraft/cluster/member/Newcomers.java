@@ -1,0 +1,143 @@
+package io.pekkoraft.cluster.member;
+
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.MembershipOutcome.Changed;
+import io.pekkoraft.api.MembershipOutcome.Refusal;
+import io.pekkoraft.api.MembershipOutcome.Refused;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.formation.FormerMembers;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.rules.AutopilotRule;
+import io.pekkoraft.rules.AutopilotSettings;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes voters of the processes that ask for it while the member here leads: who asks tells all
+ * members, and goes on until it votes. None waits for another one that has yet to catch up. Where
+ * enough others vote, it may be a standby.
+ */
+final class Newcomers {
+  private static final Logger LOG = LoggerFactory.getLogger(Newcomers.class);
+
+  /** Who has not caught up by then asks again. */
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  /** It takes one to find out that the member is gone whose name a newcomer has. */
+  private static final int ELECTION_TIMEOUTS = 4;
+
+  private static final String REMOVED =
+      "it was removed from the group; it can join again with an empty data directory";
+
+  private final AutopilotSettings autopilot;
+  private final Duration patience;
+  private final FormerMembers former;
+  private final Listener listener;
+  private final Set<NodeId> asking = ConcurrentHashMap.newKeySet();
+  private final Map<NodeId, String> lastAnswers = new ConcurrentHashMap<>();
+
+  /** Passes on to a newcomer what is said of it. */
+  interface Listener {
+
+    /**
+     * @param isFinal true if it is never admitted: the member runs whose name it has
+     */
+    void answered(Member newcomer, String why, boolean isFinal);
+  }
+
+  Newcomers(
+      AutopilotSettings autopilot,
+      Duration electionTimeout,
+      FormerMembers former,
+      Listener listener) {
+    this.former = former;
+    this.autopilot = autopilot;
+    Duration least = electionTimeout.multipliedBy(ELECTION_TIMEOUTS);
+    this.patience = least.compareTo(PATIENCE) > 0 ? least : PATIENCE;
+    this.listener = listener;
+  }
+
+  /**
+   * Returns at once.
+   *
+   * @param learns true if it is not to vote, unless somebody says so
+   * @param returns true if it voted before it lost its data directory: then it is no standby
+   */
+  void admit(RaftGroup group, Member newcomer, boolean learns, boolean returns) {
+    if (group.leadership() == null || !asking.add(newcomer.id())) {
+      return;
+    }
+    var unused =
+        group
+            .status()
+            .thenCompose(status -> admit(group, status, newcomer, learns, returns))
+            .whenComplete((outcome, failure) -> answered(newcomer, outcome, failure));
+  }
+
+  private CompletionStage<@Nullable MembershipOutcome> admit(
+      RaftGroup group, RaftStatus status, Member newcomer, boolean learns, boolean returns) {
+    Configuration present = status.configuration();
+    if (former.wasRemoved(newcomer.id(), newcomer.incarnation(), present)) {
+      return CompletableFuture.completedFuture(new Refused(Refusal.OTHER_MEMBERS, REMOVED));
+    }
+    Member known = present.member(newcomer.id());
+    boolean onlyLearns = known == null ? learns : known.onlyLearns();
+    boolean standsBy =
+        learns
+            || onlyLearns
+            || (!returns && AutopilotRule.standsBy(autopilot, present, newcomer.id()));
+    boolean isThere =
+        present.has(newcomer.id(), newcomer.incarnation())
+            && (standsBy || present.isVoter(newcomer.id()));
+    if (present.isJoint() || isThere) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return group
+        .changeMembers(
+            present,
+            standsBy
+                ? present.withLearner(newcomer.onlyLearning(onlyLearns))
+                : present.withVoter(newcomer),
+            patience)
+        .thenApply(outcome -> outcome);
+  }
+
+  private void answered(
+      Member newcomer, @Nullable MembershipOutcome outcome, @Nullable Throwable failure) {
+    asking.remove(newcomer.id());
+    if (outcome == null && failure == null) {
+      return;
+    }
+    String why = String.valueOf(failure == null ? outcome : failure);
+    if (outcome instanceof Refused refused) {
+      why = refused.explanation();
+      listener.answered(newcomer, why, refused.why() == Refusal.STILL_RUNS);
+    } else if (outcome instanceof MembershipOutcome.Unknown unknown) {
+      why = unknown.reason();
+      listener.answered(newcomer, why, false);
+    }
+    String answer =
+        "'%s' at %s %s"
+            .formatted(
+                newcomer.id(),
+                newcomer.address(),
+                outcome instanceof Changed changed
+                    ? changed.members().isVoter(newcomer.id())
+                        ? "has joined"
+                        : "has joined, and does not vote"
+                    : "wants to join and does not vote yet: " + why);
+    if (!answer.equals(lastAnswers.put(newcomer.id(), answer))) {
+      LOG.info("{}", answer);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.pekkoraft.cluster.member;
+
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.GroupDirectory;
+import io.pekkoraft.cluster.formation.FormationActor;
+import io.pekkoraft.cluster.formation.Identity;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.persistence.JournalSettings;
+import io.pekkoraft.persistence.wal.WalStores;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes room for a new member on a disk where the one before has lost what it had promised: what is
+ * left of that is set aside, and the log can be written again.
+ */
+final class RejoinPreparation {
+  private static final Logger LOG = LoggerFactory.getLogger(RejoinPreparation.class);
+
+  private RejoinPreparation() {}
+
+  /**
+   * Blocks. Nothing of the old member may run any more.
+   *
+   * @return completed with the new member's part of the data directory, when its log can be used
+   * @throws IOException if the disk fails
+   * @throws RuntimeException if a person has to look after the disk; it says why
+   */
+  static CompletionStage<GroupDirectory> prepare(
+      ActorSystem<?> system, String journal, DataDirectory data, String group) throws IOException {
+    data.beginAnew(group);
+    GroupDirectory directory = data.group(group);
+    List<String> setAside = data.setAside(group);
+    if (!setAside.isEmpty()) {
+      LOG.warn(
+          "{}: what the old member had is set aside in {}: {}. Delete it when the member votes"
+              + " again",
+          group,
+          data.path(),
+          setAside);
+    }
+    WalStores stores = WalStores.get(Adapter.toClassic(system));
+    stores.replaceDamaged(journal);
+    Identity now = directory.identity();
+    GroupIdentity ofGroup = new GroupIdentity(now.cluster(), now.group(), 0);
+    String log =
+        JournalSettings.persistenceId(ofGroup, now.node())
+            + JournalSettings.suffix(now.incarnation());
+    return stores
+        .neverUsed(journal, FormationActor.persistenceId(now, true))
+        .thenCompose(done -> stores.neverUsed(journal, log))
+        .thenApply(done -> directory);
+  }
+}

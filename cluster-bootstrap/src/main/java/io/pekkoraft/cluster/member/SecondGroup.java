@@ -1,0 +1,115 @@
+package io.pekkoraft.cluster.member;
+
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.recovery.RecoveredGroup;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.NodeId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node that lists only itself does when it hears of another group of its name that has it as
+ * a member. Such a node cannot tell a lost disk from a first start, so one of the two groups was
+ * formed by mistake. Safe to use from any thread.
+ */
+final class SecondGroup {
+  private static final Logger LOG = LoggerFactory.getLogger(SecondGroup.class);
+
+  /** The warning ends when the other group has been silent for so many rounds of asking. */
+  private static final int SILENT_ROUNDS = 10;
+
+  /** The members of another group that have been heard, and whether they are its majority. */
+  private record Heard(Set<NodeId> tellers, CompletableFuture<Boolean> majority) {}
+
+  private final Map<GroupIdentity, Heard> others = new ConcurrentHashMap<>();
+  private final LongSupplier clock;
+  private final long warnsForNanos;
+  private String warning = "";
+  private long heardNanos;
+
+  SecondGroup(LongSupplier monotonicNanos, Duration askAgainAfter) {
+    this.clock = monotonicNanos;
+    this.warnsForNanos = askAgainAfter.toNanos() * SILENT_ROUNDS;
+  }
+
+  /**
+   * Whether this node's own group is the mistake. It is if this process has formed it, since the
+   * other one was there before, or if nobody has joined it. One that an operator has recovered or
+   * restored never is.
+   *
+   * @param own of the member that runs here, which has read its log
+   */
+  static boolean isOwn(RaftStatus own, boolean formedByThisProcess) {
+    boolean isAlone = own.configuration().members().size() == 1;
+    return formedByThisProcess || (isAlone && own.term() < RecoveredGroup.TERMS);
+  }
+
+  /** Notes that a member of the other group, which has these members, has spoken. */
+  void count(NodeId teller, GroupIdentity other, Configuration members) {
+    Heard heard = heardOf(other);
+    heard.tellers().add(teller);
+    if (members.isMajority(heard.tellers()::contains)) {
+      heard.majority().complete(true);
+    }
+  }
+
+  /**
+   * Lets this node give up its data: at once if its group never had a leader, otherwise when a
+   * majority of the other group has been heard. Fewer may be leftovers of an abandoned group, which
+   * could never readmit this node.
+   */
+  void whenSafe(RaftStatus own, GroupIdentity other, Runnable giveWay) {
+    if (own.term() == 0) {
+      giveWay.run();
+    } else {
+      var unused = heardOf(other).majority().thenRun(giveWay);
+    }
+  }
+
+  private Heard heardOf(GroupIdentity other) {
+    return others.computeIfAbsent(
+        other, first -> new Heard(ConcurrentHashMap.newKeySet(), new CompletableFuture<>()));
+  }
+
+  static String whyItWaits(RaftStatus own, NodeId teller, GroupIdentity other) {
+    return ("this member has stopped serving %s, because '%s' says that it belongs to another group"
+            + " of this name, %s. It returns to that group when it has heard a majority of it. If"
+            + " that group was abandoned, stop its members and empty their data directories, then"
+            + " start this process again")
+        .formatted(own.group(), teller, other);
+  }
+
+  static String whyItEnds(RaftStatus own, NodeId teller, GroupIdentity other) {
+    return ("NEEDS_READMISSION: '%s' is a member of the older group %s, says '%s', and has lost its"
+            + " data directory. Because pekko-raft.node.members lists only this node, it formed a"
+            + " second group, %s. That one ends now, and what was written to it is not carried"
+            + " over.")
+        .formatted(own.node(), other, teller, own.group());
+  }
+
+  /** The other group is the mistake, or a person has to decide which one is. */
+  synchronized void heard(NodeId teller, GroupIdentity other) {
+    boolean isNews = warning().isEmpty();
+    heardNanos = clock.getAsLong();
+    warning =
+        ("'%s' is a member of another group of this name, %s, which has this node as a member too."
+                + " Stop the members of the group that is not wanted, and let them join with empty"
+                + " data directories")
+            .formatted(teller, other);
+    if (isNews) {
+      LOG.error("{}", warning);
+    }
+  }
+
+  /** For the status; empty if no other group is heard. */
+  synchronized String warning() {
+    return clock.getAsLong() - heardNanos < warnsForNanos ? warning : "";
+  }
+}

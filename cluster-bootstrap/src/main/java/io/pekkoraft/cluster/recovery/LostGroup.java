@@ -1,0 +1,239 @@
+package io.pekkoraft.cluster.recovery;
+
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.directory.GroupDirectory;
+import io.pekkoraft.cluster.directory.LocalNode;
+import io.pekkoraft.cluster.recovery.Survivor.Part;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.wal.OfflineLog;
+import io.pekkoraft.state.NodeState;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One group that has lost its majority: what is left of it, and how it starts anew from that. */
+public final class LostGroup {
+  /** The newest log first. */
+  private final List<Part> ranked;
+
+  private final Part best;
+
+  /** The members by the best log. */
+  private final Configuration members;
+
+  private LostGroup(List<Part> ranked, Part best) {
+    this.ranked = ranked;
+    this.best = best;
+    this.members = best.state().configuration();
+  }
+
+  /**
+   * @param parts of the survivors, at least one
+   * @param first the process with which the group starts anew
+   * @throws OperatorException if the group cannot go on from any of them
+   */
+  public static LostGroup of(List<Part> parts, LocalNode first) {
+    GroupIdentity newest = identity(parts);
+    List<Part> others = parts.stream().filter(part -> !part.group().equals(newest)).toList();
+    List<Part> ranked =
+        parts.stream()
+            .filter(part -> part.group().equals(newest))
+            .map(part -> part.owner().equals(first) ? part : part.withoutStore())
+            .sorted(Comparator.comparing(Part::last).reversed())
+            .toList();
+    Part best = ranked.stream().filter(part -> part.defect().isEmpty()).findFirst().orElse(null);
+    boolean isDamaged = ranked.stream().anyMatch(part -> !part.defect().isEmpty());
+    Part joined = isDamaged ? JoinedLog.of(ranked, others, first) : null;
+    if (joined != null && (best == null || joined.last().compareTo(best.last()) > 0)) {
+      best = joined;
+    }
+    if (best != null) {
+      return new LostGroup(ranked, best);
+    }
+    throw OperatorException.refused(
+        "the group '%s' cannot go on from any of these: %s"
+            .formatted(
+                newest.group(),
+                ranked.stream().map(part -> part.id() + ": " + part.defect()).toList()));
+  }
+
+  /**
+   * @throws OperatorException if the present members are of several groups, or nothing says of
+   *     which
+   */
+  private static GroupIdentity identity(List<Part> parts) {
+    List<Part> known = parts.stream().filter(Part::knowsGroup).toList();
+    if (known.isEmpty()) {
+      throw OperatorException.refused(
+          "the group '%s' cannot go on from any of these: no log says any more how it was formed"
+              .formatted(parts.get(0).group().group()));
+    }
+    List<Part> present = known.stream().filter(part -> !part.former()).toList();
+    GroupIdentity newest = (present.isEmpty() ? known : present).get(0).group();
+    for (Part part : known) {
+      newest = newest.isReplacedBy(part.group()) ? part.group() : newest;
+    }
+    for (Part part : known) {
+      boolean isLeftBehind =
+          part.former() && (!present.isEmpty() || part.group().isReplacedBy(newest));
+      if (!part.group().equals(newest) && !isLeftBehind) {
+        throw OperatorException.refused(
+            "%s has %s, and others have %s, which is another group: name only directories of one"
+                .formatted(part.id(), part.group(), newest));
+      }
+    }
+    return newest;
+  }
+
+  public String name() {
+    return best.group().group();
+  }
+
+  /**
+   * Returns whether the survivors can elect one of themselves, so that they need nothing but a
+   * start. A majority is not enough: a witness cannot lead, and votes for no log behind its own.
+   */
+  public boolean canElect() {
+    return left(members)
+        .filter(part -> members.isVoter(part.id()) && !members.isWitness(part.id()))
+        .anyMatch(candidate -> members.isMajority(voter -> votesFor(voter, candidate)));
+  }
+
+  private boolean votesFor(NodeId voter, Part candidate) {
+    return left(members)
+        .anyMatch(part -> part.id().equals(voter) && part.last().compareTo(candidate.last()) <= 0);
+  }
+
+  /** The survivors that would count as members of this configuration if they were started. */
+  private Stream<Part> left(Configuration of) {
+    return ranked.stream().filter(part -> part.whole() && of.has(part.id(), part.incarnation()));
+  }
+
+  /**
+   * Returns whether the lost members can have confirmed writes without any survivor. Unless the
+   * newest configuration is known to be committed, they may have gone on under the previous one.
+   */
+  private boolean othersMayHaveGoneOn() {
+    NodeState state = best.state();
+    long changed = state.configurationPosition().index();
+    return othersAreMajority(members)
+        || (changed > state.snapshotIndex()
+            && othersAreMajority(state.configurationAt(changed - 1)));
+  }
+
+  private boolean othersAreMajority(Configuration of) {
+    return of.isMajority(voter -> left(of).noneMatch(part -> part.id().equals(voter)));
+  }
+
+  /** Above all that a member of the lost majority can have reached. */
+  long term() {
+    long newest = ranked.stream().mapToLong(part -> part.state().term()).max().orElse(0);
+    return RecoveredGroup.termAfter(Math.max(newest, best.last().term()));
+  }
+
+  // --- for people
+
+  public List<String> describe() {
+    List<String> lines = new ArrayList<>();
+    lines.add("group '" + name() + "', members: " + members.describe());
+    for (Part part : ranked) {
+      lines.add(
+          "  %s %s has entries to %d of term %d%s%s"
+              .formatted(
+                  part.equals(best) ? "*" : " ",
+                  part.id() + (part.former() ? " (set aside)" : ""),
+                  part.newest().index(),
+                  part.newest().term(),
+                  part.whole() ? "" : "; it cannot take part as it is",
+                  part.defect().isEmpty() ? "" : "; it cannot be used: " + part.defect()));
+    }
+    long committed =
+        ranked.stream().mapToLong(part -> part.state().snapshotIndex()).max().orElse(0);
+    lines.add(
+        "  goes on from %s, with all %d entries%s"
+            .formatted(
+                source(),
+                best.last().index(),
+                committed == 0
+                    ? ""
+                    : "; at least those to %d were confirmed".formatted(committed)));
+    Part newest = Collections.max(ranked, Comparator.comparing(Part::newest));
+    if (newest.newest().compareTo(best.last()) > 0) {
+      lines.add(
+          "  lost: entries after %d, of which %s knows; some may have been confirmed"
+              .formatted(best.last().index(), newest.id()));
+    }
+    lines.add(
+        othersMayHaveGoneOn()
+            ? "  may be lost: " + doubtful()
+            : "  nothing else that was confirmed is lost: the others are no majority either");
+    return lines;
+  }
+
+  private String doubtful() {
+    return ranked.contains(best)
+        ? "what the others have confirmed after that, without " + best.id()
+        : "later entries, if they are intact in none of these directories";
+  }
+
+  /** Whose log it is, or of whose intact parts. */
+  private String source() {
+    return ranked.contains(best)
+        ? best.id().value()
+        : "what is intact of "
+            + ranked.stream()
+                .map(part -> part.id().value())
+                .distinct()
+                .collect(Collectors.joining(", "));
+  }
+
+  // --- the new beginning
+
+  /**
+   * Writes what its only member starts from.
+   *
+   * @param directory of the group, new
+   * @param time when the new group begins
+   */
+  public void startAnew(GroupDirectory directory, OfflineLog log, Instant time) throws IOException {
+    keepSnapshot(directory);
+    RecoveredGroup.write(
+        directory, log, RecoveredGroup.identity(best.group(), term(), time), best.state(), term());
+  }
+
+  private void keepSnapshot(GroupDirectory directory) throws IOException {
+    SnapshotDescriptor snapshot = best.state().snapshot();
+    if (snapshot != null && snapshot.hasState()) {
+      Path from = Objects.requireNonNull(best.snapshots().at(snapshot.index())).directory();
+      keep(from, directory.snapshots(), snapshot.file());
+    }
+  }
+
+  /** A file that stands in two directories takes its space once, and no time. */
+  public static void keep(Path from, Path into, String file) throws IOException {
+    Path to = into.resolve(file);
+    try {
+      Files.createLink(to, from.resolve(file));
+    } catch (IOException | UnsupportedOperationException otherFileSystem) {
+      Files.copy(from.resolve(file), to);
+      try (FileChannel copy = FileChannel.open(to, StandardOpenOption.WRITE)) {
+        copy.force(true);
+      }
+    }
+    DirectoryStorage.sync(into);
+  }
+}

@@ -1,0 +1,125 @@
+package io.pekkoraft.cluster.recovery;
+
+import io.pekkoraft.cluster.directory.GroupDirectory;
+import io.pekkoraft.cluster.formation.FormationActor;
+import io.pekkoraft.cluster.formation.FormationEvent;
+import io.pekkoraft.cluster.formation.FormationSerializer;
+import io.pekkoraft.cluster.formation.Identity;
+import io.pekkoraft.cluster.formation.Proposal;
+import io.pekkoraft.layout.ConfigurationEntry;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.EntrySlice;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.HardState;
+import io.pekkoraft.log.JournalEvent.Founded;
+import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.persistence.JournalSerializer;
+import io.pekkoraft.persistence.JournalSettings;
+import io.pekkoraft.persistence.wal.OfflineLog;
+import io.pekkoraft.state.NodeState;
+import io.pekkoraft.state.RaftLog;
+import io.pekkoraft.time.TimeAndChance;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A group that takes the place of an earlier one, with one member, which has yet to start. */
+public final class RecoveredGroup {
+  /**
+   * The new group begins in the next multiple of it. A term takes an election, which takes half a
+   * second: the members of the earlier one would need years to get there.
+   */
+  public static final long TERMS = GroupIdentity.TERMS;
+
+  private static final int BATCH_ENTRIES = 10_000;
+  private static final int BATCH_BYTES = 1 << 20;
+
+  private static final AtomicLong LAST_SECOND = new AtomicLong();
+
+  private RecoveredGroup() {}
+
+  /** Returns the time of day. Two beginnings that one process makes never get the same second. */
+  public static Instant now() {
+    long second = TimeUnit.MICROSECONDS.toSeconds(TimeAndChance.ofProcess().timeOfDayMicros());
+    return Instant.ofEpochSecond(LAST_SECOND.updateAndGet(last -> Math.max(last + 1, second)));
+  }
+
+  /**
+   * Returns the identity of the group that replaces {@code before}.
+   *
+   * @param term the first term of the new group, from {@link #termAfter}
+   */
+  public static GroupIdentity identity(GroupIdentity before, long term, Instant time) {
+    return before.startedAnew(time, term == TERMS);
+  }
+
+  /** Above all that a member of the earlier group can reach that was at {@code newest}. */
+  public static long termAfter(long newest) {
+    return (newest / TERMS + 1) * TERMS;
+  }
+
+  /**
+   * Writes what its only member starts from.
+   *
+   * @param directory of the group, new but for the file of the snapshot
+   * @param state snapshot and log that the group goes on from
+   * @param term {@link #termAfter}
+   */
+  public static void write(
+      GroupDirectory directory, OfflineLog log, GroupIdentity group, NodeState state, long term)
+      throws IOException {
+    Identity self = directory.identity();
+    // No address is recorded: the process may run on another machine than before.
+    Configuration alone =
+        new Configuration(List.of(new Member(self.node(), self.incarnation(), "")));
+    writeFormation(log, self, new Proposal(group, alone));
+    writeLog(log, new Founded(group, self.node(), self.incarnation(), alone), state, term);
+    directory.markStarted();
+  }
+
+  private static void writeFormation(OfflineLog log, Identity self, Proposal proposal)
+      throws IOException {
+    List<FormationEvent> events =
+        List.of(
+            new FormationEvent.Promised(proposal),
+            new FormationEvent.Formed(proposal),
+            new FormationEvent.Started());
+    String id = FormationActor.persistenceId(self, false);
+    for (int i = 0; i < events.size(); i++) {
+      log.write(id, i + 1L, new FormationSerializer(), events.get(i));
+    }
+  }
+
+  /** All that there is; then an entry by which the new member is the only one. */
+  private static void writeLog(OfflineLog log, Founded founded, NodeState state, long term)
+      throws IOException {
+    JournalSerializer serializer = new JournalSerializer();
+    String id = JournalSettings.persistenceId(founded);
+    long sequenceNr = 1;
+    log.write(id, sequenceNr++, serializer, founded);
+    HardState hardState = new HardState(term, null);
+    SnapshotDescriptor snapshot = state.snapshot();
+    RaftLog entries = state.log();
+    long index = entries.base().index();
+    while (index < entries.lastIndex()) {
+      EntrySlice next = entries.slice(index, BATCH_ENTRIES, BATCH_BYTES);
+      LogBatch batch = new LogBatch(hardState, snapshot, 0, next.entries());
+      log.write(id, sequenceNr++, serializer, batch);
+      snapshot = null;
+      index = next.lastIndex();
+    }
+    LogEntry alone =
+        LogEntry.following(
+            entries.lastHash(),
+            index + 1,
+            term,
+            LogEntry.Kind.CONFIGURATION,
+            ConfigurationEntry.toPayload(founded.configuration()));
+    log.write(id, sequenceNr, serializer, new LogBatch(hardState, snapshot, 0, List.of(alone)));
+  }
+}

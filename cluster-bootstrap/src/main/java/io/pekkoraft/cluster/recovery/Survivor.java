@@ -1,0 +1,342 @@
+package io.pekkoraft.cluster.recovery;
+
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.address.Incarnation;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.DirectoryRewrite;
+import io.pekkoraft.cluster.directory.IdentityFile;
+import io.pekkoraft.cluster.directory.IncarnationsFile;
+import io.pekkoraft.cluster.directory.LocalDirectory;
+import io.pekkoraft.cluster.directory.LocalNode;
+import io.pekkoraft.cluster.formation.FormationActor;
+import io.pekkoraft.cluster.formation.Proposal;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.JournalEvent.Founded;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.persistence.JournalSettings;
+import io.pekkoraft.persistence.RecoveredLog;
+import io.pekkoraft.persistence.file.DirectoryInUseException;
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.DurableText;
+import io.pekkoraft.persistence.tool.LogOwner;
+import io.pekkoraft.persistence.tool.StoredLog;
+import io.pekkoraft.persistence.wal.LogInspection;
+import io.pekkoraft.persistence.wal.WalException;
+import io.pekkoraft.state.LogRecovery;
+import io.pekkoraft.state.NodeState;
+import io.pekkoraft.state.RaftEvent;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data directory of a stopped process, or a copy of it, and what it has of each group. Nothing
+ * in it is changed, and no process can use it while it is open here.
+ */
+public final class Survivor implements AutoCloseable {
+  /** In the place of an incarnation that no file says any more. */
+  private static final long UNKNOWN = 0;
+
+  private final Path path;
+  private final DirectoryStorage files;
+  private final LocalNode owner;
+  private final List<Part> parts;
+
+  /**
+   * What it has of one group.
+   *
+   * @param owner whose it is
+   * @param incarnation of the member
+   * @param founded the members that the group was formed with
+   * @param former true if another member has taken its place in the directory
+   * @param entries all that can be read of the log, also such as were cut off, if it is damaged
+   * @param whole false if it lacks what it had acknowledged, or is damaged: the member would not
+   *     count if it were started
+   * @param defect why the group cannot go on from here, or empty
+   */
+  public record Part(
+      LocalNode owner,
+      GroupIdentity group,
+      long incarnation,
+      Configuration founded,
+      NodeState state,
+      List<LogEntry> entries,
+      LeftSnapshots snapshots,
+      boolean former,
+      boolean whole,
+      String defect) {
+    /** False if it may be of any group of this name. */
+    boolean knowsGroup() {
+      return group.incarnation() != UNKNOWN;
+    }
+
+    /** The newest entry that it knows of, also behind a gap. */
+    LogPosition newest() {
+      return defect.isEmpty()
+          ? last()
+          : entries.stream()
+              .map(LogEntry::position)
+              .reduce(last(), BinaryOperator.maxBy(LogPosition::compareTo));
+    }
+
+    /** Whether its log begins at a state that is in the member's own store. */
+    boolean needsStore() {
+      SnapshotDescriptor snapshot = state.snapshot();
+      return snapshot != null && isCommit(snapshot, id());
+    }
+
+    /** As it is to a process that has another store. */
+    Part withoutStore() {
+      String why = "its state is in a store of its own, which counts only if it is named first";
+      return needsStore() && defect.isEmpty()
+          ? new Part(
+              owner, group, incarnation, founded, state, entries, snapshots, former, whole, why)
+          : this;
+    }
+
+    NodeId id() {
+      return owner.id();
+    }
+
+    public LogPosition last() {
+      return state.log().last();
+    }
+  }
+
+  private Survivor(Path path, DirectoryStorage files, LocalNode owner, List<Part> parts) {
+    this.path = path;
+    this.files = files;
+    this.owner = owner;
+    this.parts = parts;
+  }
+
+  /**
+   * @param err is told what is wrong with what cannot be used
+   * @throws OperatorException if it is no data directory, or in use
+   * @throws IOException if it cannot be read
+   */
+  public static Survivor open(Path directory, PrintStream err) throws IOException {
+    Path path = LocalDirectory.requireUnambiguous(directory);
+    DirectoryStorage files;
+    try {
+      files = DirectoryStorage.openExisting(path);
+    } catch (DirectoryInUseException used) {
+      throw OperatorException.refused(path + " is in use: stop that process first");
+    } catch (NoSuchFileException missing) {
+      throw OperatorException.configuration(path + " does not exist");
+    }
+    boolean opened = false;
+    try {
+      DirectoryRewrite.requireFinished(path, files);
+      List<StoredLog> logs = StoredLog.in(path, Survivor::founded, err);
+      LocalNode owner = owner(path, files, logs, err);
+      Survivor survivor = new Survivor(path, files, owner, parts(path, files, owner, logs, err));
+      opened = true;
+      return survivor;
+    } catch (WalException unusable) {
+      throw OperatorException.refused(path + " cannot be read: " + unusable.getMessage());
+    } finally {
+      if (!opened) {
+        files.close();
+      }
+    }
+  }
+
+  /**
+   * Of a log that does not say it any more: its member has noted the group when that was formed.
+   */
+  private static Founded founded(String id, LogInspection log) throws IOException {
+    LogOwner owner = LogOwner.of(id);
+    NodeId node = NodeId.of(owner.node());
+    for (String formation : FormationActor.persistenceIdsBeside(id)) {
+      List<Proposal> proposals = FormedGroups.proposals(log, formation);
+      if (!proposals.isEmpty()) {
+        Proposal first = proposals.get(0);
+        return new Founded(first.group(), node, UNKNOWN, first.configuration());
+      }
+    }
+    GroupIdentity any = new GroupIdentity(owner.cluster(), JournalSettings.groupOf(id), UNKNOWN);
+    return new Founded(
+        any, node, UNKNOWN, new Configuration(List.of(new Member(node, UNKNOWN, ""))));
+  }
+
+  /** Also if the file that says it is damaged: each log in it says it, too. */
+  private static LocalNode owner(
+      Path path, DirectoryStorage files, List<StoredLog> logs, PrintStream err) throws IOException {
+    try {
+      return IdentityFile.read(DurableText.read(files, DataDirectory.IDENTITY));
+    } catch (NoSuchFileException | IllegalArgumentException unreadable) {
+      if (logs.isEmpty()) {
+        throw OperatorException.configuration(
+            "%s is no data directory of a process: its file %s %s"
+                .formatted(
+                    path,
+                    DataDirectory.IDENTITY,
+                    unreadable instanceof IOException
+                        ? "is missing"
+                        : "is damaged: " + unreadable.getMessage()));
+      }
+      Founded founded = logs.get(0).log().founded();
+      boolean isWitness = logs.stream().anyMatch(log -> isOfWitness(log.log()));
+      err.println(path + ": its log says whose it is, as " + DataDirectory.IDENTITY + " does not");
+      return new LocalNode(founded.group().cluster(), founded.node(), UNKNOWN, isWitness);
+    }
+  }
+
+  private static boolean isOfWitness(RecoveredLog log) {
+    SnapshotDescriptor snapshot = log.newestSnapshot();
+    boolean hasNoState =
+        snapshot != null && !snapshot.hasState() && !isCommit(snapshot, log.founded().node());
+    return hasNoState || entries(log).stream().anyMatch(LogEntry::lacksPayload);
+  }
+
+  /** Whether the state is in a store of the member's own. A witness has no file either. */
+  private static boolean isCommit(SnapshotDescriptor snapshot, NodeId of) {
+    Member member = snapshot.configuration().member(of);
+    return !snapshot.hasState() && member != null && !member.witness();
+  }
+
+  private static List<Part> parts(
+      Path path, DirectoryStorage files, LocalNode owner, List<StoredLog> logs, PrintStream err)
+      throws IOException {
+    Map<String, Long> incarnations = Map.of();
+    long ownerIs = owner.incarnation();
+    try {
+      incarnations = IncarnationsFile.read(files);
+    } catch (IllegalArgumentException damaged) {
+      err.println(path + ": " + IncarnationsFile.NAME + " is damaged: " + damaged.getMessage());
+      ownerIs = UNKNOWN;
+    }
+    List<Part> parts = new ArrayList<>();
+    Map<String, LeftSnapshots> ofGroups = new HashMap<>();
+    for (StoredLog stored : logs) {
+      Founded founded = stored.log().founded();
+      String group = founded.group().group();
+      long present = incarnations.getOrDefault(group, ownerIs);
+      long own = founded.nodeIncarnation();
+      boolean former = own != present && own != UNKNOWN && present != UNKNOWN;
+      LeftSnapshots snapshots = ofGroups.get(group);
+      if (snapshots == null) {
+        snapshots = new LeftSnapshots(path, group, err);
+        ofGroups.put(group, snapshots);
+      }
+      NodeState state =
+          stored.whole() ? LogRecovery.recover(stored.log()) : withoutLog(stored.log());
+      String defect =
+          owner.witness() || isOfWitness(stored.log())
+              ? "a witness has no commands"
+              : stored.whole() ? defect(state, snapshots) : "its log is damaged";
+      parts.add(
+          new Part(
+              owner,
+              founded.group(),
+              own,
+              founded.configuration(),
+              state,
+              entries(stored.log()),
+              snapshots,
+              former,
+              stored.whole()
+                  && !former
+                  && !stored.log().needsReadmission()
+                  && !hasLostFormation(stored)
+                  && ownerIs != UNKNOWN
+                  && (owner.witness() || defect.isEmpty()),
+              defect));
+    }
+    return parts;
+  }
+
+  /** Such a member refuses to start, though its log is intact. */
+  private static boolean hasLostFormation(StoredLog stored) {
+    return stored.hasLostFirstOf(FormationActor.persistenceIdsBeside(stored.persistenceId()));
+  }
+
+  private static List<LogEntry> entries(RecoveredLog log) {
+    return log.batches().stream().flatMap(batch -> batch.entries().stream()).toList();
+  }
+
+  /** Of a damaged log only term and snapshot are certain. */
+  private static NodeState withoutLog(RecoveredLog log) {
+    NodeState state = new NodeState(log.founded().configuration());
+    long term = log.batches().stream().mapToLong(batch -> batch.hardState().term()).max().orElse(0);
+    if (term > 0) {
+      state.apply(new RaftEvent.TermAdvanced(term));
+    }
+    SnapshotDescriptor snapshot = log.newestSnapshot();
+    if (snapshot != null) {
+      state.apply(new RaftEvent.SnapshotInstalled(snapshot));
+    }
+    return state;
+  }
+
+  private static String defect(NodeState state, LeftSnapshots snapshots) {
+    SnapshotDescriptor snapshot = state.snapshot();
+    if (snapshot == null || !snapshot.hasState()) {
+      return "";
+    }
+    LeftSnapshots.Intact found = snapshots.at(snapshot.index());
+    return found != null && found.file().contentHash().equals(snapshot.contentHash())
+        ? ""
+        : "its snapshot " + snapshot.file() + " is damaged or lost";
+  }
+
+  /**
+   * What it has of a group of which it has no log at all: snapshot files, perhaps.
+   *
+   * @param ofAll what all survivors have of that group
+   * @return null if it has a log, or none of theirs names this directory as a member's
+   */
+  public @Nullable Part filesAlone(List<Part> ofAll, PrintStream err) throws IOException {
+    for (Part other : ofAll) {
+      String name = other.group().group();
+      Configuration members = other.state().configuration();
+      Member member = members.member(owner.id());
+      if (member != null
+          && Incarnation.isSameDirectory(member.incarnation(), owner.incarnation())
+          && parts.stream().noneMatch(own -> own.group().group().equals(name))) {
+        return new Part(
+            owner,
+            other.group(),
+            member.incarnation(),
+            other.founded(),
+            new NodeState(members),
+            List.of(),
+            new LeftSnapshots(path, name, err),
+            false,
+            false,
+            "its log is lost");
+      }
+    }
+    return null;
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  public LocalNode owner() {
+    return owner;
+  }
+
+  public List<Part> parts() {
+    return parts;
+  }
+
+  @Override
+  public void close() throws IOException {
+    files.close();
+  }
+}

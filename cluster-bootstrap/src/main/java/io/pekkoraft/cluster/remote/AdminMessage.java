@@ -1,0 +1,16 @@
+package io.pekkoraft.cluster.remote;
+
+import io.pekkoraft.message.Bytes;
+import org.apache.pekko.actor.DeadLetterSuppression;
+
+/**
+ * A {@link RemoteQuestion} or an {@link RemoteAnswer} on its way. Its own layout never changes, so
+ * that a process of another version is understood so far that it can be told so.
+ *
+ * @param process Artery address of who says it
+ * @param number of the question; 0 if nobody asked
+ * @param version of the content
+ * @param content as {@link AdminCodec} writes it
+ */
+record AdminMessage(String process, long number, int version, boolean isAnswer, Bytes content)
+    implements DeadLetterSuppression {}

@@ -1,0 +1,244 @@
+package io.pekkoraft.cluster.remote;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.layout.MalformedBytesException;
+import io.pekkoraft.message.Bytes;
+import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks other processes about their groups, and answers what they ask about those of this one.
+ * Whoever may speak to this process at all may also change the members of its groups. One in each
+ * actor system. Safe to use from any thread.
+ */
+public final class RemoteAdmin implements Extension {
+  /** The actor system of who knows a member by host and port alone, and not its system's name. */
+  public static final String SEEKER = "pekko-raft-seeker";
+
+  /** Below {@code /system}; no group's member has it, whatever the group is called. */
+  public static final String NAME = "pekko-raft.questions";
+
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteAdmin.class);
+  private static final String DISPATCHER = "pekko-raft.dispatcher";
+  private static final long NOBODY_ASKED = 0;
+  private static final Id ID = new Id();
+
+  private record Waiting(String process, CompletableFuture<RemoteAnswer> answer) {}
+
+  private static final class Id extends ExtensionId<RemoteAdmin> {
+    @Override
+    public RemoteAdmin createExtension(ActorSystem<?> system) {
+      return new RemoteAdmin(system);
+    }
+  }
+
+  private final ActorSystem<?> system;
+  private final String own;
+  private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
+  private final AtomicLong lastNumber = new AtomicLong(NOBODY_ASKED);
+  private final CompletableFuture<String> presented = new CompletableFuture<>();
+  private volatile String coordination = "";
+  private volatile Supplier<? extends Map<String, ? extends RaftGroup>> groups = Map::of;
+
+  private RemoteAdmin(ActorSystem<?> system) {
+    this.system = system;
+    own =
+        ((ExtendedActorSystem) Adapter.toClassic(system)).provider().getDefaultAddress().toString();
+    ActorRef<AdminMessage> unused =
+        Transport.of(system)
+            .start(
+                Behaviors.receiveMessage(
+                    sent -> {
+                      hear(sent);
+                      return Behaviors.same();
+                    }),
+                NAME,
+                DispatcherSelector.fromConfig(DISPATCHER),
+                AdminMessage.class,
+                AdminMessage::process);
+  }
+
+  public static RemoteAdmin of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  // --- answering
+
+  /**
+   * From now on questions are answered.
+   *
+   * @param present this process's groups, by name
+   * @param coordinationGroup which of them is not the application's
+   */
+  public void answerFor(
+      Supplier<? extends Map<String, ? extends RaftGroup>> present, String coordinationGroup) {
+    coordination = coordinationGroup;
+    groups = present;
+  }
+
+  /**
+   * Tells a process that looks for this one under another name who is here.
+   *
+   * @param seeker its Artery address
+   */
+  public static void present(ActorSystem<?> system, String seeker) {
+    if (system.hasExtension(ID)) {
+      RemoteAdmin questions = of(system);
+      questions.answer(seeker, NOBODY_ASKED, AdminCodec.of(questions.groups()));
+    }
+  }
+
+  private void hear(AdminMessage sent) {
+    if (sent.isAnswer()) {
+      onAnswer(sent);
+      return;
+    }
+    if (sent.version() != AdminCodec.VERSION) {
+      answer(sent.process(), sent.number(), new Bytes(new byte[0])); // which names our version
+      return;
+    }
+    try {
+      var unused =
+          answer(AdminCodec.question(sent.content()))
+              .thenAccept(answer -> answer(sent.process(), sent.number(), AdminCodec.of(answer)));
+    } catch (MalformedBytesException malformed) {
+      LOG.debug("{} asks what is no question: {}", sent.process(), malformed.toString());
+    }
+  }
+
+  private CompletionStage<? extends RemoteAnswer> answer(RemoteQuestion question) {
+    Map<String, ? extends RaftGroup> present = groups.get();
+    if (question instanceof RemoteQuestion.Status asked && present.containsKey(asked.group())) {
+      return group(present, asked.group()).status().thenApply(RemoteAnswer.Status::new);
+    }
+    if (question instanceof RemoteQuestion.Why asked && present.containsKey(asked.group())) {
+      return group(present, asked.group()).why().thenApply(RemoteAnswer.Why::new);
+    }
+    if (question instanceof RemoteQuestion.Change asked && present.containsKey(asked.group())) {
+      LOG.info("{}: asked for the members {}", asked.group(), asked.wanted().describe());
+      return group(present, asked.group())
+          .changeMembers(asked.expected(), asked.wanted(), asked.timeout())
+          .thenApply(RemoteAnswer.Changed::new);
+    }
+    if (question instanceof RemoteQuestion.Transfer asked && present.containsKey(asked.group())) {
+      return group(present, asked.group())
+          .transferLeadership(asked.to(), asked.timeout())
+          .thenApply(RemoteAnswer.Transferred::new);
+    }
+    return CompletableFuture.completedFuture(groups());
+  }
+
+  private static RaftGroup group(Map<String, ? extends RaftGroup> groups, String name) {
+    return Objects.requireNonNull(groups.get(name));
+  }
+
+  private RemoteAnswer.Groups groups() {
+    Map<String, ? extends RaftGroup> present = groups.get();
+    List<String> names =
+        present.keySet().stream().filter(name -> !name.equals(coordination)).sorted().toList();
+    return new RemoteAnswer.Groups(names, present.containsKey(coordination) ? coordination : "");
+  }
+
+  private void send(String process, long number, boolean isAnswer, Bytes content) {
+    Transport.of(system)
+        .recipient(process, NAME)
+        .tell(new AdminMessage(own, number, AdminCodec.VERSION, isAnswer, content));
+  }
+
+  private void answer(String process, long number, Bytes content) {
+    try {
+      send(process, number, true, content);
+    } catch (IllegalArgumentException unfit) {
+      LOG.debug("{} cannot be told: {}", process, unfit.toString());
+    }
+  }
+
+  // --- asking
+
+  /**
+   * Asks a process.
+   *
+   * @param process its Artery address, as {@code pekko://system@host:port}
+   * @return completed when {@code timeout} is over at the latest: then with a {@link
+   *     TimeoutException}; with an {@link UnsupportedOperationException} if the process speaks
+   *     another version
+   */
+  public CompletionStage<RemoteAnswer> ask(
+      String process, RemoteQuestion question, Duration timeout) {
+    // Not those of an earlier process at this address, which may be answered still.
+    lastNumber.compareAndSet(NOBODY_ASKED, TimeAndChance.of(system).newLife());
+    long number = lastNumber.incrementAndGet();
+    CompletableFuture<RemoteAnswer> answer = new CompletableFuture<>();
+    waiting.put(number, new Waiting(process, answer));
+    Cancellable timer =
+        system
+            .scheduler()
+            .scheduleOnce(
+                timeout,
+                () ->
+                    answer.completeExceptionally(
+                        new TimeoutException(process + " has not answered in time")),
+                system.executionContext());
+    try {
+      send(process, number, false, AdminCodec.of(question));
+    } catch (IllegalArgumentException unfit) { // the address, or what is asked
+      answer.completeExceptionally(unfit);
+    }
+    return answer.whenComplete(
+        (answered, failure) -> {
+          waiting.remove(number);
+          timer.cancel();
+        });
+  }
+
+  /** Completed with the address of the first process that was {@link #present presented} here. */
+  public CompletionStage<String> presented() {
+    return presented;
+  }
+
+  private void onAnswer(AdminMessage sent) {
+    if (sent.number() == NOBODY_ASKED) {
+      presented.complete(sent.process());
+      return;
+    }
+    Waiting asked = waiting.get(sent.number());
+    if (asked == null || !asked.process().equals(sent.process())) {
+      return;
+    }
+    if (sent.version() != AdminCodec.VERSION) {
+      asked
+          .answer()
+          .completeExceptionally(
+              new UnsupportedOperationException(
+                  "%s has another version of pekko-raft: it speaks version %d of these questions, and this process version %d"
+                      .formatted(sent.process(), sent.version(), AdminCodec.VERSION)));
+      return;
+    }
+    try {
+      asked.answer().complete(AdminCodec.answer(sent.content()));
+    } catch (MalformedBytesException malformed) {
+      asked.answer().completeExceptionally(malformed);
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.pekkoraft.cluster.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.file.DirectoryStorageProvider;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.wal.OfflineLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A person is told to delete a directory only if it is unfinished work. */
+class DirectoryRewriteTest {
+  private static final DirectoryRewrite.Content NO_GROUP = (data, log) -> {};
+
+  @TempDir Path directory;
+  private Path anew;
+
+  @BeforeEach
+  void nameIt() {
+    anew = directory.resolve("anew");
+  }
+
+  private void write(DirectoryRewrite.Content content) throws IOException {
+    DirectoryRewrite.write(anew, "shop", NodeId.of("a"), () -> 1, content);
+  }
+
+  @Test
+  void a_full_disk_is_told_with_the_directory_that_is_left() {
+    DirectoryRewrite.Content full =
+        (data, log) -> {
+          throw new IOException("No space left on device");
+        };
+    assertThatThrownBy(() -> write(full))
+        .hasMessageContainingAll(anew.toString(), "No space left", "delete it");
+    assertThatThrownBy(() -> write(NO_GROUP)).hasMessageContaining("delete it");
+  }
+
+  @Test
+  void a_disk_without_room_is_refused_with_both_sizes() throws IOException {
+    long huge = Long.MAX_VALUE / 2;
+    DirectoryRewrite.requireRoom(anew.resolve("below"), 1);
+    assertThatThrownBy(() -> DirectoryRewrite.requireRoom(anew.resolve("below"), huge))
+        .isInstanceOf(OperatorException.class)
+        .hasMessageContainingAll(
+            (huge + OfflineLog.SEGMENT_SIZE) + " bytes", directory + " has ", "free some space");
+  }
+
+  @Test
+  void a_refusal_half_way_is_told_with_the_directory_that_is_left() {
+    DirectoryRewrite.Content refused =
+        (data, log) -> {
+          Files.createFile(anew.resolve(DataDirectory.GROUP + "orders"));
+          GroupDirectory unused = data.group("orders");
+        };
+    assertThatThrownBy(() -> write(refused))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll(anew + " is unfinished", "delete it");
+  }
+
+  @Test
+  void the_files_that_a_disk_which_was_full_already_has_left_are_not_in_the_way()
+      throws IOException {
+    Files.createDirectory(anew);
+    Files.createFile(anew.resolve("lock"));
+    Files.createFile(anew.resolve("IDENTITY.new"));
+    write(NO_GROUP);
+    assertThat(anew.resolve("IDENTITY")).isNotEmptyFile();
+  }
+
+  @Test
+  void a_directory_that_another_process_has_just_taken_is_not_to_be_deleted() throws IOException {
+    Storage taken = new DirectoryStorageProvider().open(anew);
+    try (taken) {
+      assertThatThrownBy(() -> write(NO_GROUP))
+          .isInstanceOf(OperatorException.class)
+          .hasMessageContaining("is in use")
+          .hasMessageNotContaining("delete");
+    }
+  }
+
+  @Test
+  void a_finished_directory_is_not_to_be_deleted() throws IOException {
+    write(NO_GROUP);
+    assertThatThrownBy(() -> write(NO_GROUP))
+        .hasMessageContaining("is not empty")
+        .hasMessageNotContaining("delete");
+  }
+
+  @Test
+  void one_that_was_finished_and_never_put_in_place_is_to_be_deleted() throws IOException {
+    anew = directory.resolve("a.anew");
+    write(NO_GROUP);
+    assertThatThrownBy(() -> new DirectoryRewrite(directory.resolve("a")).replace(into -> {}))
+        .hasMessageContainingAll(anew + " is unfinished", "delete it");
+  }
+
+  @Test
+  void a_finished_target_is_not_to_be_deleted_whatever_its_name() throws IOException {
+    anew = directory.resolve("mine.anew");
+    write(NO_GROUP);
+    assertThatThrownBy(() -> write(NO_GROUP))
+        .hasMessageContaining("is not empty")
+        .hasMessageNotContaining("delete");
+  }
+}

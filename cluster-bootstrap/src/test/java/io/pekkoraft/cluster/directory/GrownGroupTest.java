@@ -1,0 +1,191 @@
+package io.pekkoraft.cluster.directory;
+
+import static io.pekkoraft.cluster.OperatedGroup.JOIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.OperatedGroup;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testkit.fullstack.Disk;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A group that has grown from one member, whose settings still list only itself. */
+class GrownGroupTest {
+  private final OperatedGroup group = new OperatedGroup(4, "");
+
+  @AfterEach
+  void close() {
+    group.close();
+  }
+
+  private GroupIdentity grow() {
+    group.form("a");
+    group.start("b", JOIN + group.listing("a", "b"));
+    group.start("c", JOIN + group.listing("a", "c"));
+    group.awaitVoter("b");
+    group.awaitVoter("c");
+    group.write("a");
+    return group.status("a").group();
+  }
+
+  private void awaitReturnOfFounder(GroupIdentity established) {
+    group.await("a is back", () -> group.status("a").group().equals(established));
+    group.awaitVoter("a");
+    group.write("a");
+    assertThat(group.members("b")).isEqualTo("a, b, c");
+    assertThat(group.failures).isEmpty();
+  }
+
+  @Test
+  void a_first_start_serves_after_one_election_timeout() {
+    Duration start = group.cluster.now();
+    group.form("a");
+    assertThat(group.cluster.now().minus(start)).isLessThan(Duration.ofMillis(2_500));
+  }
+
+  @Test
+  void the_founder_on_an_empty_disk_confirms_nothing_until_it_is_back_in_its_group() {
+    GroupIdentity established = grow();
+    group.restartOnEmptyDisk("a");
+    group.await("a confirms a write", () -> group.confirmsWrite("a"));
+    assertThat(group.status("a").group()).isEqualTo(established);
+    awaitReturnOfFounder(established);
+  }
+
+  @Test
+  void a_second_group_that_was_formed_during_a_cut_ends_when_the_first_is_heard() {
+    GroupIdentity established = grow();
+    group.cluster.isolate("a");
+    group.restartOnEmptyDisk("a");
+    group.elapse(15);
+    group.restart("a");
+    group.elapse(5);
+    group.write("b");
+    group.cluster.heal();
+    awaitReturnOfFounder(established);
+  }
+
+  @Test
+  void the_founder_comes_back_from_a_lost_log_however_long_the_others_are_silent() {
+    GroupIdentity established = grow();
+    group.cluster.isolate("a");
+    group.restartWithoutLog("a");
+    group.elapse(10);
+    group.restart("a");
+    group.elapse(10);
+    assertThat(group.confirmsWrite("a")).isFalse();
+    group.cluster.heal();
+    awaitReturnOfFounder(established);
+  }
+
+  @Test
+  void the_founder_comes_back_if_it_restarts_after_it_found_its_group_and_before_its_admission() {
+    GroupIdentity established = grow();
+    group.cluster.cutOneWay("a", "b");
+    group.cluster.cutOneWay("a", "c");
+    group.restartOnEmptyDisk("a");
+    group.await("a has found its group", () -> group.status("a").group().equals(established));
+    group.restart("a");
+    group.cluster.heal();
+    awaitReturnOfFounder(established);
+  }
+
+  @Test
+  void the_founder_comes_back_from_the_loss_of_its_identity_file() {
+    GroupIdentity established = grow();
+    group.cluster.crash("a");
+    group.cluster.machine("a").disk().lose("/data", DataDirectory.IDENTITY);
+    group.cluster.start("a");
+    awaitReturnOfFounder(established);
+  }
+
+  @Test
+  void a_founder_that_is_alone_again_waits_for_the_operator_when_its_log_is_lost() {
+    grow();
+    group.change("a", all -> all.without(NodeId.of("b")).without(NodeId.of("c")));
+    group.write("a");
+    group.restartWithoutLog("a");
+    group.await("a gives up", () -> group.status("a").role() == RaftStatus.Role.FAILED);
+    assertThat(group.failures).singleElement().asString().contains("NEEDS_READMISSION");
+  }
+
+  @Test
+  void the_established_group_is_not_stopped_by_a_second_one_that_has_grown() {
+    GroupIdentity established = grow();
+    group.cluster.crash("a");
+    Disk disk = group.cluster.machine("a").disk();
+    Disk.Copy real = disk.copy();
+    group.cluster.partition("a", "d");
+    group.restartOnEmptyDisk("a");
+    group.start("d", JOIN + group.listing("a", "d"));
+    group.awaitVoter("d");
+
+    group.cluster.crash("a");
+    disk.putBack(real);
+    group.cluster.heal();
+    group.cluster.start("a");
+    group.elapse(5);
+
+    awaitReturnOfFounder(established);
+    assertThat(group.status("a").reason()).contains("'d' is a member of another group");
+    group.cluster.crash("d");
+    group.await("the warning ends", () -> group.status("a").reason().isEmpty());
+  }
+
+  @Test
+  void a_leftover_of_an_abandoned_group_does_not_make_the_founder_give_up_its_data() {
+    grow();
+    group.cluster.crash("b");
+    group.cluster.crash("c");
+    group.restartOnEmptyDisk("a");
+    group.write("a");
+    GroupIdentity inUse = group.status("a").group();
+
+    group.cluster.start("c");
+    group.elapse(5);
+    assertThat(group.confirmsWrite("a")).isFalse();
+    String reason = group.status("a").reason();
+
+    group.cluster.crash("c");
+    group.restart("a");
+    group.write("a");
+    assertThat(group.status("a").group()).isEqualTo(inUse);
+    assertThat(reason).contains("'c'", "start this process again");
+  }
+
+  @Test
+  void a_second_group_with_data_gives_way_once_a_majority_of_the_first_has_been_heard() {
+    GroupIdentity established = grow();
+    group.cluster.crash("b");
+    group.cluster.crash("c");
+    group.restartOnEmptyDisk("a");
+    group.write("a");
+    group.cluster.start("c");
+    group.elapse(5);
+    group.cluster.start("b");
+    awaitReturnOfFounder(established);
+  }
+
+  @Test
+  void a_member_whose_volume_was_not_mounted_for_one_start_comes_back_on_that_volume() {
+    GroupIdentity established = grow();
+    for (String member : new String[] {"c", "a"}) {
+      group.cluster.crash(member);
+      Disk disk = group.cluster.machine(member).disk();
+      Disk.Copy real = disk.copy();
+      group.restartOnEmptyDisk(member);
+      group.await("it is back", () -> group.status(member).group().equals(established));
+      group.awaitVoter(member);
+
+      group.cluster.crash(member);
+      disk.putBack(real);
+      group.cluster.start(member);
+      group.awaitVoter(member);
+      group.write(member);
+    }
+    assertThat(group.failures).isEmpty();
+  }
+}

@@ -1,0 +1,304 @@
+package io.pekkoraft.cluster.directory;
+
+import static io.pekkoraft.cluster.directory.LostMajorityTest.look;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.cluster.Counter;
+import io.pekkoraft.cluster.LostMajority;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RestoredMemberTest;
+import io.pekkoraft.cluster.Systems;
+import io.pekkoraft.persistence.StoreDirectories;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A group loses its majority whose states are in stores of their own, and in no snapshot file. */
+@Tag("slow")
+class LostMajorityWithStoresTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  @TempDir Path directory;
+
+  /** They outlive the processes. */
+  private final Map<String, StoredCounter> stores = new HashMap<>();
+
+  private static final class StoredCounter extends Counter implements DurableState {
+    private byte[] state = new byte[Integer.BYTES];
+    private byte @Nullable [] place;
+
+    @Override
+    public byte[] query(byte[] query) {
+      return query;
+    }
+
+    @Override
+    public synchronized void commit(byte[] place) throws IOException {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      writeSnapshot(out);
+      this.state = out.toByteArray();
+      this.place = place;
+    }
+
+    @Override
+    public synchronized byte @Nullable [] rollback() throws IOException {
+      restore(new ByteArrayInputStream(state));
+      return place;
+    }
+  }
+
+  private RaftGroup start(Systems systems, String id, String more) {
+    StoredCounter store = stores.computeIfAbsent(id, any -> new StoredCounter());
+    return PekkoRaft.get(systems.start(id, more)).start("counter", store);
+  }
+
+  /** Returns when this member has them on its disk, and in its state. */
+  private static void count(RaftGroup member, int first, int last) {
+    for (int i = first; i <= last; i++) {
+      assertThat(Systems.count(member, "order " + i)).isEqualTo(i);
+    }
+    Systems.await(
+        "all is read back",
+        () ->
+            member
+                    .read(new byte[0], ReadConsistency.linearizable(), TIMEOUT)
+                    .toCompletableFuture()
+                    .join()
+                instanceof ReadOutcome.Answered);
+    long index = status(member).commitIndex();
+    Systems.await(
+        "all is durable",
+        () -> Math.min(status(member).durableIndex(), status(member).appliedIndex()) >= index);
+  }
+
+  private static RaftStatus status(RaftGroup member) {
+    return member.status().toCompletableFuture().join();
+  }
+
+  /** The journal is cut where the store commits. */
+  private static void commit(RaftGroup member, Path data) {
+    List<String> before = descriptors(data);
+    member.snapshot(TIMEOUT).toCompletableFuture().join();
+    Systems.await("the journal has the descriptor", () -> !before.containsAll(descriptors(data)));
+  }
+
+  private static List<String> descriptors(Path data) {
+    String[] files = data.resolve(StoreDirectories.DESCRIPTORS).toFile().list();
+    return Stream.of(Objects.requireNonNullElse(files, new String[0]))
+        .filter(file -> file.endsWith(".snapshot"))
+        .toList();
+  }
+
+  @Test
+  void the_only_one_left_goes_on_with_its_store_and_is_told_from_a_witness() throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b", "c")) {
+      String members = systems.members("a", "b", "c").replace("id = c", "witness = true, id = c");
+      RaftGroup a = start(systems, "a", members);
+      start(systems, "b", members);
+      start(systems, "c", members + "pekko-raft.retained-log-bytes = 1 KiB\n");
+      count(a, 1, 40);
+      commit(a, systems.data("a"));
+      count(a, 41, 45);
+      List.of("c", "b", "a").forEach(systems::kill);
+      look(systems.data("a")).close();
+      assertThatThrownBy(() -> look(systems.data("a"), systems.data("b")))
+          .hasMessageContaining("no majority is lost");
+
+      Files.delete(systems.data("a").resolve(DataDirectory.IDENTITY));
+      Files.delete(systems.data("c").resolve(DataDirectory.IDENTITY));
+      assertThatThrownBy(() -> look(systems.data("c"))).hasMessageContaining("'c' is a witness");
+      try (LostMajority lost = look(systems.data("a"))) {
+        lost.startAnewInPlace(new Random(1)::nextLong);
+      }
+      count(start(systems, "a", members), 46, 46);
+    }
+  }
+
+  @Test
+  void a_newer_log_that_begins_at_another_store_is_joined_to_the_own() throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b", "c", "d")) {
+      RaftGroup a = start(systems, "a", "");
+      RaftGroup b = start(systems, "b", "");
+      start(systems, "c", "");
+      start(systems, "d", "");
+      count(a, 1, 10);
+      commit(a, systems.data("a"));
+      count(b, 11, 20);
+      commit(b, systems.data("b"));
+      count(a, 21, 22);
+      systems.kill("a");
+      count(b, 23, 25);
+      List.of("d", "c", "b").forEach(systems::kill);
+
+      try (LostMajority lost = look(systems.data("a"), systems.data("b"))) {
+        lost.startAnewInPlace(new Random(1)::nextLong);
+      }
+      count(start(systems, "a", ""), 26, 26);
+    }
+  }
+
+  @Test
+  void a_store_that_has_more_than_the_log_takes_no_write_and_stays_as_it_is() throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b", "c")) {
+      RaftGroup a = start(systems, "a", "");
+      start(systems, "b", "");
+      start(systems, "c", "");
+      count(a, 1, 10);
+      systems.kill("a");
+      RestoredMemberTest.copy(systems.data("a"), directory.resolve("older"));
+      a = start(systems, "a", "");
+      count(a, 11, 30);
+      commit(a, systems.data("a"));
+      List.of("c", "b", "a").forEach(systems::kill);
+      Files.move(systems.data("a"), directory.resolve("newer"));
+
+      try (LostMajority lost = look(directory.resolve("older"))) {
+        lost.startAnew(systems.data("a"), new Random(1)::nextLong);
+      }
+      RaftGroup anew = start(systems, "a", "");
+      Systems.await("it says why it stops", () -> status(anew).stopped() != null);
+      assertThat(anew.propose(new byte[1], TIMEOUT).toCompletableFuture().join().toString())
+          .contains("MemberFailed", "the log ends at", "recover");
+      systems.kill("a");
+
+      Files.move(systems.data("a"), directory.resolve("failed"));
+      try (LostMajority lost = look(directory.resolve("newer"))) {
+        lost.startAnew(systems.data("a"), new Random(2)::nextLong);
+      }
+      count(start(systems, "a", ""), 31, 31);
+    }
+  }
+
+  @Test
+  void the_plan_says_what_is_lost_unless_the_other_store_is_named_first() throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b", "c", "d")) {
+      RaftGroup a = start(systems, "a", "");
+      RaftGroup b = start(systems, "b", "");
+      start(systems, "c", "");
+      start(systems, "d", "");
+      count(a, 1, 10);
+      systems.kill("a");
+      count(b, 11, 20);
+      commit(b, systems.data("b"));
+      count(b, 21, 22);
+      List.of("d", "c", "b").forEach(systems::kill);
+
+      try (LostMajority lost = look(systems.data("a"), systems.data("b"))) {
+        assertThat(String.join("\n", lost.describe()))
+            .contains("counts only if it is named first", "lost: entries after", "b knows");
+      }
+      try (LostMajority lost = look(systems.data("b"), systems.data("a"))) {
+        lost.startAnewInPlace(new Random(1)::nextLong);
+      }
+      count(start(systems, "b", ""), 23, 23);
+    }
+  }
+
+  /** Starts a process with an empty data directory, and the store that it had before. */
+  private RaftGroup join(Systems systems, String id) throws IOException {
+    Files.move(systems.data(id), Files.createTempDirectory(directory, id).resolve("kept"));
+    return start(systems, id, "pekko-raft.node.join = true");
+  }
+
+  private byte @Nullable [] placeOf(String id) {
+    return Objects.requireNonNull(stores.get(id)).place;
+  }
+
+  @Test
+  void a_joiner_whose_store_has_more_than_the_recovered_group_stops_and_leaves_it_untouched()
+      throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b", "c")) {
+      RaftGroup a = start(systems, "a", "");
+      RaftGroup b = start(systems, "b", "");
+      start(systems, "c", "");
+      count(a, 1, 5);
+      commit(a, systems.data("a"));
+      systems.kill("a");
+      count(b, 6, 25);
+      commit(b, systems.data("b"));
+      List.of("c", "b").forEach(systems::kill);
+      byte[] onlyCopy = placeOf("b");
+      try (LostMajority lost = look(systems.data("a"))) {
+        lost.startAnewInPlace(new Random(1)::nextLong);
+      }
+      a = start(systems, "a", "");
+      count(a, 6, 6);
+
+      RaftGroup joiner = join(systems, "b");
+      Systems.await(
+          "b stops or is ready",
+          () -> status(joiner).stopped() != null || RaftHealth.of(status(joiner)).ready());
+      assertThat(RaftHealth.of(status(joiner)).ready()).isFalse();
+      assertThat(status(joiner).reason()).contains("store was written by", "with an empty store");
+      assertThat(joiner.snapshot(TIMEOUT).toCompletableFuture()).failsWithin(TIMEOUT);
+
+      // A snapshot that is beyond the store does not replace it either.
+      Systems.awaitVoter(a, "b");
+      count(a, 7, 40);
+      commit(a, systems.data("a"));
+      systems.kill("b");
+      RaftGroup again = start(systems, "b", "pekko-raft.node.join = true");
+      Systems.await("b stops again", () -> status(again).stopped() != null);
+      assertThat(placeOf("b")).isSameAs(onlyCopy);
+
+      systems.kill("b");
+      stores.remove("b");
+      count(start(systems, "b", "pekko-raft.node.join = true"), 41, 41);
+    }
+  }
+
+  @Test
+  void a_joiner_goes_on_with_a_store_that_the_recovered_log_proves() throws IOException {
+    try (Systems systems = new Systems(directory, "a", "b")) {
+      RaftGroup a = start(systems, "a", "");
+      RaftGroup b = start(systems, "b", "");
+      count(b, 1, 5);
+      commit(b, systems.data("b"));
+      count(a, 6, 8);
+      List.of("b", "a").forEach(systems::kill);
+      try (LostMajority lost = look(systems.data("a"))) {
+        lost.startAnewInPlace(new Random(1)::nextLong);
+      }
+      count(start(systems, "a", ""), 9, 9);
+      count(join(systems, "b"), 10, 10);
+    }
+  }
+
+  @Test
+  void a_group_that_is_formed_again_on_an_empty_disk_leaves_the_old_store_untouched()
+      throws IOException {
+    try (Systems systems = new Systems(directory, "a")) {
+      RaftGroup a = start(systems, "a", "");
+      count(a, 1, 5);
+      commit(a, systems.data("a"));
+      systems.kill("a");
+      byte[] onlyCopy = placeOf("a");
+      Files.move(systems.data("a"), directory.resolve("lost"));
+
+      RaftGroup second = start(systems, "a", "");
+      Systems.await("it stops", () -> status(second).stopped() != null);
+      assertThat(status(second).reason()).contains("store was written by", "bin/raft recover");
+      assertThat(placeOf("a")).isSameAs(onlyCopy);
+    }
+  }
+}

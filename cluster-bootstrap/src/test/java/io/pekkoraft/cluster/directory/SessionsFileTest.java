@@ -1,0 +1,56 @@
+package io.pekkoraft.cluster.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.coordination.SessionId;
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SessionsFileTest {
+  private static final String HERE = "pekko://s@h:1";
+
+  @TempDir Path data;
+
+  private SessionsFile file;
+
+  @BeforeEach
+  void open() throws IOException {
+    file = new SessionsFile(DirectoryStorage.open(data));
+  }
+
+  @Test
+  void who_begins_outlives_those_that_began_before() {
+    assertThat(file.begin(new SessionId(HERE, -5))).isEmpty();
+    assertThat(file.begin(new SessionId(HERE, 7))).containsExactly(-5L);
+    assertThat(file.begin(new SessionId(HERE, 3))).containsExactly(-5L, 7L);
+  }
+
+  @Test
+  void at_another_address_somebody_may_run_on_the_original_of_this_copy() {
+    file.begin(new SessionId(HERE, 1));
+    assertThat(file.begin(new SessionId("pekko://s@elsewhere:1", 2))).isEmpty();
+    assertThat(file.begin(new SessionId(HERE, 3))).containsExactly(1L);
+  }
+
+  @Test
+  void only_the_newest_are_kept() {
+    for (int life = 1; life <= 20; life++) {
+      file.begin(new SessionId(HERE, life));
+    }
+    assertThat(file.begin(new SessionId(HERE, 99))).hasSize(16).startsWith(5L).endsWith(20L);
+  }
+
+  @Test
+  void a_damaged_one_says_nothing_and_is_replaced() throws IOException {
+    file.begin(new SessionId(HERE, 1));
+    Path path = data.resolve("SESSIONS");
+    Files.writeString(path, Files.readString(path).replace("0001", "0002"));
+    assertThat(file.begin(new SessionId(HERE, 3))).isEmpty();
+    assertThat(file.begin(new SessionId(HERE, 4))).containsExactly(3L);
+  }
+}

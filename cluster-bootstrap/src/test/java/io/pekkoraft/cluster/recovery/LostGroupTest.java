@@ -1,0 +1,99 @@
+package io.pekkoraft.cluster.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.directory.LocalNode;
+import io.pekkoraft.cluster.recovery.Survivor.Part;
+import io.pekkoraft.layout.ConfigurationEntry;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.state.NodeState;
+import io.pekkoraft.state.RaftEvent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code recover} concludes from the logs of the survivors. */
+class LostGroupTest {
+  private static final String WITNESS = "w";
+
+  @TempDir Path directory;
+
+  private static Configuration voters(String... ids) {
+    return new Configuration(
+        Stream.of(ids).map(id -> new Member(NodeId.of(id), 1, "", id.equals(WITNESS))).toList());
+  }
+
+  /** A survivor whose log has so many commands, followed by these configurations. */
+  private Part survivor(String id, Configuration founded, int commands, Configuration... changes)
+      throws IOException {
+    boolean isWitness = id.equals(WITNESS);
+    NodeState state = new NodeState(founded);
+    state.apply(new RaftEvent.TermAdvanced(1));
+    List<LogEntry> entries = new ArrayList<>();
+    for (int i = 0; i < commands + changes.length; i++) {
+      long previous = state.log().lastHash();
+      LogEntry entry =
+          i < commands
+              ? LogEntry.following(previous, i + 1, 1, LogEntry.Kind.COMMAND, new byte[1])
+              : LogEntry.following(
+                  previous,
+                  i + 1,
+                  1,
+                  LogEntry.Kind.CONFIGURATION,
+                  ConfigurationEntry.toPayload(changes[i - commands]));
+      entries.add(
+          isWitness
+              ? LogEntry.withoutPayload(previous, entry.hash(), i + 1, 1, entry.kind())
+              : entry);
+      state.apply(new RaftEvent.EntriesAppended(List.of(entries.get(i))));
+    }
+    return new Part(
+        new LocalNode("shop", NodeId.of(id), 1, isWitness),
+        new GroupIdentity("shop", "kv", 1),
+        1,
+        founded,
+        state,
+        entries,
+        new LeftSnapshots(directory, "kv", System.err),
+        false,
+        true,
+        isWitness ? "a witness has no commands" : "");
+  }
+
+  private static LostGroup lost(Part... parts) {
+    return LostGroup.of(List.of(parts), parts[0].owner());
+  }
+
+  @Test
+  void a_majority_whose_only_full_member_is_behind_the_witness_can_be_recovered()
+      throws IOException {
+    Configuration members = voters("a", "b", WITNESS);
+    LostGroup behind = lost(survivor("a", members, 3), survivor(WITNESS, members, 5));
+    assertThat(behind.canElect()).isFalse();
+    assertThat(behind.describe())
+        .contains("  lost: entries after 3, of which w knows; some may have been confirmed");
+
+    assertThat(lost(survivor("a", members, 5), survivor(WITNESS, members, 5)).canElect()).isTrue();
+  }
+
+  @Test
+  void the_plan_says_that_writes_may_be_lost_if_the_last_change_of_members_may_be_uncommitted()
+      throws IOException {
+    Configuration three = voters("a", "b", "c");
+    Configuration removal = three.jointWith(voters("a", "b"));
+    assertThat(lost(survivor("a", three, 3, removal)).describe())
+        .anyMatch(line -> line.startsWith("  may be lost: what the others have confirmed"));
+
+    // The last entry of the removal is appended only after the joint one was committed.
+    assertThat(lost(survivor("a", three, 3, removal, voters("a", "b"))).describe())
+        .anyMatch(line -> line.startsWith("  nothing else that was confirmed is lost"));
+  }
+}

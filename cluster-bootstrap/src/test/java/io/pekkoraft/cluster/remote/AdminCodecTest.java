@@ -1,0 +1,153 @@
+package io.pekkoraft.cluster.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.Explanation.Change;
+import io.pekkoraft.api.Explanation.Queue;
+import io.pekkoraft.api.MemberProgress;
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.MembershipOutcome.Refusal;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.layout.MalformedBytesException;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Bytes;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** The bytes of questions and answers. */
+class AdminCodecTest {
+  private static final NodeId A = NodeId.of("a");
+  private static final Member FIRST = new Member(A, 7, "pekko://shop@h:1");
+  private static final Configuration ONE = new Configuration(List.of(FIRST));
+  private static final Configuration TWO =
+      new Configuration(
+          List.of(FIRST),
+          List.of(FIRST, new Member(NodeId.of("b"), 8, "pekko://shop@h:2")),
+          List.of());
+  private static final Duration SOON = Duration.ofSeconds(5);
+
+  static final List<RemoteQuestion> QUESTIONS =
+      List.of(
+          new RemoteQuestion.Groups(),
+          new RemoteQuestion.Status("stock"),
+          new RemoteQuestion.Change("stock", ONE, TWO, SOON),
+          new RemoteQuestion.Transfer("stock", A, SOON),
+          new RemoteQuestion.Transfer("stock", null, SOON),
+          new RemoteQuestion.Why("stock"));
+
+  private static final RaftStatus STATUS =
+      new RaftStatus(
+          new GroupIdentity("shop", "stock", 5),
+          A,
+          RaftStatus.Role.FOLLOWER,
+          3,
+          null,
+          10,
+          9,
+          11,
+          12,
+          2,
+          1,
+          TWO,
+          "nobody speaks");
+
+  static final List<RemoteAnswer> ANSWERS =
+      List.of(
+          new RemoteAnswer.Groups(List.of("orders", "stock"), "coordination"),
+          new RemoteAnswer.Status(
+              new RaftStatus(
+                  new GroupIdentity("shop", "stock", 5),
+                  A,
+                  RaftStatus.Role.LEADER,
+                  3,
+                  A,
+                  10,
+                  9,
+                  11,
+                  12,
+                  2,
+                  1,
+                  TWO,
+                  "für Menschen",
+                  new StoppedApplying(9, -4, "no code for it", "start another one"),
+                  List.of(new MemberProgress(A, false, 4, 5, 3, 6, Duration.ofMillis(8))),
+                  "b is gone",
+                  true,
+                  Duration.ofMillis(70),
+                  2)),
+          new RemoteAnswer.Why(
+              new Explanation(
+                  STATUS,
+                  List.of("b lacks 4 entries"),
+                  List.of("a read waits", "a command waits"),
+                  List.of(new Queue("log", 3, 4)),
+                  List.of(new Change(Duration.ofMillis(70), 3, "b did not vote for a")),
+                  List.of(new Change(Duration.ZERO, 1, "c leads")))),
+          new RemoteAnswer.Changed(new MembershipOutcome.Changed(12, ONE)),
+          new RemoteAnswer.Changed(
+              new MembershipOutcome.Refused(Refusal.NOT_CAUGHT_UP, "b lacks 4")),
+          new RemoteAnswer.Changed(new MembershipOutcome.Unknown("the leader died")),
+          new RemoteAnswer.Transferred(new TransferOutcome.Transferred(A, 4)),
+          new RemoteAnswer.Transferred(new TransferOutcome.NotLeader(null)),
+          new RemoteAnswer.Transferred(new TransferOutcome.Refused("it leads already")),
+          new RemoteAnswer.Transferred(new TransferOutcome.Aborted("too slow")));
+
+  @Test
+  void all_comes_back_as_it_was() {
+    for (RemoteQuestion question : QUESTIONS) {
+      assertThat(AdminCodec.question(AdminCodec.of(question))).isEqualTo(question);
+    }
+    for (RemoteAnswer answer : ANSWERS) {
+      assertThat(AdminCodec.answer(AdminCodec.of(answer))).isEqualTo(answer);
+    }
+    AdminMessageSerializer serializer = new AdminMessageSerializer();
+    AdminMessage sent =
+        new AdminMessage("pekko://shop@h:1", -3, 2, true, AdminCodec.of(QUESTIONS.get(2)));
+    assertThat(serializer.fromBinary(serializer.toBinary(sent), serializer.manifest(sent)))
+        .isEqualTo(sent);
+    assertThat(serializer.identifier()).isEqualTo(1_746_203_927);
+  }
+
+  @Test
+  void a_long_reason_is_cut() {
+    MembershipOutcome outcome = new MembershipOutcome.Unknown("ü".repeat(100_000));
+    RemoteAnswer.Changed read =
+        (RemoteAnswer.Changed) AdminCodec.answer(AdminCodec.of(new RemoteAnswer.Changed(outcome)));
+    assertThat(((MembershipOutcome.Unknown) read.outcome()).reason()).matches("ü{1000,2000}");
+  }
+
+  @Test
+  void changed_bytes_are_read_or_give_the_named_exception_and_nothing_else() {
+    SplittableRandom random = new SplittableRandom(1);
+    QUESTIONS.forEach(question -> mutate(AdminCodec.of(question), AdminCodec::question, random));
+    ANSWERS.forEach(answer -> mutate(AdminCodec.of(answer), AdminCodec::answer, random));
+  }
+
+  private static void mutate(Bytes good, Function<Bytes, ?> reader, SplittableRandom random) {
+    for (int run = 0; run < 2_000; run++) {
+      boolean cut = random.nextInt(4) == 0;
+      byte[] bad = Arrays.copyOf(good.array(), cut ? random.nextInt(good.length()) : good.length());
+      for (int flips = random.nextInt(1, 5); flips > 0 && bad.length > 0; flips--) {
+        bad[random.nextInt(bad.length)] = (byte) random.nextInt();
+      }
+      try {
+        assertThat(reader.apply(new Bytes(bad))).isNotNull();
+      } catch (MalformedBytesException named) {
+        assertThat(named.getMessage()).isNotEmpty();
+      }
+    }
+    assertThatThrownBy(() -> reader.apply(new Bytes(new byte[0])))
+        .isInstanceOf(MalformedBytesException.class);
+  }
+}

@@ -1,0 +1,35 @@
+package io.pekkoraft.cluster.remote;
+
+import io.pekkoraft.message.Bytes;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** What processes ask each other about their groups, and how it travels. */
+public final class QuestionExamples {
+
+  private QuestionExamples() {}
+
+  public static Map<String, byte[]> all() {
+    Bytes content = new Bytes(new byte[] {1, 2, 3});
+    Map<String, byte[]> examples = new LinkedHashMap<>();
+    examples.put(
+        "sent to a process",
+        new AdminMessageSerializer()
+            .toBinary(new AdminMessage("pekko://shop@h:1", -3, 1, true, content)));
+    for (RemoteQuestion question : AdminCodecTest.QUESTIONS) {
+      examples.put("question " + examples.size(), AdminCodec.of(question).array());
+    }
+    for (RemoteAnswer answer : AdminCodecTest.ANSWERS) {
+      examples.put("answer " + examples.size(), AdminCodec.of(answer).array());
+    }
+    return examples;
+  }
+
+  public static byte[] questionAgain(byte[] question) {
+    return AdminCodec.of(AdminCodec.question(new Bytes(question))).array();
+  }
+
+  public static byte[] answerAgain(byte[] answer) {
+    return AdminCodec.of(AdminCodec.answer(new Bytes(answer))).array();
+  }
+}

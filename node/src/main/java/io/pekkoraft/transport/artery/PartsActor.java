@@ -1,0 +1,88 @@
+package io.pekkoraft.transport.artery;
+
+import io.pekkoraft.layout.MalformedBytesException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+
+/**
+ * Puts messages together that come over Artery in parts. One in each process, at the same path
+ * everywhere.
+ */
+public final class PartsActor extends AbstractBehavior<Object> {
+  /** No group's member has it, whatever the group is called. */
+  public static final String NAME = "pekko-raft.parts";
+
+  /** As much as four of the largest messages. */
+  private static final long MAX_BYTES = 4L * Part.MAX_MESSAGE_BYTES;
+
+  private enum Quiet {
+    FOR_LONG
+  }
+
+  private final BiConsumer<String, ByteBuffer> receiver;
+  private final LongSupplier clock;
+  private final Duration patience;
+  private final IncompleteMessages incomplete;
+
+  private PartsActor(
+      ActorContext<Object> context,
+      BiConsumer<String, ByteBuffer> receiver,
+      LongSupplier clock,
+      Duration patience) {
+    super(context);
+    this.receiver = receiver;
+    this.clock = clock;
+    this.patience = patience;
+    this.incomplete = new IncompleteMessages(MAX_BYTES, patience.toNanos());
+  }
+
+  /**
+   * @param receiver told who has sent a message, and the message
+   * @param patience how long the next part of a message may take
+   */
+  public static Behavior<Object> create(
+      BiConsumer<String, ByteBuffer> receiver, LongSupplier clock, Duration patience) {
+    return Behaviors.setup(context -> new PartsActor(context, receiver, clock, patience));
+  }
+
+  @Override
+  public Receive<Object> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Part.class, this::onPart)
+        .onMessageEquals(Quiet.FOR_LONG, this::onQuiet)
+        .build();
+  }
+
+  private Behavior<Object> onPart(Part part) {
+    ByteBuffer message = incomplete.add(part, clock.getAsLong());
+    if (message != null) {
+      deliver(part.process(), message);
+    }
+    if (incomplete.isEmpty()) {
+      getContext().cancelReceiveTimeout();
+    } else {
+      getContext().setReceiveTimeout(patience.plusMillis(1), Quiet.FOR_LONG);
+    }
+    return this;
+  }
+
+  private void deliver(String process, ByteBuffer message) {
+    try {
+      receiver.accept(process, message);
+    } catch (MalformedBytesException malformed) {
+      getContext().getLog().warn("a message of {} is dropped: {}", process, malformed.getMessage());
+    }
+  }
+
+  private Behavior<Object> onQuiet() {
+    incomplete.forget(clock.getAsLong());
+    return this;
+  }
+}

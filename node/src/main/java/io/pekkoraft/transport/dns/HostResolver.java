@@ -1,0 +1,120 @@
+package io.pekkoraft.transport.dns;
+
+import io.netty.resolver.HostsFileEntriesProvider;
+import io.netty.util.NetUtil;
+import java.io.File;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import javax.naming.Context;
+import javax.naming.NameNotFoundException;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
+import javax.naming.directory.DirContext;
+import javax.naming.directory.InitialDirContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks names up afresh each time, in the hosts file and by DNS. The JVM keeps for half a minute
+ * what it has found, so it is asked only where these know nothing. Blocks.
+ */
+public final class HostResolver {
+  private final File hosts;
+  private final Path resolution;
+  private final String servers;
+  private final long patienceMillis;
+
+  /**
+   * @param hosts the hosts file
+   * @param resolution the file that has the domains in which short names are looked for
+   * @param servers of DNS, as {@code dns://host:port}; {@code dns:} are those of this machine
+   * @param patienceMillis how long one of them may take
+   */
+  HostResolver(File hosts, Path resolution, String servers, long patienceMillis) {
+    this.hosts = hosts;
+    this.resolution = resolution;
+    this.servers = servers;
+    this.patienceMillis = patienceMillis;
+  }
+
+  /**
+   * As this machine is set up.
+   *
+   * @param patienceNanos how long connecting may take: a server that is silent leaves time to ask
+   *     the JVM
+   */
+  public static HostResolver ofThisMachine(long patienceNanos) {
+    long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(patienceNanos) / 4);
+    return new HostResolver(new File("/etc/hosts"), Path.of("/etc/resolv.conf"), "dns:", millis);
+  }
+
+  /**
+   * @param host a name or an address
+   */
+  public InetAddress lookUp(String host) throws UnknownHostException {
+    byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
+    if (address != null) {
+      return InetAddress.getByAddress(host, address);
+    }
+    String name = host.toLowerCase(Locale.ROOT);
+    byte[] found = inHostsFile(name);
+    if (found == null) {
+      found = byDns(name);
+    }
+    return found == null ? InetAddress.getByName(host) : InetAddress.getByAddress(host, found);
+  }
+
+  private byte @Nullable [] inHostsFile(String name) {
+    HostsFileEntriesProvider entries =
+        HostsFileEntriesProvider.parser().parseSilently(hosts, StandardCharsets.UTF_8);
+    List<InetAddress> found = new ArrayList<>(entries.ipv4Entries().getOrDefault(name, List.of()));
+    found.addAll(entries.ipv6Entries().getOrDefault(name, List.of()));
+    return found.isEmpty() ? null : found.get(0).getAddress();
+  }
+
+  @SuppressWarnings("JdkObsolete") // JNDI wants a Hashtable
+  private byte @Nullable [] byDns(String name) {
+    Hashtable<String, String> environment = new Hashtable<>();
+    environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
+    environment.put(Context.PROVIDER_URL, servers);
+    environment.put("com.sun.jndi.dns.timeout.initial", Long.toString(patienceMillis));
+    environment.put("com.sun.jndi.dns.timeout.retries", "1");
+    try {
+      DirContext dns = new InitialDirContext(environment);
+      try {
+        for (String candidate : SearchDomains.read(resolution, System.getenv()).candidates(name)) {
+          byte[] found = byDns(dns, candidate);
+          if (found != null) {
+            return found;
+          }
+        }
+      } finally {
+        dns.close();
+      }
+    } catch (NamingException noAnswer) {
+      // The JVM may know another way.
+    }
+    return null;
+  }
+
+  @SuppressWarnings("BanJNDI") // DNS gives texts, no objects
+  private static byte @Nullable [] byDns(DirContext dns, String name) throws NamingException {
+    for (String type : List.of("A", "AAAA")) {
+      try {
+        Attribute records = dns.getAttributes(name, new String[] {type}).get(type);
+        if (records != null) {
+          return NetUtil.createByteArrayFromIpAddressString(records.get().toString());
+        }
+      } catch (NameNotFoundException none) {
+        return null;
+      }
+    }
+    return null;
+  }
+}
