@@ -13,4 +13,6 @@
   <!-- From these RemotingLogger learns that members have each other's address wrong, or no trust. -->
   <logger name="org.apache.pekko.remote.artery.InboundHandshake" level="WARN"/>
   <logger name="org.apache.pekko.stream.Materializer" level="WARN"/>
+  <!-- Reports a quarantine, after which two processes cannot hear each other until one restarts. -->
+  <logger name="org.apache.pekko.remote.artery.Association" level="WARN"/>
 </configuration>

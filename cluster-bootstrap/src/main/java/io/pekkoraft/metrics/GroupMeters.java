@@ -156,7 +156,8 @@ final class GroupMeters implements NodeObserver {
     return value.applyAsDouble(Objects.requireNonNull(status));
   }
 
-  void update(Explanation explanation) {
+  /** Two updates at once would both register the same gauges. */
+  synchronized void update(Explanation explanation) {
     RaftStatus newest = explanation.status();
     boolean first = status == null;
     status = newest;
