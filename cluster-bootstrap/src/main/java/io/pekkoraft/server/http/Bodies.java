@@ -3,7 +3,6 @@ package io.pekkoraft.server.http;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -43,17 +42,26 @@ final class Bodies {
     this.timeout = timeout;
   }
 
+  /** As {@link #readLarge}, for a body that is no larger than a value. */
+  CompletionStage<HttpResponse> read(
+      HttpRequest request,
+      int maxBytes,
+      String tooLarge,
+      Function<byte[], CompletionStage<HttpResponse>> then) {
+    return readLarge(request, maxBytes, tooLarge, body -> then.apply(body.toArrayUnsafe()));
+  }
+
   /**
    * Hands a body on when it is there; answers the request itself if it does not come, or there is
    * no room for it until the request is answered.
    *
    * @param tooLarge what is said of one that has more than {@code maxBytes}
    */
-  CompletionStage<HttpResponse> read(
+  CompletionStage<HttpResponse> readLarge(
       HttpRequest request,
       int maxBytes,
       String tooLarge,
-      Function<byte[], CompletionStage<HttpResponse>> then) {
+      Function<ByteString, CompletionStage<HttpResponse>> then) {
     long bytes = request.entity().getContentLengthOption().orElse(maxBytes);
     if (bytes > maxBytes) {
       return refused(request, Problem.tooLarge(tooLarge));
@@ -82,12 +90,18 @@ final class Bodies {
   /**
    * Reserves memory as the bytes arrive, so that a client gets none by only announcing a length.
    * After a refusal it discards the rest.
+   *
+   * <p>The bytes are kept in blocks. G1 does not move large arrays, so a heap that holds large
+   * values can lack room for one array of 8 MiB although a quarter of it is free.
    */
   private static final class Body {
+    private static final int BLOCK_BYTES = 64 << 10;
+
     private final RequestMemory memory;
     private final int maxBytes;
-    private byte[] bytes = {};
-    private int length;
+    private ByteString blocks = ByteString.emptyByteString();
+    private byte[] last = {};
+    private int used;
     private @Nullable HttpResponse refusal;
 
     Body(RequestMemory memory, int maxBytes) {
@@ -97,28 +111,46 @@ final class Bodies {
 
     Body add(ByteString more) {
       memory.received(more.size());
-      int needed = length + more.size();
-      if (refusal == null && needed > bytes.length) {
-        int capacity = Math.max(needed, Math.min(maxBytes, 4 * bytes.length));
-        refusal = memory.reserve((long) COPIES * capacity);
-        bytes = refusal == null ? Arrays.copyOf(bytes, capacity) : new byte[0];
-      }
-      if (refusal == null) {
-        more.copyToBuffer(ByteBuffer.wrap(bytes, length, more.size()));
-        length = needed;
-      } else {
-        memory.release();
+      ByteString rest = more;
+      while (refusal == null && rest.nonEmpty()) {
+        if (used == last.length) {
+          addBlock(rest.size());
+        } else {
+          int copied = rest.copyToBuffer(ByteBuffer.wrap(last, used, last.length - used));
+          used += copied;
+          rest = rest.drop(copied);
+        }
       }
       return this;
     }
 
-    CompletionStage<HttpResponse> handTo(Function<byte[], CompletionStage<HttpResponse>> then) {
+    /** Blocks grow with the body, and end where it does. */
+    private void addBlock(int waitingBytes) {
+      ByteString full = take();
+      int size =
+          Math.min(
+              BLOCK_BYTES, Math.max(waitingBytes, Math.min(full.size(), maxBytes - full.size())));
+      refusal = memory.reserve((long) COPIES * (full.size() + size));
+      if (refusal == null) {
+        blocks = full;
+        last = new byte[size];
+      } else {
+        memory.release();
+      }
+    }
+
+    /** Returns what has arrived, and keeps nothing. */
+    private ByteString take() {
+      ByteString all = blocks.concat(ByteString.fromArrayUnsafe(last, 0, used));
+      blocks = ByteString.emptyByteString();
+      last = new byte[0];
+      used = 0;
+      return all;
+    }
+
+    CompletionStage<HttpResponse> handTo(Function<ByteString, CompletionStage<HttpResponse>> then) {
       memory.bodyArrived();
-      byte[] whole = bytes;
-      bytes = new byte[0];
-      return refusal != null
-          ? CompletableFuture.completedFuture(refusal)
-          : then.apply(length == whole.length ? whole : Arrays.copyOf(whole, length));
+      return refusal != null ? CompletableFuture.completedFuture(refusal) : then.apply(take());
     }
   }
 

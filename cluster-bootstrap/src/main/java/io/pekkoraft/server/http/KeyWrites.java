@@ -96,7 +96,7 @@ final class KeyWrites {
   /** Either all lines are understood, or nothing is written. */
   CompletionStage<HttpResponse> putMany(HttpRequest request, IdempotencyKey once) {
     long startNanos = System.nanoTime();
-    return bodies.read(
+    return bodies.readLarge(
         request,
         HttpApi.MAX_BODY_BYTES,
         "a body has at most " + HttpApi.MAX_BODY_BYTES + " bytes: send it in parts",
@@ -107,7 +107,7 @@ final class KeyWrites {
           }
           HttpResponse noRoom =
               RequestMemory.of(request)
-                  .reserve((long) Bodies.COPIES * body.length + WriteLines.overheadBytes(body));
+                  .reserve((long) Bodies.COPIES * body.size() + WriteLines.overheadBytes(body));
           if (noRoom != null) {
             return now(noRoom);
           }

@@ -51,7 +51,10 @@ final class MapRoute {
     }
     Change change =
         asked.is("PUT")
-            ? put(key, asked.body(), asked.has("ttl") ? asked.parameter("ttl", "") : null)
+            ? put(
+                key,
+                asked.body().toArrayUnsafe(),
+                asked.has("ttl") ? asked.parameter("ttl", "") : null)
             : new Change(Change.Kind.REMOVE, key, NO_BYTES, 0, 0, false);
     return calls.update(
         asked,

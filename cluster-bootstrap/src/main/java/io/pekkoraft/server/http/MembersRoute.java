@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Who the members are, and how they change:
@@ -87,7 +88,7 @@ final class MembersRoute {
     }
     Map<String, ?> asked;
     try {
-      asked = RequestJson.object(body, MAX_VALUES);
+      asked = RequestJson.object(ByteString.fromArrayUnsafe(body), MAX_VALUES);
     } catch (IllegalArgumentException wrong) {
       return malformed(String.valueOf(wrong.getMessage()));
     }

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.util.ByteString;
 
 /** All routes of the node: what each one takes, who may call it, and which class answers. */
 final class Routes {
@@ -96,14 +97,14 @@ final class Routes {
   }
 
   private List<Route> structureRoutes() {
-    Handler plain = call -> structure(call, new byte[0]);
+    Handler plain = call -> structure(call, ByteString.emptyByteString());
     Handler withValue =
         call ->
-            bodies.read(
+            bodies.readLarge(
                 call.request(), maxValueBytes, writes.valueLimit(), body -> structure(call, body));
     Handler withStep =
         call ->
-            bodies.read(
+            bodies.readLarge(
                 call.request(),
                 HttpApi.MAX_BODY_BYTES,
                 "a body has at most " + HttpApi.MAX_BODY_BYTES + " bytes",
@@ -127,7 +128,7 @@ final class Routes {
         write(DELETE, "/locks/*", plain).parameters("owner", "token"));
   }
 
-  private CompletionStage<HttpResponse> structure(Call call, byte[] body) {
+  private CompletionStage<HttpResponse> structure(Call call, ByteString body) {
     return structures.handle(call.request(), call.path(), call.once(), body);
   }
 

@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a step over several keys of a map from JSON. */
@@ -22,7 +23,7 @@ final class StructureJson {
   private StructureJson() {}
 
   /** {@code {"if":[{"key":"a","revision":3}],"put":[{"key":"a","value":"x"}],"remove":["b"]}}. */
-  static Command.Update step(String prefix, byte[] body) {
+  static Command.Update step(String prefix, ByteString body) {
     Map<String, @Nullable Object> json = RequestJson.object(body, MAX_VALUES);
     if (!Set.of("if", "put", "remove").containsAll(json.keySet())) {
       throw new IllegalArgumentException("a step has \"if\", \"put\" and \"remove\"");

@@ -5,10 +5,11 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.util.ByteString;
 
 /** A request for a structure, with the words behind its question mark. */
-@SuppressWarnings("ArrayRecordComponent") // handed over, not compared
-record StructureRequest(HttpRequest request, RaftGroup group, IdempotencyKey once, byte[] body) {
+record StructureRequest(
+    HttpRequest request, RaftGroup group, IdempotencyKey once, ByteString body) {
   private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m)");
   private static final Duration LONGEST = Duration.ofDays(36_500);
 

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
 
 /**
  * What an application has as {@code RaftStructures}:
@@ -47,7 +48,7 @@ final class StructuresRoute {
    * @param body of a {@code PUT} or {@code POST}
    */
   CompletionStage<HttpResponse> handle(
-      HttpRequest request, String path, IdempotencyKey once, byte[] body) {
+      HttpRequest request, String path, IdempotencyKey once, ByteString body) {
     RaftGroup group = node.group();
     if (group == null) {
       return StructureCalls.now(Problem.unavailable("NoGroup", node.whyNotStarted()));

@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,12 +38,14 @@ final class WriteLines {
   private WriteLines() {}
 
   /** The heap that parsing takes, apart from the keys and values themselves. */
-  static long overheadBytes(byte[] body) {
+  static long overheadBytes(ByteString body) {
     long lines = 1;
-    for (byte letter : body) {
-      lines += letter == '\n' ? 1 : 0;
+    for (ByteBuffer block : body.getByteBuffers()) {
+      while (block.hasRemaining()) {
+        lines += block.get() == '\n' ? 1 : 0;
+      }
     }
-    return LINE_BYTES * Math.min(lines, body.length / SHORTEST_LINE_BYTES);
+    return LINE_BYTES * Math.min(lines, body.size() / SHORTEST_LINE_BYTES);
   }
 
   /**
@@ -51,18 +54,17 @@ final class WriteLines {
    * @throws RequestJson.TooLongException if a string is longer than any value may be
    * @throws IllegalArgumentException for people, if any line is something else
    */
-  static List<Write> parse(byte[] body) {
+  static List<Write> parse(ByteString body) {
     Map<String, Write> writes = new LinkedHashMap<>();
     int number = 0;
-    for (int start = 0, end; start < body.length; start = end + 1) {
-      end = start;
-      while (end < body.length && body[end] != '\n') {
-        end++;
-      }
+    for (ByteString rest = body; rest.nonEmpty(); ) {
+      int end = rest.indexOf((byte) '\n');
+      ByteString text = end < 0 ? rest : rest.take(end);
+      rest = rest.drop(text.size() + 1);
       number++;
       try {
         Map<String, @Nullable Object> line =
-            end == start ? null : RequestJson.objectOrBlank(body, start, end, MAX_VALUES);
+            text.isEmpty() ? null : RequestJson.objectOrBlank(text, MAX_VALUES);
         if (line != null) {
           Write write = write(line);
           writes.put(write.key(), write);
@@ -73,7 +75,12 @@ final class WriteLines {
         throw new IllegalArgumentException("line " + number + ": no text in UTF-8", wrong);
       } catch (IllegalArgumentException wrong) {
         throw new IllegalArgumentException(
-            "line " + number + ": " + wrong.getMessage() + advice(body, start, end, wrong), wrong);
+            "line "
+                + number
+                + ": "
+                + wrong.getMessage()
+                + advice(text, text.size() == body.size(), wrong),
+            wrong);
       }
     }
     return List.copyOf(writes.values());
@@ -106,12 +113,13 @@ final class WriteLines {
     return bytes;
   }
 
-  private static String advice(byte[] body, int start, int end, IllegalArgumentException wrong) {
-    if (body[start] == '[') {
+  private static String advice(
+      ByteString line, boolean isWholeBody, IllegalArgumentException wrong) {
+    if (line.apply(0) == '[') {
       return ". Send one object on each line, as jq -c '.[]' writes them";
     }
     // This is what curl -d @FILE makes of several lines.
-    return start == 0 && end == body.length && wrong instanceof RequestJson.TrailingValueException
+    return isWholeBody && wrong instanceof RequestJson.TrailingValueException
         ? ". Several lines have lost their ends: curl keeps them with --data-binary, not with -d"
         : "";
   }

@@ -9,17 +9,16 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +35,7 @@ public final class RequestJson {
   /** Shorter text is decoded at once, because a reader has a buffer of this size. */
   private static final int STREAMED_FROM_BYTES = 8192;
 
-  private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+  private static final ByteString BYTE_ORDER_MARK = ByteString.fromInts(0xEF, 0xBB, 0xBF);
 
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
@@ -83,8 +82,8 @@ public final class RequestJson {
    * @param maxValues counts objects, arrays and everything in them
    * @throws IllegalArgumentException for the client, if it is anything but one such object
    */
-  public static Map<String, @Nullable Object> object(byte[] body, int maxValues) {
-    Map<String, @Nullable Object> object = objectOrBlank(body, 0, body.length, maxValues);
+  public static Map<String, @Nullable Object> object(ByteString body, int maxValues) {
+    Map<String, @Nullable Object> object = objectOrBlank(body, maxValues);
     if (object == null) {
       throw new IllegalArgumentException("no JSON object: the body is empty");
     }
@@ -93,11 +92,9 @@ public final class RequestJson {
 
   /** As {@link #object}, for a part of a body. Returns null if that is only white space. */
   public static @Nullable Map<String, @Nullable Object> objectOrBlank(
-      byte[] body, int start, int end, int maxValues) {
-    int markEnd = Math.min(end, start + BYTE_ORDER_MARK.length);
-    boolean hasMark =
-        Arrays.equals(body, start, markEnd, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length);
-    try (JsonParser in = parser(body, hasMark ? markEnd : start, end)) {
+      ByteString text, int maxValues) {
+    boolean hasMark = text.take(BYTE_ORDER_MARK.size()).equals(BYTE_ORDER_MARK);
+    try (JsonParser in = parser(hasMark ? text.drop(BYTE_ORDER_MARK.size()) : text)) {
       return new RequestJson(in, maxValues).readRoot();
     } catch (CharacterCodingException wrong) {
       throw new IllegalArgumentException("no text in UTF-8", wrong);
@@ -110,14 +107,11 @@ public final class RequestJson {
     }
   }
 
-  private static JsonParser parser(byte[] body, int start, int end) throws IOException {
-    int length = end - start;
-    return length < STREAMED_FROM_BYTES
+  private static JsonParser parser(ByteString text) throws IOException {
+    return text.size() < STREAMED_FROM_BYTES
         ? FACTORY.createParser(
-            UTF_8.newDecoder().decode(ByteBuffer.wrap(body, start, length)).toString())
-        : FACTORY.createParser(
-            new InputStreamReader(
-                new ByteArrayInputStream(body, start, length), UTF_8.newDecoder()));
+            UTF_8.newDecoder().decode(ByteBuffer.wrap(text.toArrayUnsafe())).toString())
+        : FACTORY.createParser(new InputStreamReader(text.asInputStream(), UTF_8.newDecoder()));
   }
 
   private @Nullable Map<String, @Nullable Object> readRoot() throws IOException {

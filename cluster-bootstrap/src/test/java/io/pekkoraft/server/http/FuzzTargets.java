@@ -37,6 +37,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.http.scaladsl.model.IllegalUriException;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,13 @@ public final class FuzzTargets {
     }
   }
 
+  /** A large body arrives in blocks, which end anywhere. */
+  private static ByteString inTwoBlocks(byte[] body) {
+    int half = body.length / 2;
+    return ByteString.fromArray(body, 0, half)
+        .concat(ByteString.fromArray(body, half, body.length - half));
+  }
+
   private static void require(boolean holds, String what) {
     if (!holds) {
       throw new AssertionError(what);
@@ -79,7 +87,7 @@ public final class FuzzTargets {
     public static void fuzzerTestOneInput(byte[] body) {
       List<Write> writes;
       try {
-        writes = WriteLines.parse(body);
+        writes = WriteLines.parse(inTwoBlocks(body));
       } catch (IllegalArgumentException refused) {
         require(refused.getMessage() != null, "a refusal has a reason");
         return;
@@ -107,7 +115,7 @@ public final class FuzzTargets {
     public static void fuzzerTestOneInput(byte[] body) {
       Command.Update step;
       try {
-        step = StructureJson.step("m/", body);
+        step = StructureJson.step("m/", inTwoBlocks(body));
         var unused = Layout.command(step);
       } catch (IllegalArgumentException refused) {
         require(refused.getMessage() != null, "a refusal has a reason");
