@@ -51,7 +51,7 @@ final class ArchitectureTest {
     "io.pekkoraft.lease.."
   };
   private static final String[] DECISIONS = {
-    "..rules..", "..state..", "..log..", "..coordination.."
+    "..rules..", "..state..", "..log..", "io.pekkoraft.coordination"
   };
 
   /** Marks do nothing. */

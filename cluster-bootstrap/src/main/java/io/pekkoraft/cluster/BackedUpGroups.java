@@ -21,7 +21,7 @@ import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.persistence.snapshot.SnapshotWriter;
-import io.pekkoraft.persistence.wal.OfflineLog;
+import io.pekkoraft.persistence.wal.inspection.OfflineLog;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.pekkoraft.lease;
 
 import io.pekkoraft.cluster.NodeConfiguration;
 import io.pekkoraft.cluster.PekkoRaft;
-import io.pekkoraft.session.ApplicationSession;
+import io.pekkoraft.coordination.actor.ApplicationSession;
 import io.pekkoraft.session.Session;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -3,7 +3,7 @@ package io.pekkoraft.lease;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.coordination.CoordinationLimits;
-import io.pekkoraft.session.GrantAnswer;
+import io.pekkoraft.coordination.actor.GrantAnswer;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.session.Session.Acquired;
 import io.pekkoraft.time.Deadlines;

@@ -13,7 +13,7 @@ import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.log.NameRules;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
-import io.pekkoraft.server.http.HeapShares;
+import io.pekkoraft.server.http.limits.HeapShares;
 import io.pekkoraft.server.kv.KeyValueCommand;
 import java.nio.file.Path;
 import java.util.HashMap;

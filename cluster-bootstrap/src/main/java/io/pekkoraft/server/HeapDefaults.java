@@ -2,7 +2,7 @@ package io.pekkoraft.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.pekkoraft.server.http.HeapShares;
+import io.pekkoraft.server.http.limits.HeapShares;
 import java.util.HashMap;
 import java.util.Map;
 

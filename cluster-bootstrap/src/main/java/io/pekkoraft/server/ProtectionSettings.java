@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigValue;
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.server.http.HttpProtection;
+import io.pekkoraft.server.http.security.HttpProtection;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import io.pekkoraft.cluster.NodeConfiguration;
 import io.pekkoraft.cluster.NodeConfiguration.ListedMember;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.server.http.HttpProtection;
+import io.pekkoraft.server.http.security.HttpProtection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

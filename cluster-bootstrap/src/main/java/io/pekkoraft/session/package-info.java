@@ -1,6 +1,7 @@
 /**
- * What a process holds in the coordination group, and for how long it may act on it. Start at
- * {@link io.pekkoraft.session.Session}.
+ * The public view of what a process holds in the coordination group, and for how long it may act on
+ * it: {@link io.pekkoraft.session.Session}. It is implemented in {@code
+ * io.pekkoraft.coordination.actor}.
  */
 @InternalApi
 @NullMarked

@@ -46,7 +46,7 @@ final class LeaseInterceptor<M> extends BehaviorInterceptor<Object, M> {
   private final BooleanSupplier mayAct;
   private final Optional<M> stopMessage;
   private final Runnable onClosed;
-  private final Tally tally;
+  private final SingletonCounters tally;
   private final ActorContext<Object> context;
   private final MessageBuffer waiting;
   private @Nullable PreStartTarget<M> startWhenOpen;
@@ -58,7 +58,7 @@ final class LeaseInterceptor<M> extends BehaviorInterceptor<Object, M> {
       Optional<M> stopMessage,
       int bufferSize,
       Runnable onClosed,
-      Tally tally) {
+      SingletonCounters tally) {
     super(Object.class);
     this.context = context;
     this.mayAct = mayAct;
@@ -80,7 +80,7 @@ final class LeaseInterceptor<M> extends BehaviorInterceptor<Object, M> {
       Optional<M> stopMessage,
       int bufferSize,
       Runnable onClosed,
-      Tally tally) {
+      SingletonCounters tally) {
     return Behaviors.setup(
         context ->
             Behaviors.intercept(

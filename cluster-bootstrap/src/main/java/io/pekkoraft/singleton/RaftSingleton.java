@@ -2,7 +2,7 @@ package io.pekkoraft.singleton;
 
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.PekkoRaft;
-import io.pekkoraft.session.ApplicationSession;
+import io.pekkoraft.coordination.actor.ApplicationSession;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.HashMap;
@@ -29,7 +29,8 @@ public final class RaftSingleton implements Extension {
   private final SingletonConfiguration configuration;
   private final Map<String, Started> started = new HashMap<>();
 
-  private record Started(RaftSingletonSettings settings, ActorRef<Object> proxy, Tally tally) {}
+  private record Started(
+      RaftSingletonSettings settings, ActorRef<Object> proxy, SingletonCounters tally) {}
 
   RaftSingleton(ActorSystem<?> system, Session session) {
     this.system = system;
@@ -97,7 +98,8 @@ public final class RaftSingleton implements Extension {
     String sessionName = "singleton/" + name;
     // As Pekko's own singletons: not on the dispatcher that the application may keep busy.
     DispatcherSelector dispatcher = DispatcherSelector.fromConfig(INTERNAL_DISPATCHER);
-    Tally tally = new Tally(name, system, TimeAndChance.of(system)::monotonicNanos);
+    SingletonCounters tally =
+        new SingletonCounters(name, system, TimeAndChance.of(system)::monotonicNanos);
     int bufferSize = settings.bufferSize();
     ActorRef<Object> proxy =
         system.systemActorOf(

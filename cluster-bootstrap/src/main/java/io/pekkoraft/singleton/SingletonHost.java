@@ -62,7 +62,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       Session session,
       ActorRef<Object> proxy,
       int bufferSize,
-      Tally tally) {
+      SingletonCounters tally) {
     return Behaviors.setup(
         context ->
             new SingletonHost<>(

@@ -24,20 +24,21 @@ final class SingletonProxy extends AbstractBehavior<Object> {
   record Ended(long token) {}
 
   private final String name;
-  private final Tally tally;
+  private final SingletonCounters tally;
   private final MessageBuffer buffer;
   private long newestToken;
   private boolean newestEnded;
   private @Nullable ActorRef<Object> tenure;
 
-  private SingletonProxy(ActorContext<Object> context, String name, int bufferSize, Tally tally) {
+  private SingletonProxy(
+      ActorContext<Object> context, String name, int bufferSize, SingletonCounters tally) {
     super(context);
     this.name = name;
     this.tally = tally;
     buffer = new MessageBuffer(bufferSize, message -> true, this::dropped);
   }
 
-  static Behavior<Object> create(String name, int bufferSize, Tally tally) {
+  static Behavior<Object> create(String name, int bufferSize, SingletonCounters tally) {
     return Behaviors.setup(context -> new SingletonProxy(context, name, bufferSize, tally));
   }
 

@@ -70,7 +70,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       ActorRef<Object> proxy,
       int bufferSize,
       Supplier<String> whyNot,
-      Tally tally) {}
+      SingletonCounters tally) {}
 
   private Tenure(
       ActorContext<Object> context,

@@ -2,8 +2,8 @@ package io.pekkoraft.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.persistence.StoreDirectories;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.StoreDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -114,7 +114,7 @@ final class ArchitectureTest {
           .that()
           .resideInAnyPackage(
               "io.pekkoraft.cluster..",
-              "io.pekkoraft.session..",
+              "io.pekkoraft.coordination..",
               "io.pekkoraft.singleton..",
               "io.pekkoraft.lease..")
           .should()

@@ -27,7 +27,7 @@ class SilentCoordinatorTest {
   private static final Duration MOMENT = Duration.ofMillis(300);
 
   private final Logger logger =
-      (Logger) LoggerFactory.getLogger("io.pekkoraft.session.SessionActor");
+      (Logger) LoggerFactory.getLogger("io.pekkoraft.coordination.actor.SessionActor");
   private final ListAppender<ILoggingEvent> said = new ListAppender<>();
 
   @BeforeEach

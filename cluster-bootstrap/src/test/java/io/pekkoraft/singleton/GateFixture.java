@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 abstract class GateFixture {
   final ActorTestKit kit;
   final TestProbe<String> heard;
-  final Tally tally;
+  final SingletonCounters tally;
   final AtomicInteger closings = new AtomicInteger();
   volatile boolean mayAct = true;
 
@@ -28,7 +28,7 @@ abstract class GateFixture {
   GateFixture(ActorTestKit kit) {
     this.kit = kit;
     heard = kit.createTestProbe(String.class);
-    tally = new Tally("one", kit.system(), System::nanoTime);
+    tally = new SingletonCounters("one", kit.system(), System::nanoTime);
   }
 
   static ActorTestKit newKit() {

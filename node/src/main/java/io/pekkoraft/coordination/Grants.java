@@ -59,7 +59,7 @@ public final class Grants {
   private long counter;
   private final NavigableMap<SessionId, KnownSession> sessions = new TreeMap<>();
   private final Decisions decisions = new Decisions();
-  private final Moves moves;
+  private final Rebalancing moves;
   private boolean planned;
   private @Nullable TableView plannedView;
 
@@ -71,7 +71,7 @@ public final class Grants {
     this.settings = settings;
     this.table = table;
     this.startedNanos = startedNanos;
-    this.moves = new Moves(settings.rebalanceAfterNanos());
+    this.moves = new Rebalancing(settings.rebalanceAfterNanos());
   }
 
   /** The answer to a ping, if any, and what is to be proposed now. */
@@ -337,8 +337,8 @@ public final class Grants {
     if (decisions.awaitsAllBefore()) {
       return proposals;
     }
-    Spread spread =
-        new Spread(
+    NameDistribution spread =
+        new NameDistribution(
             view,
             sessions.values(),
             session -> isLive(session, nowNanos) && !decisions.isWithheld(session.id));
@@ -358,7 +358,7 @@ public final class Grants {
   }
 
   private void reconsider(
-      TableEntry entry, Spread spread, long nowNanos, List<TableProposal> proposals) {
+      TableEntry entry, NameDistribution spread, long nowNanos, List<TableProposal> proposals) {
     KnownSession holder = sessions.get(entry.holder());
     boolean released = holder != null && holder.hasReleased(entry);
     if (!released && !mayTake(entry, nowNanos)) {
@@ -379,7 +379,7 @@ public final class Grants {
 
   /** Who shall have the name now that nobody's lease is in the way; null if nobody wants it. */
   private @Nullable TableCommand next(
-      String name, long expectedToken, Spread spread, long nowNanos) {
+      String name, long expectedToken, NameDistribution spread, long nowNanos) {
     KnownSession host = spread.poorestOffering(name);
     if (host != null) {
       spread.count(host.id, 1);
@@ -399,7 +399,7 @@ public final class Grants {
   }
 
   private void giveFree(
-      TableView view, Spread spread, long nowNanos, List<TableProposal> proposals) {
+      TableView view, NameDistribution spread, long nowNanos, List<TableProposal> proposals) {
     Set<String> wanted = new TreeSet<>();
     // Before all sessions have attached, the first one would get everything.
     boolean attached = isPast(nowNanos, attachUntilNanos);

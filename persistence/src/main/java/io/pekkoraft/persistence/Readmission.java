@@ -2,8 +2,8 @@ package io.pekkoraft.persistence;
 
 import io.pekkoraft.persistence.JournalRefusedException.Reason;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
-import io.pekkoraft.persistence.wal.EventsLostException;
-import io.pekkoraft.persistence.wal.WalDamagedException;
+import io.pekkoraft.persistence.wal.format.WalDamagedException;
+import io.pekkoraft.persistence.wal.store.EventsLostException;
 
 /** What is said of a member that has lost what it had promised, wherever that is noticed. */
 public final class Readmission {

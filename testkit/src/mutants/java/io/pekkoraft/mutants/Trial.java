@@ -32,7 +32,7 @@ enum Trial {
   PRODUCT("io.pekkoraft.product.ProductTrial"),
 
   /** The write-ahead log, and a power loss at every call to its disk. */
-  CRASH("io.pekkoraft.persistence.wal.CrashPointTrial"),
+  CRASH("io.pekkoraft.persistence.wal.store.CrashPointTrial"),
 
   /** Tests or scenarios that the mutant names; no random run. */
   TESTS("");

@@ -9,9 +9,9 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.server.health.MemberReport;
+import io.pekkoraft.server.members.MemberLocations;
 import io.pekkoraft.server.members.Members;
 import io.pekkoraft.server.members.MembersResponse;
-import io.pekkoraft.server.members.Whereabouts;
 import io.pekkoraft.server.members.WhyBody;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +51,7 @@ final class ArteryAdmin implements Admin {
   }
 
   /** Lets the code behind the HTTP routes work on this member, so both bindings behave alike. */
-  private final class Remote implements Members.Group, Whereabouts {
+  private final class Remote implements Members.Group, MemberLocations {
     @Override
     public CompletionStage<RaftStatus> status() {
       return member.status(group, timeout);

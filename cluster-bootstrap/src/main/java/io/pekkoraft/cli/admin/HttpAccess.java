@@ -1,8 +1,8 @@
 package io.pekkoraft.cli.admin;
 
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.server.http.PemFiles;
-import io.pekkoraft.server.http.TokenFile;
+import io.pekkoraft.server.http.security.PemFiles;
+import io.pekkoraft.server.http.security.TokenFile;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

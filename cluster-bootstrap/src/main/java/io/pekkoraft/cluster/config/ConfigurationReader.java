@@ -12,7 +12,7 @@ import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.host.SettingsReader;
 import io.pekkoraft.log.NameRules;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.persistence.StoreDirectories;
+import io.pekkoraft.persistence.file.StoreDirectories;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.pekkoraft.cluster.directory;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.persistence.StoreDirectories;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.StoreDirectories;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

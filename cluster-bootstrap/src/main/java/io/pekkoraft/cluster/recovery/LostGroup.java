@@ -9,7 +9,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.file.DirectoryStorage;
-import io.pekkoraft.persistence.wal.OfflineLog;
+import io.pekkoraft.persistence.wal.inspection.OfflineLog;
 import io.pekkoraft.state.NodeState;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -18,7 +18,7 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.JournalSerializer;
 import io.pekkoraft.persistence.JournalSettings;
-import io.pekkoraft.persistence.wal.OfflineLog;
+import io.pekkoraft.persistence.wal.inspection.OfflineLog;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftLog;
 import io.pekkoraft.time.TimeAndChance;

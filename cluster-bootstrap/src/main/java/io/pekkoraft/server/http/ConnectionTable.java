@@ -1,5 +1,9 @@
 package io.pekkoraft.server.http;
 
+import io.pekkoraft.server.http.limits.Usage;
+import io.pekkoraft.server.http.request.Answers;
+import io.pekkoraft.server.http.response.Problem;
+import io.pekkoraft.server.http.security.HttpProtection;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

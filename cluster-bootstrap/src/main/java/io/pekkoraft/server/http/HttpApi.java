@@ -1,5 +1,17 @@
 package io.pekkoraft.server.http;
 
+import io.pekkoraft.server.http.limits.NodeLimits;
+import io.pekkoraft.server.http.limits.RequestMemory;
+import io.pekkoraft.server.http.request.Answers;
+import io.pekkoraft.server.http.request.IdempotencyKey;
+import io.pekkoraft.server.http.request.Preconditions;
+import io.pekkoraft.server.http.request.RequestCheck;
+import io.pekkoraft.server.http.request.RequestTarget;
+import io.pekkoraft.server.http.request.Route;
+import io.pekkoraft.server.http.request.ServedNode;
+import io.pekkoraft.server.http.request.WaitingRequests;
+import io.pekkoraft.server.http.response.Problem;
+import io.pekkoraft.server.http.security.HttpProtection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +36,6 @@ import org.slf4j.LoggerFactory;
  * <p>{@link HttpServer} answers {@code HEAD} wherever there is a {@code GET}.
  */
 public final class HttpApi {
-  static final int MAX_BODY_BYTES = 8 << 20;
-
   private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
   private static final Set<String> REPORTS =
       Set.of("/", "/status", "/why", "/health", "/ready", "/alive", "/metrics");

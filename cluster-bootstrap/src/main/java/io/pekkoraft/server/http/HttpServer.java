@@ -1,5 +1,6 @@
 package io.pekkoraft.server.http;
 
+import io.pekkoraft.server.http.security.HttpProtection;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;

@@ -1,5 +1,9 @@
 package io.pekkoraft.server.http;
 
+import io.pekkoraft.server.http.limits.NodeLimits;
+import io.pekkoraft.server.http.limits.RequestMemory;
+import io.pekkoraft.server.http.limits.Usage;
+import io.pekkoraft.server.http.response.ConnectionDroppedException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.pekkoraft.server.http;
 
+import io.pekkoraft.server.http.response.Problem;
 import org.apache.pekko.event.LoggingAdapter;
 import org.apache.pekko.http.ParsingErrorHandler;
 import org.apache.pekko.http.javadsl.model.HttpResponse;

@@ -1,21 +1,38 @@
 package io.pekkoraft.server.http;
 
-import static io.pekkoraft.server.http.Answers.now;
-import static io.pekkoraft.server.http.Route.Part.BODY;
-import static io.pekkoraft.server.http.Route.Part.CONDITIONS;
-import static io.pekkoraft.server.http.Route.Part.IDEMPOTENCY_KEY;
-import static io.pekkoraft.server.http.Route.admin;
-import static io.pekkoraft.server.http.Route.probe;
-import static io.pekkoraft.server.http.Route.read;
-import static io.pekkoraft.server.http.Route.write;
+import static io.pekkoraft.server.http.request.Answers.now;
+import static io.pekkoraft.server.http.request.Route.Part.BODY;
+import static io.pekkoraft.server.http.request.Route.Part.CONDITIONS;
+import static io.pekkoraft.server.http.request.Route.Part.IDEMPOTENCY_KEY;
+import static io.pekkoraft.server.http.request.Route.admin;
+import static io.pekkoraft.server.http.request.Route.probe;
+import static io.pekkoraft.server.http.request.Route.read;
+import static io.pekkoraft.server.http.request.Route.write;
 import static org.apache.pekko.http.javadsl.model.HttpMethods.DELETE;
 import static org.apache.pekko.http.javadsl.model.HttpMethods.GET;
 import static org.apache.pekko.http.javadsl.model.HttpMethods.POST;
 import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
 
 import io.pekkoraft.bootstrap.page.StatusPage;
-import io.pekkoraft.server.http.Route.Call;
-import io.pekkoraft.server.http.Route.Handler;
+import io.pekkoraft.server.http.admin.BackupRoute;
+import io.pekkoraft.server.http.admin.HealthRoute;
+import io.pekkoraft.server.http.admin.MembersRoute;
+import io.pekkoraft.server.http.admin.SkipRoute;
+import io.pekkoraft.server.http.admin.StatusRoutes;
+import io.pekkoraft.server.http.keys.KeyReads;
+import io.pekkoraft.server.http.keys.KeyWrites;
+import io.pekkoraft.server.http.keys.LocalReads;
+import io.pekkoraft.server.http.limits.RequestMemory;
+import io.pekkoraft.server.http.request.Bodies;
+import io.pekkoraft.server.http.request.RememberedAnswers;
+import io.pekkoraft.server.http.request.RequestCheck;
+import io.pekkoraft.server.http.request.Route;
+import io.pekkoraft.server.http.request.Route.Call;
+import io.pekkoraft.server.http.request.Route.Handler;
+import io.pekkoraft.server.http.request.ServedNode;
+import io.pekkoraft.server.http.request.WaitingRequests;
+import io.pekkoraft.server.http.response.Problem;
+import io.pekkoraft.server.http.structures.StructuresRoute;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -105,8 +122,8 @@ final class Routes {
         call ->
             bodies.read(
                 call.request(),
-                HttpApi.MAX_BODY_BYTES,
-                "a body has at most " + HttpApi.MAX_BODY_BYTES + " bytes",
+                Bodies.MAX_BYTES,
+                "a body has at most " + Bodies.MAX_BYTES + " bytes",
                 body -> structure(call, body));
     return List.of(
         read("/map/*/*", plain).parameters("consistency"),

@@ -1,5 +1,9 @@
 package io.pekkoraft.server.http;
 
+import io.pekkoraft.server.http.limits.MemoryBudget;
+import io.pekkoraft.server.http.limits.NodeLimits;
+import io.pekkoraft.server.http.limits.RequestMemory;
+import io.pekkoraft.server.http.limits.Usage;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.http.javadsl.model.HttpEntities;

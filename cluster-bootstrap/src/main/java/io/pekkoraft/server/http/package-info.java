@@ -1,6 +1,9 @@
 /**
- * The HTTP face of the runnable node: keys and values, and how the node is. Start with {@link
- * io.pekkoraft.server.http.HttpApi}.
+ * The HTTP API of the server. Start at {@link io.pekkoraft.server.http.HttpApi}, which handles a
+ * request; {@code Routes} lists all routes.
+ *
+ * <p>The routes are implemented in {@code keys}, {@code structures} and {@code admin}. They share
+ * {@code request}, {@code security}, {@code limits} and {@code response}.
  */
 @InternalApi
 @NullMarked

@@ -36,7 +36,7 @@ public final class Members {
           VOTES,
           ADDRESS,
           INCARNATION,
-          Whereabouts.WITNESS,
+          MemberLocations.WITNESS,
           "http",
           "leads",
           "leaves",
@@ -46,7 +46,7 @@ public final class Members {
           "snapshotBytes");
 
   private final Group group;
-  private final Whereabouts where;
+  private final MemberLocations where;
   private final Duration timeout;
 
   /** A group, wherever the member is that is asked: as {@link RaftGroup} has it. */
@@ -84,7 +84,7 @@ public final class Members {
   /**
    * @param timeout of each request
    */
-  public Members(Group group, Whereabouts where, Duration timeout) {
+  public Members(Group group, MemberLocations where, Duration timeout) {
     this.group = group;
     this.where = where;
     this.timeout = timeout;
@@ -230,7 +230,10 @@ public final class Members {
       return known != null && known.incarnation() == number
           ? known
           : new Member(
-              NodeId.of(id), number, address, Boolean.TRUE.equals(asked.get(Whereabouts.WITNESS)));
+              NodeId.of(id),
+              number,
+              address,
+              Boolean.TRUE.equals(asked.get(MemberLocations.WITNESS)));
     }
     if (!isVoter(asked)) {
       return known == null ? Member.toLearn(NodeId.of(id)) : known;

@@ -7,7 +7,7 @@ import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.file.Storage;
-import io.pekkoraft.persistence.wal.OfflineLog;
+import io.pekkoraft.persistence.wal.inspection.OfflineLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.pekkoraft.cluster.LostMajority;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RestoredMemberTest;
 import io.pekkoraft.cluster.Systems;
-import io.pekkoraft.persistence.StoreDirectories;
+import io.pekkoraft.persistence.file.StoreDirectories;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

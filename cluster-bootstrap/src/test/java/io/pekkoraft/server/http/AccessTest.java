@@ -7,6 +7,7 @@ import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.server.http.security.HttpProtection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

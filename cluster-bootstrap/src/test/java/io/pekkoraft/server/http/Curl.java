@@ -2,6 +2,8 @@ package io.pekkoraft.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.server.http.request.ServedNode;
+import io.pekkoraft.server.http.security.HttpProtection;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;

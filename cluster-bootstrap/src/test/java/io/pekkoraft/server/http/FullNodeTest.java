@@ -6,7 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.server.http.Usage.Resource;
+import io.pekkoraft.server.http.limits.HeapShares;
+import io.pekkoraft.server.http.limits.MemoryBudget;
+import io.pekkoraft.server.http.limits.NodeLimits;
+import io.pekkoraft.server.http.limits.RequestMemory;
+import io.pekkoraft.server.http.limits.Usage;
+import io.pekkoraft.server.http.limits.Usage.Resource;
+import io.pekkoraft.server.http.response.ConnectionDroppedException;
+import io.pekkoraft.server.http.security.HttpProtection;
 import io.pekkoraft.server.json.Json;
 import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Layout;

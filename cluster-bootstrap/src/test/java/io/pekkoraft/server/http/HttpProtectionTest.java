@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cluster.Certificates;
+import io.pekkoraft.server.http.security.HttpProtection;
+import io.pekkoraft.server.http.security.ReloadedValue;
 import io.pekkoraft.structures.Command.Condition;
 import java.io.IOException;
 import java.net.URI;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-class HttpProtectionTest {
+public class HttpProtectionTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 
   @TempDir Path directory;
@@ -105,8 +107,8 @@ class HttpProtectionTest {
   @Test
   void a_file_that_cannot_be_used_leaves_the_one_before_in_use() throws IOException {
     Path file = file("number", "1");
-    FromFiles<Integer> number =
-        new FromFiles<>(List.of(file), all -> Integer.valueOf(all.get(0).text()));
+    ReloadedValue<Integer> number =
+        new ReloadedValue<>(List.of(file), all -> Integer.valueOf(all.get(0).text()));
     file("number", "");
     number.look();
     assertThat(number.get()).isEqualTo(1);
@@ -184,11 +186,11 @@ class HttpProtectionTest {
     return certificates.keys("key");
   }
 
-  static String certificate(KeyStore keys) throws GeneralSecurityException {
+  public static String certificate(KeyStore keys) throws GeneralSecurityException {
     return pem("CERTIFICATE", keys.getCertificate("key").getEncoded());
   }
 
-  static String key(KeyStore keys) throws GeneralSecurityException {
+  public static String key(KeyStore keys) throws GeneralSecurityException {
     return pem("PRIVATE KEY", keys.getKey("key", Certificates.PASSWORD.toCharArray()).getEncoded());
   }
 

@@ -7,6 +7,7 @@ import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.server.http.response.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -9,6 +9,7 @@ import io.pekkoraft.api.MembershipOutcome.Refusal;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.server.http.admin.MembersRoute;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

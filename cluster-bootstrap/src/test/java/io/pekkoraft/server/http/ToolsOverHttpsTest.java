@@ -8,6 +8,7 @@ import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.cluster.Certificates;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.server.http.security.HttpProtection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

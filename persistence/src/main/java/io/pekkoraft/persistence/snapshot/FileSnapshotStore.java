@@ -1,8 +1,8 @@
 package io.pekkoraft.persistence.snapshot;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.persistence.StoreDirectories;
 import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.persistence.file.StoreDirectories;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;

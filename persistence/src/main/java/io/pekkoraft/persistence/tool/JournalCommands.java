@@ -1,11 +1,11 @@
 package io.pekkoraft.persistence.tool;
 
 import io.pekkoraft.persistence.file.Storage;
-import io.pekkoraft.persistence.wal.LogInspection;
-import io.pekkoraft.persistence.wal.TornTail;
-import io.pekkoraft.persistence.wal.UnsupportedWalVersionException;
-import io.pekkoraft.persistence.wal.WalDamagedException;
-import io.pekkoraft.persistence.wal.WalException;
+import io.pekkoraft.persistence.wal.format.UnsupportedWalVersionException;
+import io.pekkoraft.persistence.wal.format.WalDamagedException;
+import io.pekkoraft.persistence.wal.format.WalException;
+import io.pekkoraft.persistence.wal.inspection.LogInspection;
+import io.pekkoraft.persistence.wal.inspection.TornTail;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

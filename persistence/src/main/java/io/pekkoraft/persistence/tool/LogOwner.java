@@ -2,9 +2,9 @@ package io.pekkoraft.persistence.tool;
 
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.file.Storage;
-import io.pekkoraft.persistence.wal.LogInspection;
-import io.pekkoraft.persistence.wal.UnsupportedWalVersionException;
-import io.pekkoraft.persistence.wal.WalException;
+import io.pekkoraft.persistence.wal.format.UnsupportedWalVersionException;
+import io.pekkoraft.persistence.wal.format.WalException;
+import io.pekkoraft.persistence.wal.inspection.LogInspection;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

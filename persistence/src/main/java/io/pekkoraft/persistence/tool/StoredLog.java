@@ -2,7 +2,7 @@ package io.pekkoraft.persistence.tool;
 
 import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.persistence.RecoveredLog;
-import io.pekkoraft.persistence.wal.LogInspection;
+import io.pekkoraft.persistence.wal.inspection.LogInspection;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -2,13 +2,13 @@ package io.pekkoraft.persistence.tool;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.pekkoraft.persistence.StoreDirectories;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.DurableText;
 import io.pekkoraft.persistence.file.LinkRefusedException;
-import io.pekkoraft.persistence.wal.UnsupportedWalVersionException;
-import io.pekkoraft.persistence.wal.WalException;
+import io.pekkoraft.persistence.file.StoreDirectories;
+import io.pekkoraft.persistence.wal.format.UnsupportedWalVersionException;
+import io.pekkoraft.persistence.wal.format.WalException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;

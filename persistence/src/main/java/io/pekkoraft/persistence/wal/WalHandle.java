@@ -1,5 +1,8 @@
 package io.pekkoraft.persistence.wal;
 
+import io.pekkoraft.persistence.wal.format.WalDamagedException;
+import io.pekkoraft.persistence.wal.format.WalException;
+import io.pekkoraft.persistence.wal.store.WalStore;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -7,15 +10,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Where the store of a directory is found, also after it was opened again. Safe for any thread. */
-final class WalHandle {
+public final class WalHandle {
   /** How to open the store; blocks while it is verified. */
   @FunctionalInterface
-  interface Opening {
+  public interface Opening {
     Opened open();
   }
 
   /** A store, or why it could not be opened: asked again, the answer is the same. */
-  record Opened(@Nullable WalStore store, @Nullable RuntimeException failure) {}
+  public record Opened(@Nullable WalStore store, @Nullable RuntimeException failure) {}
 
   private record Watcher(String persistenceId, Consumer<RuntimeException> onLoss) {}
 
@@ -24,7 +27,7 @@ final class WalHandle {
   private volatile Opened opened;
   private boolean isClosed;
 
-  WalHandle(Opening opening) {
+  public WalHandle(Opening opening) {
     this.opening = opening;
     this.opened = opening.open();
     awaitDamage();
@@ -36,7 +39,7 @@ final class WalHandle {
   }
 
   /** The store, or the reason why there is none is thrown. */
-  WalStore store() {
+  public WalStore store() {
     Opened current = opened;
     WalStore store = current.store();
     if (store == null) {
@@ -50,7 +53,7 @@ final class WalHandle {
   }
 
   /** Opens the store anew, after the old one is closed; one that is sound is left as it is. */
-  synchronized WalStore reopen() {
+  public synchronized WalStore reopen() {
     WalStore old = opened.store();
     if (old != null && old.ended() == null) {
       return old;

@@ -1,6 +1,9 @@
 package io.pekkoraft.persistence.wal;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.persistence.wal.format.EventRecord;
+import io.pekkoraft.persistence.wal.format.WalException;
+import io.pekkoraft.persistence.wal.store.WalStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -3,6 +3,14 @@ package io.pekkoraft.persistence.wal;
 import com.typesafe.config.Config;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.persistence.wal.format.WalException;
+import io.pekkoraft.persistence.wal.recovery.OpeningProgress;
+import io.pekkoraft.persistence.wal.recovery.SetAsideFiles;
+import io.pekkoraft.persistence.wal.store.WalCounters;
+import io.pekkoraft.persistence.wal.store.WalExecutors;
+import io.pekkoraft.persistence.wal.store.WalFailedException;
+import io.pekkoraft.persistence.wal.store.WalSettings;
+import io.pekkoraft.persistence.wal.store.WalStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,7 +143,7 @@ public final class WalStores implements Extension {
 
   private void setAside(WalSettings settings) {
     try (Storage files = provider(settings).open(settings.directory())) {
-      String suffix = SetAside.all(files);
+      String suffix = SetAsideFiles.all(files);
       LOG.warn(
           "Write-ahead log [{}] begins anew: the files of the old one are kept, and end in {}",
           settings.directory(),

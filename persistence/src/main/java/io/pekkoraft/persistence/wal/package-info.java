@@ -1,9 +1,16 @@
 /**
  * The write-ahead log as a Pekko Persistence journal: one log and one flush for all persistent
- * actors of a process. {@link io.pekkoraft.persistence.wal.WalJournal} is the plug-in and the place
- * to start; {@code WalStore} is the log without Pekko, {@code WalWriter} its write path, {@code
- * WalRecovery} what happens when it is opened. Every byte on disk is specified in {@code
- * docs/format.md}.
+ * actors of a process. Start at the plug-in, {@link io.pekkoraft.persistence.wal.WalJournal}.
+ *
+ * <p>The packages below this one use no actors. Each uses only those that follow it in this list:
+ *
+ * <ul>
+ *   <li>{@code inspection}: reads and writes a log that no process has open, for the tools.
+ *   <li>{@code store}: the open log, with its writer and its housekeeping.
+ *   <li>{@code recovery}: verifies the log when it is opened, and salvages a damaged one.
+ *   <li>{@code index}: where each live event is stored.
+ *   <li>{@code format}: the bytes on disk, as specified in {@code docs/format.md}.
+ * </ul>
  */
 @InternalApi
 @NullMarked

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.persistence.Allocation;
 import io.pekkoraft.persistence.Figures;
 import io.pekkoraft.persistence.file.TracedStorage;
-import io.pekkoraft.persistence.wal.Mutations;
+import io.pekkoraft.persistence.wal.store.Mutations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.SampleMember;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.Storage;
-import io.pekkoraft.persistence.wal.SampleLogs;
+import io.pekkoraft.persistence.wal.store.SampleLogs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.persistence.file.TracedStorage;
+import io.pekkoraft.persistence.wal.store.SteppedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;

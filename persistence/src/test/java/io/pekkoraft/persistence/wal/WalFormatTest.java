@@ -5,6 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.persistence.file.MemoryStorage;
 import io.pekkoraft.persistence.file.StorageFile;
+import io.pekkoraft.persistence.wal.format.BatchBuilder;
+import io.pekkoraft.persistence.wal.format.BatchHeader;
+import io.pekkoraft.persistence.wal.format.EventRecord;
+import io.pekkoraft.persistence.wal.format.LogEnd;
+import io.pekkoraft.persistence.wal.format.Payload;
+import io.pekkoraft.persistence.wal.format.RecordFormat;
+import io.pekkoraft.persistence.wal.format.SectorStamps;
+import io.pekkoraft.persistence.wal.format.SegmentFormat;
+import io.pekkoraft.persistence.wal.recovery.SegmentScanner;
+import io.pekkoraft.persistence.wal.store.LogFixture;
+import io.pekkoraft.persistence.wal.store.SegmentFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -9,6 +9,8 @@ import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.MemoryStorage;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.persistence.wal.store.WalCounters;
+import io.pekkoraft.persistence.wal.store.WalFailedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

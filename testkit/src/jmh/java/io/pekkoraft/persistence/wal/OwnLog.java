@@ -4,6 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.layout.Pieces;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
+import io.pekkoraft.persistence.wal.format.BatchHeader;
+import io.pekkoraft.persistence.wal.format.EventRecord;
+import io.pekkoraft.persistence.wal.format.Payload;
+import io.pekkoraft.persistence.wal.format.RecordFormat;
+import io.pekkoraft.persistence.wal.store.WalExecutors;
+import io.pekkoraft.persistence.wal.store.WalSettings;
+import io.pekkoraft.persistence.wal.store.WalStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

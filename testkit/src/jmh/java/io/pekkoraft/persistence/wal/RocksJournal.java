@@ -1,6 +1,8 @@
 package io.pekkoraft.persistence.wal;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.persistence.wal.format.EventRecord;
+import io.pekkoraft.persistence.wal.format.RecordFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

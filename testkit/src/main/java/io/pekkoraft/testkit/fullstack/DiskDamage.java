@@ -2,8 +2,8 @@ package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
-import io.pekkoraft.persistence.wal.LogInspection;
-import io.pekkoraft.persistence.wal.WalException;
+import io.pekkoraft.persistence.wal.format.WalException;
+import io.pekkoraft.persistence.wal.inspection.LogInspection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

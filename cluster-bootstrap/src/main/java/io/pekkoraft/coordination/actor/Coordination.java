@@ -1,0 +1,98 @@
+package io.pekkoraft.coordination.actor;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.client.MemberLookup;
+import io.pekkoraft.coordination.CoordinationTable;
+import io.pekkoraft.coordination.SessionId;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.session.Session;
+import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.RemotingCheck;
+import io.pekkoraft.transport.Transport;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts this process's part of the coordination: a session, and beside a member its coordinator.
+ */
+public final class Coordination {
+  private static final String DISPATCHER = "pekko-raft.dispatcher";
+
+  private Coordination() {}
+
+  /**
+   * This process's member of the coordination group.
+   *
+   * @param table the state machine that the member was started with
+   * @param own decides which coordinators the session believes
+   */
+  public record Hosted(RaftGroup group, CoordinationTable table, OwnGroup own) {
+    /** For a session that believes the coordinators at all known addresses. */
+    public Hosted(RaftGroup group, CoordinationTable table) {
+      this(group, table, OwnGroup.UNKNOWN);
+    }
+  }
+
+  /**
+   * Starts it; once in an actor system, for each group.
+   *
+   * @param addresses of the members' actor systems, as they are known at present, as {@code
+   *     pekko://system@host:port}; asked by any thread. Members that join later are learned from
+   *     these
+   * @param hosted null in a client
+   * @param begin told the session before it begins; returns earlier lives of this process, under
+   *     the same name, that are certainly over
+   * @return the session; it lives as long as the actor system
+   * @throws IllegalStateException if the system's remoting would lose messages; says what to set
+   */
+  public static Session start(
+      ActorSystem<?> system,
+      CoordinationSettings settings,
+      Supplier<Map<NodeId, String>> addresses,
+      @Nullable Hosted hosted,
+      Function<SessionId, List<Long>> begin) {
+    RemotingCheck.check(system);
+    String address =
+        ((ExtendedActorSystem) Adapter.toClassic(system)).provider().getDefaultAddress().toString();
+    if (hosted != null) {
+      CoordinatorActor.start(system, settings, hosted.group(), hosted.table(), address);
+    }
+    TimeAndChance world = TimeAndChance.of(system);
+    AtomicReference<@Nullable ActorRef<Object>> actor = new AtomicReference<>();
+    SessionId id = new SessionId(address, world.newLife());
+    LocalSession session =
+        new LocalSession(
+            id, begin.apply(id), settings, world::monotonicNanos, () -> nudge(actor.get()));
+    MemberLookup members =
+        new MemberLookup(system, settings.group(), () -> addresses.get().values());
+    OwnGroup own = hosted == null ? OwnGroup.UNKNOWN : hosted.own();
+    ActorRef<Object> speaking =
+        Transport.of(system)
+            .start(
+                SessionActor.create(session, settings, members),
+                settings.sessionName(),
+                DispatcherSelector.fromConfig(DISPATCHER),
+                CoordinatorReply.class,
+                reply ->
+                    members.addresses().contains(reply.from()) && own.mayHaveSent(reply)
+                        ? reply.from()
+                        : null);
+    actor.set(speaking);
+    return new ApplicationSession(system, session);
+  }
+
+  private static void nudge(@Nullable ActorRef<Object> actor) {
+    if (actor != null) {
+      actor.tell(SessionActor.Command.NUDGE);
+    }
+  }
+}

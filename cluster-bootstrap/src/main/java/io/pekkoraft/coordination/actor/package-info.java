@@ -1,0 +1,13 @@
+/**
+ * Runs the protocol of {@link io.pekkoraft.coordination} in an actor system: {@code SessionActor}
+ * drives the session of a process, and {@code CoordinatorActor} the leader's side. Start at {@link
+ * io.pekkoraft.coordination.actor.Coordination}.
+ *
+ * <p>The protocol itself is in the module {@code node}, so that the test kit can simulate it.
+ */
+@InternalApi
+@NullMarked
+package io.pekkoraft.coordination.actor;
+
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,43 @@
+package io.pekkoraft.server.http.admin;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.server.health.HealthSurvey;
+import io.pekkoraft.server.health.HealthVerdict;
+import io.pekkoraft.server.health.Surveyor;
+import io.pekkoraft.server.http.request.Answers;
+import io.pekkoraft.server.http.request.ServedNode;
+import io.pekkoraft.server.json.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+
+/** {@code GET /health}: the {@link HealthVerdict} on the whole group, with 503 if writes fail. */
+public final class HealthRoute {
+  private final ServedNode node;
+  private final Surveyor surveyor;
+
+  public HealthRoute(ServedNode node, ActorSystem<?> system) {
+    this.node = node;
+    this.surveyor = new Surveyor(system);
+  }
+
+  public CompletionStage<HttpResponse> get() {
+    RaftGroup group = node.group();
+    if (group == null) {
+      Map<String, List<String>> problem =
+          Map.of(node.whyNotStarted(), List.of(node.identity().node().value()));
+      return Answers.now(
+          answer(
+              HealthVerdict.NOT_STARTED, HealthSurvey.fields(HealthVerdict.NOT_STARTED, problem)));
+    }
+    return surveyor.survey(group).thenApply(survey -> answer(survey.verdict(), survey.fields()));
+  }
+
+  private static HttpResponse answer(HealthVerdict verdict, Map<String, Object> body) {
+    return Answers.json(Json.render(body))
+        .withStatus(verdict.writable() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE);
+  }
+}

@@ -1,0 +1,117 @@
+package io.pekkoraft.server.http.admin;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.server.http.request.Answers;
+import io.pekkoraft.server.http.request.ServedNode;
+import io.pekkoraft.server.http.response.Problem;
+import io.pekkoraft.server.json.Json;
+import io.pekkoraft.server.json.RequestJson;
+import io.pekkoraft.server.members.Members;
+import io.pekkoraft.server.members.MembersResponse;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * Who the members are, and how they change:
+ *
+ * <ul>
+ *   <li>{@code GET /members}
+ *   <li>{@code POST /members}: {@code {"id":"d"}} makes one a voter, and with {@code "votes":false}
+ *       a learner; {@code {"expected":[...],"members":[...]}} names all of them
+ *   <li>{@code DELETE /members/ID}
+ *   <li>{@code POST /transfer?to=ID}, or to whoever is best prepared
+ * </ul>
+ *
+ * <p>All but the first only if that is switched on, and from the machine itself or with a token.
+ */
+public final class MembersRoute {
+  public static final String PATH = "/members";
+  public static final String ONE = PATH + "/";
+  public static final String TRANSFER = "/transfer";
+  static final String SETTING = "pekko-raft.node.http.change-members";
+  public static final int MAX_BODY_BYTES = 64 << 10;
+
+  private static final int MAX_VALUES = 1000;
+
+  private final ServedNode node;
+  private final Duration timeout;
+  private final boolean mayChange;
+
+  /**
+   * @param mayChange whether changes are switched on
+   */
+  public MembersRoute(ServedNode node, Duration timeout, boolean mayChange) {
+    this.node = node;
+    this.timeout = timeout;
+    this.mayChange = mayChange;
+  }
+
+  /**
+   * @param body of a {@code POST}
+   */
+  public CompletionStage<HttpResponse> handle(HttpRequest request, String path, byte[] body) {
+    if (!mayChange && !request.method().equals(HttpMethods.GET)) {
+      return now(
+          Problem.forbidden(
+              "the members are not changed over HTTP here: "
+                  + SETTING
+                  + " (PEKKO_RAFT_HTTP_CHANGE_MEMBERS) is off"));
+    }
+    RaftGroup group = node.group();
+    if (group == null) {
+      return now(Problem.unavailable("NoGroup", node.whyNotStarted()));
+    }
+    Members members = new Members(Members.Group.of(group), node, timeout);
+    return ask(members, request, path, body).thenApply(MembersRoute::http);
+  }
+
+  private static CompletionStage<MembersResponse> ask(
+      Members members, HttpRequest request, String path, byte[] body) {
+    if (path.equals(TRANSFER)) {
+      Map<String, String> parameters = request.getUri().query().toMap();
+      if (parameters.isEmpty()) {
+        return members.transfer("");
+      }
+      String to = parameters.get("to");
+      return parameters.size() > 1 || to == null || to.isEmpty()
+          ? malformed("it is /transfer?to=ID, or /transfer alone: to whoever is best prepared")
+          : members.transfer(to);
+    }
+    if (path.startsWith(ONE)) {
+      return members.remove(path.substring(ONE.length()));
+    }
+    if (request.method().equals(HttpMethods.GET)) {
+      return members.show();
+    }
+    Map<String, ?> asked;
+    try {
+      asked = RequestJson.object(body, MAX_VALUES);
+    } catch (IllegalArgumentException wrong) {
+      return malformed(String.valueOf(wrong.getMessage()));
+    }
+    return members.change(asked);
+  }
+
+  private static CompletionStage<MembersResponse> malformed(String why) {
+    return CompletableFuture.completedFuture(
+        MembersResponse.notDone("Malformed", MembersResponse.NOT_DONE, why));
+  }
+
+  private static HttpResponse http(MembersResponse reply) {
+    if (!reply.isDone()) {
+      return Problem.of(reply);
+    }
+    HttpResponse answer = Answers.json(Json.render(reply.body()));
+    Long index = reply.index();
+    return index == null ? answer : answer.addHeader(Answers.index(Answers.RAFT_INDEX, index));
+  }
+
+  private static CompletionStage<HttpResponse> now(HttpResponse response) {
+    return CompletableFuture.completedFuture(response);
+  }
+}

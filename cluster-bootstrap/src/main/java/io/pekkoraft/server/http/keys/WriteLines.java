@@ -1,0 +1,118 @@
+package io.pekkoraft.server.http.keys;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pekkoraft.server.json.RequestJson;
+import io.pekkoraft.server.kv.KeyValueCommand;
+import io.pekkoraft.server.kv.KeyValueCommand.Put;
+import io.pekkoraft.server.kv.KeyValueCommand.Write;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of {@code POST /kv}: on each line a JSON object with {@code key} and {@code value}, both
+ * text; or with {@code base64} in place of {@code value}, for bytes that are no text; or with
+ * {@code "delete":true}.
+ */
+public final class WriteLines {
+  private static final String KEY = "key";
+  private static final String TEXT = "value";
+  private static final String BASE64 = "base64";
+  private static final String DELETE = "delete";
+
+  /** More than a line has, so that a line with a field too many is told its form. */
+  private static final int MAX_VALUES = 32;
+
+  /** The objects of one parsed line in the heap. */
+  private static final int LINE_BYTES = 160;
+
+  private static final int SHORTEST_LINE_BYTES = 22;
+
+  private WriteLines() {}
+
+  /** The heap that parsing takes, apart from the keys and values themselves. */
+  static long overheadBytes(byte[] body) {
+    long lines = 1;
+    for (byte letter : body) {
+      lines += letter == '\n' ? 1 : 0;
+    }
+    return LINE_BYTES * Math.min(lines, body.length / SHORTEST_LINE_BYTES);
+  }
+
+  /**
+   * The writes, of lines with the same key only the last one; empty lines are none.
+   *
+   * @throws RequestJson.TooLongException if a string is longer than any value may be
+   * @throws IllegalArgumentException for people, if any line is something else
+   */
+  public static List<Write> parse(byte[] body) {
+    Map<String, Write> writes = new LinkedHashMap<>();
+    int number = 0;
+    for (int start = 0, end; start < body.length; start = end + 1) {
+      end = start;
+      while (end < body.length && body[end] != '\n') {
+        end++;
+      }
+      number++;
+      try {
+        Map<String, @Nullable Object> line =
+            end == start ? null : RequestJson.objectOrBlank(body, start, end, MAX_VALUES);
+        if (line != null) {
+          Write write = write(line);
+          writes.put(write.key(), write);
+        }
+      } catch (RequestJson.TooLongException tooLong) {
+        throw tooLong;
+      } catch (CharacterCodingException wrong) {
+        throw new IllegalArgumentException("line " + number + ": no text in UTF-8", wrong);
+      } catch (IllegalArgumentException wrong) {
+        throw new IllegalArgumentException(
+            "line " + number + ": " + wrong.getMessage() + advice(body, start, end, wrong), wrong);
+      }
+    }
+    return List.copyOf(writes.values());
+  }
+
+  private static Write write(Map<String, @Nullable Object> line) throws CharacterCodingException {
+    if (line.size() == 2 && line.get(KEY) instanceof String key) {
+      bytes(key);
+      new KeyValueCommand.Get(key).toBytes(); // refuses what no command may have
+      if (line.get(TEXT) instanceof String text) {
+        return new Put(key, bytes(text));
+      }
+      if (line.get(BASE64) instanceof String encoded) {
+        return new Put(key, Base64.getDecoder().decode(encoded));
+      }
+      if (line.get(DELETE) instanceof Boolean deletes && deletes) {
+        return new KeyValueCommand.Delete(key);
+      }
+    }
+    throw new IllegalArgumentException(
+        "it has to be {\"key\":\"KEY\",\"value\":\"TEXT\"} or"
+            + " {\"key\":\"KEY\",\"base64\":\"BYTES\"} or {\"key\":\"KEY\",\"delete\":true}");
+  }
+
+  /** Half of a character, which JSON can write, would become a question mark. */
+  public static byte[] bytes(String text) throws CharacterCodingException {
+    ByteBuffer encoded = UTF_8.newEncoder().encode(CharBuffer.wrap(text));
+    byte[] bytes = new byte[encoded.remaining()];
+    encoded.get(bytes);
+    return bytes;
+  }
+
+  private static String advice(byte[] body, int start, int end, IllegalArgumentException wrong) {
+    if (body[start] == '[') {
+      return ". Send one object on each line, as jq -c '.[]' writes them";
+    }
+    // This is what curl -d @FILE makes of several lines.
+    return start == 0 && end == body.length && wrong instanceof RequestJson.TrailingValueException
+        ? ". Several lines have lost their ends: curl keeps them with --data-binary, not with -d"
+        : "";
+  }
+}

@@ -1,0 +1,204 @@
+package io.pekkoraft.server.http.limits;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory that all requests and answers in transit share. A request reserves what it needs in a
+ * {@link Lease} before it allocates. If there is no room, slow clients are dropped to make some; if
+ * that is not enough, the request is refused. Safe to use from any thread.
+ */
+public final class MemoryBudget {
+  /**
+   * So much needs no reservation, because the limit on connections bounds it. Small reads,
+   * deletions and lock requests therefore go on while the budget is used up.
+   */
+  public static final int FREE_BYTES = 32 << 10;
+
+  /** A client is slow if it has not sent or taken {@link #PROGRESS_BYTES} in this time. */
+  public static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  static final int PROGRESS_BYTES = 256 << 10;
+
+  /** No connection is idle for so long, so nobody will fetch such an answer any more. */
+  private static final Duration ABANDONED = Duration.ofMinutes(2);
+
+  private final long limit;
+  private final LongSupplier nanos;
+  private final Runnable onDrop;
+  private final Set<Lease> leases = new LinkedHashSet<>();
+  private long used;
+
+  /**
+   * @param onDrop told of each slow client that is dropped for lack of room
+   */
+  MemoryBudget(long limit, LongSupplier nanos, Runnable onDrop) {
+    this.limit = limit;
+    this.nanos = nanos;
+    this.onDrop = onDrop;
+  }
+
+  long limit() {
+    return limit;
+  }
+
+  /** The most that one request can ever get, while no other one holds anything. */
+  long maxLeaseBytes() {
+    return 2 * limit;
+  }
+
+  synchronized long used() {
+    for (Lease lease : List.copyOf(leases)) {
+      if (lease.isSlowFor(ABANDONED)) {
+        lease.drop();
+      }
+    }
+    return used;
+  }
+
+  /** Drops one slow client that holds memory. Returns false if there is none. */
+  public synchronized boolean dropSlowClient() {
+    Optional<Lease> slow = leases.stream().filter(lease -> lease.isSlowFor(PATIENCE)).findFirst();
+    slow.ifPresent(Lease::drop);
+    return slow.isPresent();
+  }
+
+  /** A lease that holds nothing yet. */
+  public Lease lease() {
+    return new Lease();
+  }
+
+  /** The reservation of one request. */
+  public final class Lease {
+    private long bytes;
+    private boolean isClosed;
+    private @Nullable Runnable abort;
+    private @Nullable Lease served;
+    private long progressNanos;
+    private long bytesSinceProgress;
+
+    private Lease() {}
+
+    /** Sets the reservation. Returns false, and changes nothing, if there is no room. */
+    public boolean resize(long wanted) {
+      synchronized (MemoryBudget.this) {
+        if (isClosed) {
+          return false;
+        }
+        if (wanted > Math.max(bytes, FREE_BYTES) && !makeRoom(wanted)) {
+          return false;
+        }
+        set(wanted);
+        return true;
+      }
+    }
+
+    /** Sets the reservation even beyond the limit, for an answer that cannot be refused. */
+    void force(long wanted) {
+      synchronized (MemoryBudget.this) {
+        if (!resize(wanted) && !isClosed) {
+          set(wanted);
+        }
+      }
+    }
+
+    /**
+     * From now on it depends on the client when the memory is free, so a slow one may be dropped.
+     *
+     * @param abortTransfer ends the transfer and lets go of its memory; must not block
+     */
+    public void dropWhenSlow(Runnable abortTransfer) {
+      synchronized (MemoryBudget.this) {
+        abort = abortTransfer;
+        noteProgress();
+      }
+    }
+
+    /** Lets this lease grow beside the other one, even if that has taken the whole budget. */
+    void serve(Lease other) {
+      synchronized (MemoryBudget.this) {
+        served = other;
+      }
+    }
+
+    /** Ends {@link #dropWhenSlow}: the request no longer waits for its client. */
+    void keep() {
+      synchronized (MemoryBudget.this) {
+        abort = null;
+      }
+    }
+
+    /** The client has sent or taken so many more bytes. */
+    void transferred(int more) {
+      synchronized (MemoryBudget.this) {
+        bytesSinceProgress += more;
+        if (bytesSinceProgress >= PROGRESS_BYTES) {
+          noteProgress();
+        }
+      }
+    }
+
+    /** Gives everything back for good. May be called more than once. */
+    public void close() {
+      synchronized (MemoryBudget.this) {
+        set(0);
+        isClosed = true;
+      }
+    }
+
+    private boolean makeRoom(long wanted) {
+      if (wanted > maxLeaseBytes()) {
+        return false;
+      }
+      if (fits(wanted)) {
+        return true;
+      }
+      for (Lease other : List.copyOf(leases)) {
+        if (!other.equals(this) && other.isSlowFor(PATIENCE)) {
+          other.drop();
+          onDrop.run();
+          if (fits(wanted)) {
+            return true;
+          }
+        }
+      }
+      return false;
+    }
+
+    private boolean fits(long wanted) {
+      boolean isAlone = used == bytes + (served == null ? 0 : served.bytes);
+      return isAlone || used - bytes + wanted <= limit;
+    }
+
+    private void set(long wanted) {
+      long counted = wanted <= FREE_BYTES ? 0 : wanted;
+      used += counted - bytes;
+      bytes = counted;
+      if (counted == 0) {
+        leases.remove(this);
+      } else if (leases.add(this)) {
+        noteProgress(); // a watch that had nothing to send was not slow
+      }
+    }
+
+    private void noteProgress() {
+      progressNanos = nanos.getAsLong();
+      bytesSinceProgress = 0;
+    }
+
+    private boolean isSlowFor(Duration time) {
+      return abort != null && nanos.getAsLong() - progressNanos >= time.toNanos();
+    }
+
+    private void drop() {
+      close();
+      Objects.requireNonNull(abort).run();
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.pekkoraft.server.http.limits;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.RaftStatus;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Puts the use of the node's limited resources into the reports that operators read. */
+public final class UsageReport {
+  private UsageReport() {}
+
+  /** Lists each resource as a queue, and gives a reason for each one that is full. */
+  public static Explanation addTo(Explanation why, List<Usage> usage) {
+    return new Explanation(
+        addTo(why.status(), usage),
+        why.members(),
+        why.requests(),
+        Stream.concat(usage.stream().map(UsageReport::queue), why.queues().stream()).toList(),
+        why.votes(),
+        why.changes());
+  }
+
+  public static RaftStatus addTo(RaftStatus status, List<Usage> usage) {
+    Stream<String> full = usage.stream().filter(Usage::isFull).map(Usage::explanation);
+    return status.withReason(
+        Stream.concat(Stream.of(status.reason()), full)
+            .filter(reason -> !reason.isEmpty())
+            .collect(Collectors.joining("; ")));
+  }
+
+  /** The queue is at its limit exactly while the resource is full: readers rely on that. */
+  private static Explanation.Queue queue(Usage usage) {
+    long holds = usage.isFull() ? usage.limit() : Math.min(usage.used(), usage.limit() - 1);
+    return new Explanation.Queue(usage.resource().label(), holds, usage.limit());
+  }
+
+  /** Registers a counter of refusals for each resource. */
+  public static void countRefusals(NodeLimits limits, MeterRegistry registry, Tags tags) {
+    for (Usage.Resource resource : Usage.Resource.values()) {
+      FunctionCounter.builder(
+              "pekko.raft.http.refused", limits, all -> all.usage(resource).refusals())
+          .description("HTTP requests that were refused or dropped because something was full")
+          .tags(tags.and("queue", resource.label()))
+          .register(registry);
+    }
+  }
+}

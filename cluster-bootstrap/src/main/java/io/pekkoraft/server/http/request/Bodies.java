@@ -1,0 +1,165 @@
+package io.pekkoraft.server.http.request;
+
+import io.pekkoraft.server.http.limits.MemoryBudget;
+import io.pekkoraft.server.http.limits.RequestMemory;
+import io.pekkoraft.server.http.response.ConnectionDroppedException;
+import io.pekkoraft.server.http.response.Problem;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.scaladsl.model.EntityStreamException;
+import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.StreamTcpException;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the bodies of requests into memory, as far as the {@link MemoryBudget} allows. */
+public final class Bodies {
+  /** The size limit of a body, unless its route has a lower one. */
+  public static final int MAX_BYTES = 8 << 20;
+
+  /**
+   * Pekko's stages are Scala's: unless told where to go on they do so in the common pool, which on
+   * a machine with two processors starts a thread for each step.
+   */
+  private static final Executor AT_ONCE = Runnable::run;
+
+  /** A body is in memory about so many times: as it came, parsed, and as a command. */
+  public static final int COPIES = 3;
+
+  private final Materializer materializer;
+  private final Duration timeout;
+
+  /**
+   * @param timeout a body has arrived by then, or is not waited for
+   */
+  public Bodies(Materializer materializer, Duration timeout) {
+    this.materializer = materializer;
+    this.timeout = timeout;
+  }
+
+  /**
+   * Hands a body on when it is there; answers the request itself if it does not come, or there is
+   * no room for it until the request is answered.
+   *
+   * @param tooLarge what is said of one that has more than {@code maxBytes}
+   */
+  public CompletionStage<HttpResponse> read(
+      HttpRequest request,
+      int maxBytes,
+      String tooLarge,
+      Function<byte[], CompletionStage<HttpResponse>> then) {
+    long bytes = request.entity().getContentLengthOption().orElse(maxBytes);
+    if (bytes > maxBytes) {
+      return refused(request, Problem.tooLarge(tooLarge));
+    }
+    RequestMemory memory = RequestMemory.of(request);
+    Body body = new Body(memory, (int) bytes);
+    if (request.entity() instanceof HttpEntity.Strict arrived) {
+      return body.add(arrived.getData()).handTo(then);
+    }
+    memory.awaitBody();
+    return request
+        .entity()
+        .withSizeLimit(maxBytes)
+        .getDataBytes()
+        .completionTimeout(timeout)
+        .runFold(body, Body::add, materializer)
+        .handleAsync(
+            (arrived, failure) ->
+                failure == null
+                    ? arrived.handTo(then)
+                    : CompletableFuture.completedFuture(notRead(failure, tooLarge)),
+            AT_ONCE)
+        .thenComposeAsync(answer -> answer, AT_ONCE);
+  }
+
+  /**
+   * Reserves memory as the bytes arrive, so that a client gets none by only announcing a length.
+   * After a refusal it discards the rest.
+   */
+  private static final class Body {
+    private final RequestMemory memory;
+    private final int maxBytes;
+    private byte[] bytes = {};
+    private int length;
+    private @Nullable HttpResponse refusal;
+
+    Body(RequestMemory memory, int maxBytes) {
+      this.memory = memory;
+      this.maxBytes = maxBytes;
+    }
+
+    Body add(ByteString more) {
+      memory.received(more.size());
+      int needed = length + more.size();
+      if (refusal == null && needed > bytes.length) {
+        int capacity = Math.max(needed, Math.min(maxBytes, 4 * bytes.length));
+        refusal = memory.reserve((long) COPIES * capacity);
+        bytes = refusal == null ? Arrays.copyOf(bytes, capacity) : new byte[0];
+      }
+      if (refusal == null) {
+        more.copyToBuffer(ByteBuffer.wrap(bytes, length, more.size()));
+        length = needed;
+      } else {
+        memory.release();
+      }
+      return this;
+    }
+
+    CompletionStage<HttpResponse> handTo(Function<byte[], CompletionStage<HttpResponse>> then) {
+      memory.bodyArrived();
+      byte[] whole = bytes;
+      bytes = new byte[0];
+      return refusal != null
+          ? CompletableFuture.completedFuture(refusal)
+          : then.apply(length == whole.length ? whole : Arrays.copyOf(whole, length));
+    }
+  }
+
+  /**
+   * Answers when all of the body has come, though nobody wants it: many clients look for an answer
+   * only then, and would find their connection closed. Who asks before sending it is told at once.
+   */
+  CompletionStage<HttpResponse> refused(HttpRequest request, HttpResponse refusal) {
+    if (request.getHeader("Expect").isPresent()) {
+      return CompletableFuture.completedFuture(refusal);
+    }
+    return request
+        .entity()
+        .withoutSizeLimit()
+        .getDataBytes()
+        .takeWithin(timeout)
+        .runWith(Sink.ignore(), materializer)
+        .handleAsync((done, gone) -> refusal, AT_ONCE);
+  }
+
+  private static HttpResponse notRead(Throwable failure, String tooLarge) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof EntityStreamSizeException) {
+      return Problem.tooLarge(tooLarge);
+    }
+    if (cause instanceof TimeoutException) {
+      return Problem.bodyTimedOut();
+    }
+    if (cause instanceof EntityStreamException
+        || cause instanceof ConnectionDroppedException
+        || cause instanceof StreamTcpException
+        || cause instanceof IOException) {
+      return Problem.malformed("the request ended before its body did"); // its client has gone
+    }
+    throw new CompletionException(cause);
+  }
+}

@@ -1,0 +1,52 @@
+package io.pekkoraft.server.http.request;
+
+import io.pekkoraft.api.ReadConsistency;
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** What {@code GET /kv/KEY?consistency=} may say: the one thing that a key may have behind it. */
+public final class ConsistencyParameter {
+  private static final String NAME = "consistency=";
+  private static final Pattern AT_MOST = Pattern.compile("at-most:([0-9]{1,9})(ms|s)");
+  private static final Pattern NOT_BEFORE = Pattern.compile("not-before:([0-9]{1,18})");
+
+  private ConsistencyParameter() {}
+
+  /**
+   * @param query behind the question mark; null if there is none
+   * @throws IllegalArgumentException for people, if it is anything else
+   */
+  public static ReadConsistency parse(@Nullable String query) {
+    if (query == null) {
+      return ReadConsistency.linearizable();
+    }
+    if (!query.startsWith(NAME)) {
+      throw new IllegalArgumentException(
+          "a question mark in a key is written %3F; a key has no query but consistency=");
+    }
+    String value = query.substring(NAME.length()).replaceAll("%3[aA]", ":");
+    Matcher atMost = AT_MOST.matcher(value);
+    if (atMost.matches()) {
+      long number = Long.parseLong(atMost.group(1));
+      return ReadConsistency.atMost(
+          atMost.group(2).equals("s") ? Duration.ofSeconds(number) : Duration.ofMillis(number));
+    }
+    Matcher notBefore = NOT_BEFORE.matcher(value);
+    if (notBefore.matches()) {
+      return ReadConsistency.notBefore(Long.parseLong(notBefore.group(1)));
+    }
+    return switch (value) {
+      case "linearizable" -> ReadConsistency.linearizable();
+      case "lease" -> ReadConsistency.lease();
+      case "local" -> ReadConsistency.local();
+      default ->
+          throw new IllegalArgumentException(
+              "consistency is linearizable, lease, local, at-most:500ms (or in s), or"
+                  + " not-before:INDEX; not '"
+                  + value
+                  + "'");
+    };
+  }
+}

@@ -1,0 +1,118 @@
+package io.pekkoraft.server.http.request;
+
+import io.pekkoraft.server.http.response.Problem;
+import io.pekkoraft.structures.Command.Condition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * The headers {@code If-Match} and {@code If-None-Match} (RFC 9110, section 13). The entity tag of
+ * a map's key is its revision in quotes; nothing else has one.
+ *
+ * @param ifMatch entity tags as they were sent, or a star; empty without the header
+ */
+public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
+  private static final String ANY = "*";
+  private static final String WEAK = "W/";
+  private static final String ETAG = "ETag";
+  private static final Pattern TAG =
+      Pattern.compile("[ \\t,]*(\\*|(?:W/)?\"[^\"]*\")[ \\t]*(?:,[ \\t,]*|$)");
+  private static final Pattern REVISION = Pattern.compile("\"[1-9][0-9]{0,17}\"");
+
+  /**
+   * @throws IllegalArgumentException if one of the headers is malformed
+   */
+  public static Preconditions of(HttpRequest request) {
+    return new Preconditions(tags(request, "If-Match"), tags(request, "If-None-Match"));
+  }
+
+  private static List<String> tags(HttpRequest request, String name) {
+    List<String> tags = new ArrayList<>();
+    for (HttpHeader header : request.getHeaders()) {
+      if (header.name().equalsIgnoreCase(name)) {
+        String value = header.value();
+        Matcher tag = TAG.matcher(value);
+        int at = 0;
+        do {
+          if (!tag.region(at, value.length()).lookingAt()) {
+            throw new IllegalArgumentException(
+                "%s takes * or an ETag with its quotes, like %s: \"17\"".formatted(name, name));
+          }
+          tags.add(tag.group(1));
+          at = tag.end();
+        } while (at < value.length());
+      }
+    }
+    return tags;
+  }
+
+  public static RawHeader entityTag(long revision) {
+    return RawHeader.create(ETAG, "\"" + revision + "\"");
+  }
+
+  boolean isEmpty() {
+    return ifMatch.isEmpty() && ifNoneMatch.isEmpty();
+  }
+
+  /**
+   * The conditions of a write, which the group checks in the same step as it writes.
+   *
+   * @throws IllegalArgumentException if the group has no such condition
+   */
+  public List<Condition> onWriteOf(String key) {
+    if (ifMatch.size() > 1 || !ifNoneMatch.stream().allMatch(ANY::equals)) {
+      throw new IllegalArgumentException(
+          "a write takes If-Match with one ETag or *, and If-None-Match only with *");
+    }
+    Condition absent = revision(key, 0);
+    Condition present = new Condition(key, Condition.Test.PRESENT, 0, new byte[0]);
+    List<Condition> conditions = new ArrayList<>();
+    for (String tag : ifMatch) {
+      if (tag.equals(ANY)) {
+        conditions.add(present);
+      } else if (REVISION.matcher(tag).matches()) {
+        conditions.add(revision(key, Long.parseLong(tag, 1, tag.length() - 1, 10)));
+      } else {
+        conditions.addAll(List.of(present, absent)); // no key has this tag, so they cannot hold
+      }
+    }
+    if (!ifNoneMatch.isEmpty()) {
+      conditions.add(absent);
+    }
+    return conditions;
+  }
+
+  /** The condition that a key has this revision; 0 means that it is absent. */
+  public static Condition revision(String key, long revision) {
+    return new Condition(key, Condition.Test.REVISION, revision, new byte[0]);
+  }
+
+  /** The answer that replaces that of a read whose condition is false; empty if all hold. */
+  public Optional<HttpResponse> insteadOf(HttpResponse answer) {
+    if (isEmpty() || !answer.status().isSuccess()) {
+      return Optional.empty();
+    }
+    String tag = answer.getHeader(ETAG).map(HttpHeader::value).orElse("");
+    if (!ifMatch.isEmpty() && !ifMatch.contains(ANY) && !ifMatch.contains(tag)) {
+      return Optional.of(
+          Problem.notMet(
+              "If-Match does not hold: "
+                  + (tag.isEmpty() ? "there is no ETag here" : "the ETag is " + tag)));
+    }
+    return Stream.of(ANY, tag, WEAK + tag).anyMatch(ifNoneMatch::contains)
+        ? Optional.of(
+            HttpResponse.create()
+                .withStatus(StatusCodes.NOT_MODIFIED)
+                .addHeaders(answer.getHeaders()))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,78 @@
+package io.pekkoraft.server.http.request;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a request asks for, letter by letter. Pekko's {@code Uri} has removed the segments {@code .}
+ * and {@code ..} from a path, also if they were percent-encoded; but a key may have them, and what
+ * is left would be another key.
+ *
+ * @param path decoded; in a path a plus is a plus
+ * @param query what follows the first question mark that was not encoded, as it is; null if there
+ *     is none
+ */
+public record RequestTarget(String path, @Nullable String query) {
+
+  /**
+   * @throws IllegalArgumentException for people, if its bytes are no text
+   */
+  public static RequestTarget of(HttpRequest request) {
+    // There by the settings of HttpServer.
+    String target = request.getHeader(RawRequestURI.class).orElseThrow().uri();
+    int end = target.indexOf('?');
+    String path = end < 0 ? target : target.substring(0, end);
+    String query = end < 0 ? null : target.substring(end + 1);
+    if (query != null) {
+      var unused = decoded(query); // Pekko would replace bytes that are not UTF-8
+    }
+    return new RequestTarget(decoded(withoutHost(path)), query);
+  }
+
+  /** The decoded names in the query, each as often as it stands there. */
+  List<String> parameterNames() {
+    return query == null
+        ? List.of()
+        : Arrays.stream(query.split("&", -1))
+            .filter(parameter -> !parameter.isEmpty())
+            .map(parameter -> decoded(parameter.split("=", 2)[0]))
+            .toList();
+  }
+
+  /** A proxy may be sent the whole address. */
+  private static String withoutHost(String path) {
+    int authority = path.startsWith("/") ? -1 : path.indexOf("://");
+    if (authority < 0) {
+      return path;
+    }
+    int slash = path.indexOf('/', authority + 3);
+    return slash < 0 ? "/" : path.substring(slash);
+  }
+
+  private static String decoded(String path) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try {
+      for (int i = 0; i < path.length(); i++) {
+        char c = path.charAt(i);
+        if (c == '%') {
+          bytes.write(Integer.parseInt(path, i + 1, i + 3, 16));
+          i += 2;
+        } else {
+          bytes.writeBytes(String.valueOf(c).getBytes(UTF_8));
+        }
+      }
+      return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.toByteArray())).toString();
+    } catch (CharacterCodingException | IndexOutOfBoundsException | NumberFormatException wrong) {
+      throw new IllegalArgumentException(
+          "keys and parameters must be UTF-8, percent-encoded", wrong);
+    }
+  }
+}

@@ -1,0 +1,256 @@
+package io.pekkoraft.server.http.response;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.server.json.Json;
+import io.pekkoraft.server.members.MembersResponse;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpCharsets;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.StatusCode;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * Errors as {@code application/problem+json} (RFC 9457). Beside its usual members each has {@code
+ * outcome}, a fixed word for programs, and {@code done}: {@code "no"} if the request certainly had
+ * no effect, {@code "unknown"} if it may have one, {@code "partly"} if some of its writes certainly
+ * had theirs, and the others had not, or if newcomers were admitted that do not vote yet.
+ */
+public final class Problem {
+  private static final ContentType.WithFixedCharset PROBLEM_JSON =
+      ContentTypes.create(
+          MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8));
+  private static final Duration SOON = Duration.ofSeconds(1);
+
+  private Problem() {}
+
+  public static HttpResponse notFound(String detail) {
+    return problem(StatusCodes.NOT_FOUND, "NotFound", MembersResponse.NOT_DONE, detail);
+  }
+
+  public static HttpResponse malformed(String detail) {
+    return problem(StatusCodes.BAD_REQUEST, "Malformed", MembersResponse.NOT_DONE, detail);
+  }
+
+  public static HttpResponse tooLarge(String detail) {
+    return problem(StatusCodes.CONTENT_TOO_LARGE, "TooLarge", MembersResponse.NOT_DONE, detail);
+  }
+
+  /** A key is not as it was to be. */
+  public static HttpResponse notMet(String detail) {
+    return problem(StatusCodes.PRECONDITION_FAILED, "NotMet", MembersResponse.NOT_DONE, detail);
+  }
+
+  public static HttpResponse held(String detail) {
+    return problem(StatusCodes.CONFLICT, "Held", MembersResponse.NOT_DONE, detail);
+  }
+
+  public static HttpResponse gone(String detail) {
+    return problem(StatusCodes.GONE, "Forgotten", MembersResponse.NOT_DONE, detail);
+  }
+
+  public static HttpResponse bodyTimedOut() {
+    return problem(
+        StatusCodes.REQUEST_TIMEOUT,
+        "TimedOut",
+        MembersResponse.NOT_DONE,
+        "the request's body did not arrive in time");
+  }
+
+  public static HttpResponse unauthorized(String detail) {
+    return problem(StatusCodes.UNAUTHORIZED, "Unauthorized", MembersResponse.NOT_DONE, detail)
+        .addHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
+  }
+
+  public static HttpResponse forbidden(String detail) {
+    return problem(StatusCodes.FORBIDDEN, "Forbidden", MembersResponse.NOT_DONE, detail);
+  }
+
+  public static HttpResponse methodNotAllowed(String allowed) {
+    return problem(
+            StatusCodes.METHOD_NOT_ALLOWED,
+            "MethodNotAllowed",
+            MembersResponse.NOT_DONE,
+            "allowed here: " + allowed)
+        .addHeader(RawHeader.create("Allow", allowed));
+  }
+
+  /** What a request about the members that was not done means over HTTP. */
+  public static HttpResponse of(MembersResponse reply) {
+    StatusCode status =
+        switch (reply.outcome()) {
+          case "Malformed" -> StatusCodes.BAD_REQUEST;
+          case "NotFound" -> StatusCodes.NOT_FOUND;
+          case "NotCaughtUp", "Indeterminate" -> StatusCodes.GATEWAY_TIMEOUT;
+          case "NoGroup", "NoLeader", "NotLeader", "NewLeader", "NoLiveMajority", "Aborted" ->
+              StatusCodes.SERVICE_UNAVAILABLE;
+          default -> StatusCodes.CONFLICT;
+        };
+    HttpResponse problem = problem(status, reply.outcome(), reply.done(), reply.detail());
+    return status.equals(StatusCodes.SERVICE_UNAVAILABLE)
+        ? problem.addHeader(retryAfter(SOON))
+        : problem;
+  }
+
+  /** What Pekko refuses before anybody sees the request. */
+  public static HttpResponse unreadable(StatusCode status, String detail) {
+    return problem(status, "Malformed", MembersResponse.NOT_DONE, detail);
+  }
+
+  /** For requests that a server which ends cannot answer any more. */
+  public static HttpResponse stopping() {
+    return problem(
+            StatusCodes.SERVICE_UNAVAILABLE,
+            "Stopping",
+            MembersResponse.MAY_BE_DONE,
+            "this node stops: ask another one")
+        .addHeader(retryAfter(SOON));
+  }
+
+  /** The node has no group to serve yet, or takes no part in it. */
+  static HttpResponse unavailable(String outcome, String detail, Duration retryAfter) {
+    return problem(StatusCodes.SERVICE_UNAVAILABLE, outcome, MembersResponse.NOT_DONE, detail)
+        .addHeader(retryAfter(retryAfter));
+  }
+
+  public static HttpResponse unavailable(String outcome, String detail) {
+    return unavailable(outcome, detail, SOON);
+  }
+
+  /** A deletion by prefix has deleted some keys, and has then been stopped. */
+  public static HttpResponse partlyDeleted(long deleted, Outcome why) {
+    String detail = deleted + " keys are deleted; repeat the request for the rest: " + why;
+    return problem(
+            StatusCodes.SERVICE_UNAVAILABLE,
+            "PartlyWritten",
+            MembersResponse.PARTLY_DONE,
+            detail,
+            Map.of("deleted", deleted))
+        .addHeader(retryAfter(SOON));
+  }
+
+  public static HttpResponse internal() {
+    return problem(
+        StatusCodes.INTERNAL_SERVER_ERROR,
+        "InternalError",
+        MembersResponse.MAY_BE_DONE,
+        "see the node's log");
+  }
+
+  /**
+   * What a proposal that was not committed means over HTTP.
+   *
+   * @throws IllegalArgumentException if it was committed
+   */
+  public static HttpResponse of(Outcome outcome) {
+    if (outcome instanceof Outcome.NoLeader none) {
+      return unavailable("NoLeader", none.reason());
+    }
+    if (outcome instanceof Outcome.NotLeader other) {
+      return unavailable("NotLeader", MembersResponse.leaderIs(other.leader()));
+    }
+    if (outcome instanceof Outcome.Overloaded overloaded) {
+      return unavailable(
+          "Overloaded",
+          "too many requests are waiting, or the request has an Idempotency-Key and the table of"
+              + " those keys is full (64 MiB; a key expires after 10 minutes). Retry later",
+          overloaded.retryAfter());
+    }
+    if (outcome instanceof Outcome.MemberFailed failed) {
+      return unavailable("MemberFailed", failed.reason(), Duration.ofSeconds(30));
+    }
+    if (outcome instanceof Outcome.Indeterminate unknown) {
+      return problem(
+          StatusCodes.GATEWAY_TIMEOUT,
+          "Indeterminate",
+          MembersResponse.MAY_BE_DONE,
+          unknown.reason());
+    }
+    if (outcome instanceof Outcome.TimedOut late) {
+      String detail = "not even begun after " + late.after().toMillis() + " ms";
+      return problem(StatusCodes.GATEWAY_TIMEOUT, "TimedOut", MembersResponse.NOT_DONE, detail);
+    }
+    if (outcome instanceof Outcome.TooLarge large) {
+      return tooLarge(
+          "a command has at most "
+              + large.limitBytes()
+              + " bytes; pekko-raft.max-command-bytes, on all members, allows larger ones");
+    }
+    if (outcome instanceof Outcome.Rejected rejected) {
+      return problem(StatusCodes.CONFLICT, "Rejected", MembersResponse.NOT_DONE, rejected.reason());
+    }
+    throw new IllegalArgumentException("not a problem: " + outcome);
+  }
+
+  /** A read was to include the log up to an index, which this node has not applied in time. */
+  public static HttpResponse notApplied(Outcome.TimedOut late, long wanted, long applied) {
+    String detail =
+        "after %d ms this node has applied the log up to %d, not up to %d"
+            .formatted(late.after().toMillis(), applied, wanted);
+    return problem(StatusCodes.GATEWAY_TIMEOUT, "TimedOut", MembersResponse.NOT_DONE, detail);
+  }
+
+  /**
+   * What became of many writes, of which some are done or may be. Those that are not listed are
+   * done.
+   */
+  public static HttpResponse ofMany(
+      Outcome first, int written, List<String> notWritten, List<String> unknown) {
+    Map<String, Object> more = new LinkedHashMap<>();
+    more.put("written", written);
+    more.put("notWritten", notWritten);
+    more.put("unknown", unknown);
+    String detail =
+        "written: %d, not written: %d, unknown: %d; the first that failed: %s"
+            .formatted(written, notWritten.size(), unknown.size(), first);
+    return unknown.isEmpty()
+        ? problem(
+                StatusCodes.SERVICE_UNAVAILABLE,
+                "PartlyWritten",
+                MembersResponse.PARTLY_DONE,
+                detail,
+                more)
+            .addHeader(retryAfter(SOON))
+        : problem(
+            StatusCodes.GATEWAY_TIMEOUT,
+            "Indeterminate",
+            MembersResponse.MAY_BE_DONE,
+            detail,
+            more);
+  }
+
+  private static HttpHeader retryAfter(Duration after) {
+    return RawHeader.create("Retry-After", Long.toString(wholeSeconds(after)));
+  }
+
+  private static long wholeSeconds(Duration duration) {
+    return Math.max(1, duration.plusMillis(999).toSeconds());
+  }
+
+  private static HttpResponse problem(
+      StatusCode status, String outcome, String done, String detail) {
+    return problem(status, outcome, done, detail, Map.of());
+  }
+
+  private static HttpResponse problem(
+      StatusCode status, String outcome, String done, String detail, Map<String, ?> more) {
+    Map<String, Object> members = new LinkedHashMap<>(more);
+    members.put("type", "about:blank");
+    members.put("title", status.reason());
+    members.put("status", status.intValue());
+    members.put("detail", detail);
+    members.put("outcome", outcome);
+    members.put("done", done);
+    return HttpResponse.create()
+        .withStatus(status)
+        .withEntity(HttpEntities.create(PROBLEM_JSON, Json.render(members)));
+  }
+}

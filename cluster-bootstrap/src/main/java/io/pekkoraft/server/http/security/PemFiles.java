@@ -1,0 +1,140 @@
+package io.pekkoraft.server.http.security;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.SignatureException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/** TLS from files in PEM, for either end of a connection. */
+public final class PemFiles {
+  private static final char[] NO_PASSWORD = {};
+  private static final String WRONG_ORDER =
+      "is no chain: put the own certificate first, then each issuer once, in order";
+
+  private PemFiles() {}
+
+  /**
+   * @param chain the certificates that this end shows; empty if it shows none
+   */
+  record Tls(SSLContext context, List<X509Certificate> chain) {}
+
+  /**
+   * The files are read again when they change. The certificate and the key may be in one file.
+   *
+   * @param certificate the own one, and those up to its authority; null to show none
+   * @param key its private key
+   * @param authorities whose certificates are trusted; null for those that the JDK trusts
+   * @throws IllegalArgumentException if a file cannot be used; the message names the file and does
+   *     not quote it
+   */
+  public static Supplier<SSLContext> context(
+      @Nullable Path certificate, @Nullable Path key, @Nullable Path authorities) {
+    Supplier<Tls> tls = tls(certificate, key, authorities);
+    return () -> tls.get().context();
+  }
+
+  /** Like {@link #context}, with the certificates. */
+  static Supplier<Tls> tls(
+      @Nullable Path certificate, @Nullable Path key, @Nullable Path authorities) {
+    if ((certificate == null) != (key == null)) {
+      throw new IllegalArgumentException(
+          "a certificate and its key are set together, or neither; if one file has both, name it"
+              + " twice");
+    }
+    return new ReloadedValue<>(
+        Stream.of(certificate, key, authorities).filter(Objects::nonNull).toList(),
+        files -> {
+          List<X509Certificate> chain =
+              certificate == null ? List.of() : PemBlocks.certificates(files.get(0));
+          try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                certificate == null ? null : showing(chain, files.get(0), files.get(1)),
+                authorities == null
+                    ? null
+                    : trusting(PemBlocks.certificates(files.get(files.size() - 1))),
+                null);
+            return new Tls(context, chain);
+          } catch (IOException | GeneralSecurityException refused) {
+            throw new IllegalArgumentException("Java cannot use " + files + " for TLS", refused);
+          }
+        });
+  }
+
+  private static KeyManager[] showing(
+      List<X509Certificate> chain, SecretFile chainFile, SecretFile keyFile)
+      throws IOException, GeneralSecurityException {
+    PrivateKey key = PemBlocks.key(keyFile);
+    if (!isPair(key, chain.get(0).getPublicKey())) {
+      for (X509Certificate later : chain) {
+        if (isPair(key, later.getPublicKey())) {
+          throw chainFile.unusable(WRONG_ORDER);
+        }
+      }
+      throw keyFile.unusable(
+          "has the wrong key: the key is not that of the first certificate in " + chainFile);
+    }
+    KeyStore own = KeyStore.getInstance("PKCS12");
+    own.load(null, null);
+    try {
+      own.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+    } catch (KeyStoreException noChain) {
+      throw chainFile.unusable(WRONG_ORDER);
+    }
+    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(own, NO_PASSWORD);
+    return keys.getKeyManagers();
+  }
+
+  private static TrustManager[] trusting(List<X509Certificate> authorities)
+      throws IOException, GeneralSecurityException {
+    KeyStore trusted = KeyStore.getInstance("PKCS12");
+    trusted.load(null, null);
+    for (X509Certificate authority : authorities) {
+      trusted.setCertificateEntry("authority-" + trusted.size(), authority);
+    }
+    TrustManagerFactory trust =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(trusted);
+    return trust.getTrustManagers();
+  }
+
+  /** A key store takes any two, and then every handshake fails. */
+  private static boolean isPair(PrivateKey key, PublicKey certified)
+      throws GeneralSecurityException {
+    Signature signature =
+        Signature.getInstance(
+            switch (key.getAlgorithm()) {
+              case "RSA" -> "SHA256withRSA";
+              case "EC" -> "SHA256withECDSA";
+              default -> key.getAlgorithm();
+            });
+    signature.initSign(key);
+    signature.update((byte) 0);
+    byte[] signed = signature.sign();
+    try {
+      signature.initVerify(certified);
+      signature.update((byte) 0);
+      return signature.verify(signed);
+    } catch (InvalidKeyException | SignatureException ofAnotherKind) {
+      return false;
+    }
+  }
+}

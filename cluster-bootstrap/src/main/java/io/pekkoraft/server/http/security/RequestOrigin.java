@@ -1,0 +1,96 @@
+package io.pekkoraft.server.http.security;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpProtocols;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
+
+/**
+ * Judges where a request comes from. A loopback address alone says little: a reverse proxy and a
+ * browser on the node's machine have one too, and act for others.
+ *
+ * @param ownHosts names of this machine beside {@code localhost} and the loopback addresses
+ * @param allowedOrigins web pages that may write, as {@code https://host:port}
+ */
+record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
+  private static final Pattern LOOPBACK_HOST =
+      Pattern.compile("localhost\\.?|127(\\.[0-9]{1,3}){3}|0\\.0\\.0\\.0|\\[[0:]*:0*1?]");
+  private static final Set<String> FORWARDING = Set.of("forwarded", "via", "x-real-ip");
+  private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/*?#\\s]+");
+
+  /**
+   * @throws IllegalArgumentException if an origin is not written as browsers send it
+   */
+  static RequestOrigin of(List<String> ownHosts, List<String> allowedOrigins) {
+    for (String origin : allowedOrigins) {
+      if (!ORIGIN.matcher(lower(origin)).matches()) {
+        throw new IllegalArgumentException(
+            "allowed-origins has '%s'; an origin is like https://shop.example:8443, without a path or a wildcard"
+                .formatted(origin));
+      }
+    }
+    return new RequestOrigin(lower(ownHosts), lower(allowedOrigins));
+  }
+
+  /** Why the sender does not count as a user of this machine; empty if it does. */
+  Optional<String> whyNotLocal(HttpRequest request) {
+    boolean isLoopback =
+        request
+            .getAttribute(AttributeKeys.remoteAddress)
+            .flatMap(RemoteAddress::getAddress)
+            .filter(InetAddress::isLoopbackAddress)
+            .isPresent();
+    if (!isLoopback) {
+      return Optional.of("it does not come from a loopback address");
+    }
+    for (HttpHeader header : request.getHeaders()) {
+      String name = header.lowercaseName();
+      if (FORWARDING.contains(name) || name.startsWith("x-forwarded-")) {
+        return Optional.of("it has the header " + header.name() + ", which proxies add");
+      }
+    }
+    if (request.protocol().equals(HttpProtocols.HTTP_1_0)) {
+      // Unless it is told otherwise, nginx adds no header and sends our own address as the host.
+      return Optional.of("it uses HTTP/1.0, as proxies do");
+    }
+    return isOwn(host(request))
+        ? Optional.empty()
+        : Optional.of("its Host header does not name this machine; ask at 127.0.0.1");
+  }
+
+  /**
+   * Whether a browser sends the request for a page that may not write here. That the origin equals
+   * the {@code Host} header is not enough: a foreign name can be made to resolve to this node.
+   */
+  boolean isForeignPage(HttpRequest request) {
+    String origin = lower(request.getHeader("Origin").map(HttpHeader::value).orElse(""));
+    String host = host(request);
+    boolean isOwnPage = isOwn(host) && origin.replaceFirst("^https?://", "").equals(host);
+    return !origin.isEmpty() && !isOwnPage && !allowedOrigins.contains(origin);
+  }
+
+  private static String host(HttpRequest request) {
+    return lower(request.getHeader("Host").map(HttpHeader::value).orElse("localhost"));
+  }
+
+  private boolean isOwn(String hostAndPort) {
+    String host = hostAndPort.replaceFirst(":[0-9]*$", "");
+    return LOOPBACK_HOST.matcher(host).matches() || ownHosts.contains(host);
+  }
+
+  private static Set<String> lower(List<String> texts) {
+    return texts.stream().map(RequestOrigin::lower).collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static String lower(String text) {
+    return text.toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,33 @@
+package io.pekkoraft.server.http.security;
+
+import java.nio.file.Path;
+
+/** Reads the file that holds a node's bearer token, for the node and for its tools. */
+public final class TokenFile {
+  private TokenFile() {}
+
+  /**
+   * Returns the token. A byte order mark and white space around it are not part of it.
+   *
+   * @throws IllegalArgumentException if the file cannot be used; the message names the file and
+   *     does not quote it
+   */
+  public static String read(Path file) {
+    return token(SecretFile.read(file));
+  }
+
+  static String token(SecretFile file) {
+    String token = file.text().strip();
+    String fault;
+    if (token.isEmpty()) {
+      fault = "is empty";
+    } else if (token.lines().count() > 1) {
+      fault = "has more than one line";
+    } else if (token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
+      fault = "has a blank or a character that is not printable ASCII";
+    } else {
+      return token;
+    }
+    throw file.unusable(fault + "; a token is one line of ASCII without blanks");
+  }
+}

@@ -1,0 +1,241 @@
+package io.pekkoraft.server.http.structures;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.layout.Limits;
+import io.pekkoraft.server.http.request.Answers;
+import io.pekkoraft.server.http.request.WaitingRequests;
+import io.pekkoraft.server.http.response.Problem;
+import io.pekkoraft.server.http.structures.StructureCalls.Said;
+import io.pekkoraft.server.json.Json;
+import io.pekkoraft.structures.Answer;
+import io.pekkoraft.structures.Answer.Item;
+import io.pekkoraft.structures.Answer.Status;
+import io.pekkoraft.structures.Changes;
+import io.pekkoraft.structures.Command;
+import io.pekkoraft.structures.Layout;
+import io.pekkoraft.structures.Query;
+import io.pekkoraft.structures.Structures;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+
+/** Locks and semaphores. */
+final class LockRoute {
+  private static final Outcome STILL_QUEUED =
+      new Outcome.Indeterminate(
+          "the owner may still be in the queue, or be granted the lock: ask again, or release it");
+
+  private static final Outcome ENDED =
+      new Outcome.Rejected(
+          "the lock was granted for this Idempotency-Key, but has been released or has expired"
+              + " since; ask for it with a new key");
+
+  private final TokenFloor floor = new TokenFloor();
+  private final Structures structures;
+  private final StructureCalls calls;
+  private final Duration timeout;
+  private final WaitingRequests waiting;
+
+  LockRoute(
+      Structures structures, StructureCalls calls, Duration timeout, WaitingRequests waiting) {
+    this.structures = structures;
+    this.calls = calls;
+    this.timeout = timeout;
+    this.waiting = waiting;
+  }
+
+  CompletionStage<HttpResponse> lock(StructureRequest asked, String name) {
+    if (asked.is("GET")) {
+      return calls.read(
+          asked,
+          new Query(Query.Kind.LOCK, name, "", 0),
+          ReadConsistency.linearizable(),
+          (answer, index) -> Answers.json(Json.render(owners(answer))));
+    }
+    if (asked.is("DELETE")) {
+      return asked.has("token") ? releaseGrant(asked, name) : release(asked, name, 0);
+    }
+    Duration timeToLive = asked.duration("ttl");
+    if (timeToLive.isZero()) {
+      throw new IllegalArgumentException("a lock has a time to live, as ?ttl=30s");
+    }
+    // What is left of the time is for the answer.
+    Duration most = timeout.multipliedBy(3).dividedBy(4);
+    Duration wait = asked.duration("wait");
+    wait = wait.compareTo(most) < 0 ? wait : most;
+    Command.Acquire acquire =
+        new Command.Acquire(
+            name,
+            asked.owner(),
+            asked.permits(),
+            timeToLive.toNanos(),
+            wait.toNanos(),
+            asked.once().isGiven() ? 0 : TokenFloor.nowMicros());
+    var unused = Layout.command(acquire); // checks the names
+    return waiting.await(() -> new Acquisition(asked, acquire).begin());
+  }
+
+  /**
+   * @param token 0 for whatever the owner has
+   */
+  private CompletionStage<HttpResponse> release(StructureRequest asked, String name, long token) {
+    return calls.update(
+        asked,
+        new Command.Release(name, asked.owner(), false, token),
+        (answer, index) ->
+            token == 0 || answer.status() == Status.DONE ? released() : notHeld(token));
+  }
+
+  private CompletionStage<HttpResponse> releaseGrant(StructureRequest asked, String name) {
+    long token = asked.number("token");
+    if (token < 1 || token >= Limits.COUNTER_LIMIT) {
+      throw new IllegalArgumentException("?token= takes the token that the lock was granted with");
+    }
+    if (structures.releasesByToken()) {
+      return release(asked, name, token);
+    }
+    if (asked.once().isGiven()) {
+      throw new IllegalArgumentException(
+          "a release with ?token= takes no Idempotency-Key until all members are upgraded; send it"
+              + " without the header, it is safe to repeat");
+    }
+    // Some member does not know that command yet. Looking first at least catches a request that
+    // was delayed on its way to this node.
+    Query state = new Query(Query.Kind.LOCK, name, asked.owner(), 0);
+    return waiting.await(
+        () ->
+            calls
+                .ask(asked, state, ReadConsistency.linearizable())
+                .thenCompose(
+                    said -> {
+                      if (!(said instanceof Said.Answered answered)) {
+                        return StructureCalls.now(((Said.Refused) said).why());
+                      }
+                      return answered.answer().numbers().get(0) == token
+                          ? release(asked, name, 0)
+                          : StructureCalls.now(notHeld(token));
+                    }));
+  }
+
+  private static HttpResponse released() {
+    return HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
+  }
+
+  private static HttpResponse notHeld(long token) {
+    return Problem.notMet(
+        "this owner does not hold the lock with the token "
+            + token
+            + ": it was released or has expired");
+  }
+
+  /**
+   * A request for a permit. Its place in the queue expires by log time, and the request is answered
+   * with what the log decides. It never withdraws: a withdrawal could arrive late, and take away
+   * what another request of the same owner was granted.
+   */
+  private final class Acquisition {
+    private final StructureRequest asked;
+    private final Command.Acquire acquire;
+    private final long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
+
+    Acquisition(StructureRequest asked, Command.Acquire acquire) {
+      this.asked = asked;
+      this.acquire = acquire;
+    }
+
+    CompletionStage<HttpResponse> begin() {
+      if (!asked.once().isGiven()) {
+        return propose();
+      }
+      return floor
+          .raise(asked.group(), left())
+          .thenCompose(refusal -> refusal.map(StructureCalls::now).orElseGet(this::propose));
+    }
+
+    private Duration left() {
+      return Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
+    }
+
+    private CompletionStage<HttpResponse> propose() {
+      return calls.ask(asked, acquire, left()).thenCompose(this::said);
+    }
+
+    /**
+     * With a key, the grant may be an old one that is only told again. The client counts the time
+     * to live from now, so the grant is renewed, and is not confirmed if it has ended.
+     */
+    private CompletionStage<HttpResponse> decided(Answer answer) {
+      if (answer.status() != Status.HELD || !asked.once().isGiven()) {
+        return StructureCalls.now(verdict(answer));
+      }
+      Command renew = new Command.Renew(acquire.name(), acquire.owner(), acquire.timeToLiveNanos());
+      return asked
+          .group()
+          .propose(Layout.command(renew), left())
+          .thenApply(
+              outcome -> {
+                if (!(StructureCalls.said(outcome) instanceof Said.Answered renewed)) {
+                  return Problem.of(STILL_QUEUED);
+                }
+                boolean isSame = renewed.answer().numbers().get(0).equals(answer.numbers().get(0));
+                return isSame ? verdict(answer) : Problem.of(ENDED);
+              });
+    }
+
+    private CompletionStage<HttpResponse> said(Said said) {
+      if (!(said instanceof Said.Answered answered)) {
+        return StructureCalls.now(((Said.Refused) said).why());
+      }
+      if (answered.answer().status() != Status.QUEUED || acquire.waitNanos() == 0) {
+        return decided(answered.answer());
+      }
+      look(answered.index());
+      return response.completeOnTimeout(
+          Problem.of(STILL_QUEUED), deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Looks at the queue now, and again whenever anything happens to the lock. */
+    private void look(long notBefore) {
+      if (response.isDone()) {
+        return;
+      }
+      CompletableFuture<Boolean> change = structures.changes().next(Changes.lock(acquire.name()));
+      var unused = response.whenComplete((any, failure) -> change.cancel(false));
+      Query state = new Query(Query.Kind.LOCK, acquire.name(), acquire.owner(), 0);
+      calls
+          .ask(asked, state, ReadConsistency.notBefore(notBefore))
+          .thenAccept(
+              said -> {
+                if (!(said instanceof Said.Answered answered)) {
+                  response.complete(Problem.of(STILL_QUEUED));
+                } else if (answered.answer().status() != Status.QUEUED) {
+                  decided(answered.answer()).thenAccept(response::complete);
+                } else {
+                  var unusedToo = change.thenRun(() -> look(answered.index()));
+                }
+              });
+    }
+  }
+
+  private static HttpResponse verdict(Answer answer) {
+    return answer.status() == Status.HELD
+        ? StructureCalls.json("token", answer.numbers().get(0))
+        : Problem.held("others have it: " + answer.items().stream().map(Item::key).toList());
+  }
+
+  private static Map<String, Object> owners(Answer answer) {
+    return Map.of(
+        "owners",
+        answer.items().stream()
+            .map(item -> Map.of("owner", item.key(), "token", item.revision()))
+            .toList(),
+        "waiting",
+        answer.numbers().get(2));
+  }
+}

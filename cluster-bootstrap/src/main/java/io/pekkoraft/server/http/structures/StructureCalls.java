@@ -1,0 +1,126 @@
+package io.pekkoraft.server.http.structures;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.server.http.limits.RequestMemory;
+import io.pekkoraft.server.http.limits.Usage;
+import io.pekkoraft.server.http.request.Answers;
+import io.pekkoraft.server.http.request.WaitingRequests;
+import io.pekkoraft.server.http.request.WriteAdmission;
+import io.pekkoraft.server.http.response.Problem;
+import io.pekkoraft.server.json.Json;
+import io.pekkoraft.structures.Answer;
+import io.pekkoraft.structures.Command;
+import io.pekkoraft.structures.Layout;
+import io.pekkoraft.structures.Query;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** Asks the group's structures, and makes responses of what they say. */
+final class StructureCalls {
+  private final Duration timeout;
+  private final WaitingRequests waiting;
+  private final Executor executor;
+
+  /**
+   * @param executor makes text of long answers, so that the member's own thread does not
+   */
+  StructureCalls(Duration timeout, WaitingRequests waiting, Executor executor) {
+    this.timeout = timeout;
+    this.waiting = waiting;
+    this.executor = executor;
+  }
+
+  sealed interface Said {
+    record Answered(Answer answer, long index) implements Said {}
+
+    record Refused(HttpResponse why) implements Said {}
+  }
+
+  CompletionStage<HttpResponse> read(
+      StructureRequest asked,
+      Query query,
+      ReadConsistency consistency,
+      BiFunction<Answer, Long, HttpResponse> response) {
+    return waiting.await(
+        () -> ask(asked, query, consistency).thenApply(said -> response(said, response)));
+  }
+
+  CompletionStage<HttpResponse> update(
+      StructureRequest asked, Command command, BiFunction<Answer, Long, HttpResponse> response) {
+    return waiting.await(
+        () -> ask(asked, command, timeout).thenApply(said -> response(said, response)));
+  }
+
+  private static HttpResponse response(Said said, BiFunction<Answer, Long, HttpResponse> response) {
+    return said instanceof Said.Answered answered
+        ? response.apply(answered.answer(), answered.index())
+        : ((Said.Refused) said).why();
+  }
+
+  CompletionStage<Said> ask(StructureRequest asked, Query query, ReadConsistency consistency) {
+    return RequestMemory.of(asked.request())
+        .read(asked.group(), Layout.query(query), consistency, timeout)
+        .thenApplyAsync(
+            outcome ->
+                outcome instanceof ReadOutcome.Answered answered
+                    ? said(answered.index(), answered.answer())
+                    : new Said.Refused(Problem.of(((ReadOutcome.Refused) outcome).why())),
+            executor);
+  }
+
+  /** Proposes the command if there is room for it. A retry needs none. */
+  CompletionStage<Said> ask(StructureRequest asked, Command command, Duration within) {
+    byte[] bytes = Layout.command(command);
+    RequestMemory memory = RequestMemory.of(asked.request());
+    if (!WriteAdmission.admitsKey(
+        memory.limits(), asked.once(), WriteAdmission.onlyFrees(command))) {
+      return CompletableFuture.completedFuture(
+          new Said.Refused(memory.limits().refusal(Usage.Resource.IDEMPOTENCY_KEYS)));
+    }
+    Function<Duration, CompletionStage<Outcome>> proposal =
+        left -> asked.once().propose(asked.group(), 0, bytes, left);
+    CompletionStage<Outcome> outcome =
+        asked.once().isAnswered(memory.limits().state(), 1)
+            ? proposal.apply(within)
+            : WriteAdmission.propose(memory, asked.group(), command, within, proposal);
+    return outcome.thenApply(StructureCalls::said);
+  }
+
+  static Said said(Outcome outcome) {
+    return outcome instanceof Outcome.Committed committed
+        ? said(committed.index(), committed.result())
+        : new Said.Refused(Problem.of(outcome));
+  }
+
+  private static Said said(long index, byte[] bytes) {
+    Answer answer = Layout.answer(bytes);
+    return switch (answer.status()) {
+      case REFUSED -> new Said.Refused(Problem.of(new Outcome.Rejected(answer.reason())));
+      case NOT_MET ->
+          new Said.Refused(
+              Problem.notMet(
+                  "nothing is changed; the revisions are "
+                      + answer.items().stream()
+                          .map(item -> item.key() + ": " + item.revision())
+                          .distinct()
+                          .toList()));
+      default -> new Said.Answered(answer, index);
+    };
+  }
+
+  static HttpResponse json(String name, long value) {
+    return Answers.json(Json.render(Map.of(name, value)));
+  }
+
+  static CompletionStage<HttpResponse> now(HttpResponse response) {
+    return CompletableFuture.completedFuture(response);
+  }
+}

@@ -1,0 +1,95 @@
+package io.pekkoraft.server.http.structures;
+
+import io.pekkoraft.server.http.keys.WriteLines;
+import io.pekkoraft.server.http.request.Preconditions;
+import io.pekkoraft.server.json.RequestJson;
+import io.pekkoraft.structures.Command;
+import io.pekkoraft.structures.Command.Change;
+import io.pekkoraft.structures.Command.Condition;
+import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a step over several keys of a map from JSON. */
+public final class StructureJson {
+  private static final byte[] NO_BYTES = {};
+
+  /** A step has up to 1,000 conditions and as many changes, each with a few values. */
+  private static final int MAX_VALUES = 10_000;
+
+  private StructureJson() {}
+
+  /** {@code {"if":[{"key":"a","revision":3}],"put":[{"key":"a","value":"x"}],"remove":["b"]}}. */
+  public static Command.Update step(String prefix, byte[] body) {
+    Map<String, @Nullable Object> json = RequestJson.object(body, MAX_VALUES);
+    if (!Set.of("if", "put", "remove").containsAll(json.keySet())) {
+      throw new IllegalArgumentException("a step has \"if\", \"put\" and \"remove\"");
+    }
+    List<Condition> conditions = new ArrayList<>();
+    for (Map<?, ?> condition : objects(json, "if", List.of("key", "revision"))) {
+      if (!(condition.get("revision") instanceof Long revision)) {
+        throw new IllegalArgumentException("a revision is a whole number; 0: the key is absent");
+      }
+      conditions.add(Preconditions.revision(prefix + text(condition, "key"), revision));
+    }
+    List<Change> changes = new ArrayList<>();
+    for (Map<?, ?> put : objects(json, "put", List.of("key", "value", "base64", "ttl"))) {
+      if (put.containsKey("value") && put.containsKey("base64")) {
+        throw new IllegalArgumentException("\"base64\" stands in place of \"value\"");
+      }
+      byte[] value =
+          put.containsKey("base64")
+              ? Base64.getDecoder().decode(text(put, "base64"))
+              : bytes(text(put, "value"));
+      String timeToLive = put.containsKey("ttl") ? text(put, "ttl") : null;
+      changes.add(MapRoute.put(prefix + text(put, "key"), value, timeToLive));
+    }
+    for (Object key : list(json, "remove")) {
+      if (!(key instanceof String)) {
+        throw new IllegalArgumentException("\"remove\" is a list of keys, each a text");
+      }
+      changes.add(new Change(Change.Kind.REMOVE, prefix + key, NO_BYTES, 0, 0, false));
+    }
+    return new Command.Update(conditions, changes);
+  }
+
+  private static List<Map<?, ?>> objects(Map<String, ?> json, String name, List<String> keys) {
+    List<Map<?, ?>> objects = new ArrayList<>();
+    for (Object one : list(json, name)) {
+      if (!(one instanceof Map<?, ?> object) || !keys.containsAll(object.keySet())) {
+        throw new IllegalArgumentException("\"" + name + "\" has objects with some of " + keys);
+      }
+      objects.add(object);
+    }
+    return objects;
+  }
+
+  private static List<?> list(Map<String, ?> json, String name) {
+    if (!json.containsKey(name)) {
+      return List.of();
+    }
+    if (json.get(name) instanceof List<?> several) {
+      return several;
+    }
+    throw new IllegalArgumentException("\"" + name + "\" is a list: [...]");
+  }
+
+  private static String text(Map<?, ?> object, String name) {
+    if (object.get(name) instanceof String text) {
+      return text;
+    }
+    throw new IllegalArgumentException("\"" + name + "\" is missing, or no text");
+  }
+
+  private static byte[] bytes(String text) {
+    try {
+      return WriteLines.bytes(text);
+    } catch (CharacterCodingException wrong) {
+      throw new IllegalArgumentException("a value has half of a character", wrong);
+    }
+  }
+}

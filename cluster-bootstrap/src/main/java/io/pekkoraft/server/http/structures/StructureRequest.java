@@ -1,0 +1,75 @@
+package io.pekkoraft.server.http.structures;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.server.http.request.IdempotencyKey;
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+
+/** A request for a structure, with the words behind its question mark. */
+@SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+record StructureRequest(HttpRequest request, RaftGroup group, IdempotencyKey once, byte[] body) {
+  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m)");
+  private static final Duration LONGEST = Duration.ofDays(36_500);
+
+  boolean is(String method) {
+    return request.method().name().equals(method);
+  }
+
+  /** Also if nothing stands behind it, as where a script's variable is not set. */
+  boolean has(String name) {
+    return request.getUri().query().get(name).isPresent();
+  }
+
+  String parameter(String name, String otherwise) {
+    return request.getUri().query().get(name).orElse(otherwise);
+  }
+
+  /** Zero without the parameter. */
+  Duration duration(String name) {
+    return has(name) ? parseDuration(parameter(name, "")) : Duration.ZERO;
+  }
+
+  String owner() {
+    String owner = parameter("owner", "");
+    if (owner.isEmpty()) {
+      throw new IllegalArgumentException("a lock has an owner, as ?owner=worker-7");
+    }
+    return owner;
+  }
+
+  int permits() {
+    long permits = has("permits") ? number("permits") : 1;
+    if (permits < 1 || permits > Integer.MAX_VALUE) {
+      throw new IllegalArgumentException("there are 1 to " + Integer.MAX_VALUE + " permits");
+    }
+    return (int) permits;
+  }
+
+  long number(String name) {
+    try {
+      return Long.parseLong(parameter(name, ""));
+    } catch (NumberFormatException wrong) {
+      throw new IllegalArgumentException("?" + name + "= takes a number of up to 64 bits", wrong);
+    }
+  }
+
+  static Duration parseDuration(String text) {
+    Matcher matcher = DURATION.matcher(text);
+    if (!matcher.matches()) {
+      throw new IllegalArgumentException("a duration is 500ms, 30s or 5m, not '" + text + "'");
+    }
+    long number = Long.parseLong(matcher.group(1));
+    Duration duration =
+        switch (matcher.group(2)) {
+          case "ms" -> Duration.ofMillis(number);
+          case "s" -> Duration.ofSeconds(number);
+          default -> Duration.ofMinutes(number);
+        };
+    if (duration.compareTo(LONGEST) > 0) {
+      throw new IllegalArgumentException("a duration is at most " + LONGEST.toDays() + " days");
+    }
+    return duration;
+  }
+}

@@ -1,0 +1,37 @@
+package io.pekkoraft.server.http.structures;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Where a watch over HTTP continues. A revision alone is not enough: the connection can break
+ * between two lines of one revision, and revisions repeat in another epoch.
+ *
+ * @param epoch of the revision; 0 if it is unknown
+ * @param revision all changes up to it have been sent
+ * @param lines how many changes of the next revision have been sent too
+ */
+record WatchCursor(long epoch, long revision, int lines) {
+  private static final Pattern TEXT =
+      Pattern.compile("([0-9a-f]{1,16})-([0-9]{1,18})(?:-([0-9]{1,9}))?");
+
+  /**
+   * @throws IllegalArgumentException if {@link #toString} has not written it
+   */
+  static WatchCursor parse(String text) {
+    Matcher parts = TEXT.matcher(text);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(
+          "?cursor= takes the \"cursor\" of a watch's line or of /map/MAP, not '" + text + "'");
+    }
+    return new WatchCursor(
+        Long.parseUnsignedLong(parts.group(1), 16),
+        Long.parseLong(parts.group(2)),
+        parts.group(3) == null ? 0 : Integer.parseInt(parts.group(3)));
+  }
+
+  @Override
+  public String toString() {
+    return Long.toHexString(epoch) + "-" + revision + (lines == 0 ? "" : "-" + lines);
+  }
+}

@@ -1,0 +1,39 @@
+package io.pekkoraft.server.members;
+
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Where members are, beside what the group knows. */
+public interface MemberLocations {
+  /** The field that marks a witness. */
+  String WITNESS = "witness";
+
+  /** Where a member serves HTTP, as {@code host:port}; null if that is not known. */
+  @Nullable String httpAddress(NodeId member);
+
+  /** What carries messages to the process at this Artery address, for people; null if unknown. */
+  @Nullable String transport(String address);
+
+  /** How a member is named in JSON. */
+  default Map<String, @Nullable Object> describe(NodeId id) {
+    Map<String, @Nullable Object> member = new LinkedHashMap<>();
+    member.put("id", id.value());
+    member.put("http", httpAddress(id));
+    return member;
+  }
+
+  /** The same, with where it is. */
+  default Map<String, @Nullable Object> describe(Member known) {
+    Map<String, @Nullable Object> member = describe(known.id());
+    member.put("address", known.address());
+    member.put("reachedBy", transport(known.address()));
+    member.put("incarnation", Long.toHexString(known.incarnation()));
+    if (known.witness()) {
+      member.put(WITNESS, true);
+    }
+    return member;
+  }
+}

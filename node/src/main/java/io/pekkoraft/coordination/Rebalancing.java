@@ -1,0 +1,64 @@
+package io.pekkoraft.coordination;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names that their holders are asked to hand over, so that they are spread evenly: one at a time,
+ * as each move stops an instance.
+ */
+final class Rebalancing {
+  private record Asked(long token, long sinceNanos) {}
+
+  private final long afterNanos;
+  private final Map<String, Asked> asked = new HashMap<>();
+  private @Nullable Long unevenSinceNanos;
+
+  /**
+   * @param afterNanos how long names may be spread unevenly before one is moved
+   */
+  Rebalancing(long afterNanos) {
+    this.afterNanos = afterNanos;
+  }
+
+  void clear() {
+    asked.clear();
+    unevenSinceNanos = null;
+  }
+
+  /** True if the holder shall stop and release it. */
+  boolean isAsked(TableEntry entry) {
+    Asked move = asked.get(entry.name());
+    return move != null && move.token() == entry.token();
+  }
+
+  /** Asks for the next one, if it is time. */
+  void consider(TableView view, NameDistribution spread, Decisions decisions, long nowNanos) {
+    asked
+        .entrySet()
+        .removeIf(
+            move -> {
+              TableEntry entry = view.entry(move.getKey());
+              return entry == null || entry.token() != move.getValue().token();
+            });
+    TableEntry entry =
+        spread.tooMany(
+            view, held -> !asked.containsKey(held.name()) && !decisions.isDeciding(held.name()));
+    if (entry == null) {
+      unevenSinceNanos = null;
+      return;
+    }
+    if (unevenSinceNanos == null) {
+      unevenSinceNanos = nowNanos;
+    }
+    boolean lasted = nowNanos - unevenSinceNanos >= afterNanos;
+    boolean moving = false;
+    for (Asked move : asked.values()) {
+      moving |= nowNanos - move.sinceNanos() < afterNanos;
+    }
+    if (lasted && !moving) {
+      asked.put(entry.name(), new Asked(entry.token(), nowNanos));
+    }
+  }
+}

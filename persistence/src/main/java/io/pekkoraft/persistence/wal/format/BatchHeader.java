@@ -1,0 +1,142 @@
+package io.pekkoraft.persistence.wal.format;
+
+import java.util.Arrays;
+
+/**
+ * The header of a flush batch ({@code docs/format.md}, "Batch"). It names its own place, so that a
+ * stale or copied header is never taken for a live one, and the durable end before it, so that a
+ * valid header proves everything before it durable.
+ *
+ * @param length bytes of the whole batch, a multiple of {@link #SECTOR}
+ * @param zeroSectors how many sectors of the batch, the first left out, consist of zeros, as
+ *     written
+ * @param stampedSectors how many others are as stamped ({@link SectorStamps}), as written; at most
+ *     {@link #MANY}, which also stands for more
+ */
+public record BatchHeader(
+    int kind,
+    long storeTag,
+    long segment,
+    int offset,
+    int length,
+    int bodyLength,
+    int records,
+    int zeroSectors,
+    int stampedSectors,
+    int bodyCrc,
+    LogEnd previous) {
+
+  public static final int DATA = 1;
+
+  /** An empty batch, written when idle: proves the batch before it durable. */
+  public static final int MARK = 2;
+
+  /** The last batch of a segment that is followed by another. */
+  public static final int SEAL = 3;
+
+  /** The first batch of each segment: the live segments and the catalogue. */
+  public static final int OPENING = 4;
+
+  public static final int SECTOR = 512;
+  public static final int BYTES = 80;
+  public static final int VERSION = 3;
+
+  /** Written where nothing needs a later one, so that the version before can read it too. */
+  static final int USUAL_VERSION = 2;
+
+  static final int OLDEST_VERSION = 1;
+  public static final int MAGIC = 0x50525742; // "PRWB"
+
+  /** The last byte of every header and of every batch: never zero, so that its absence shows. */
+  public static final byte HEADER_END = 0x5A;
+
+  public static final byte BATCH_END = (byte) 0xA5;
+
+  /** As many sectors as stamped as can be counted. */
+  public static final int MANY = 0xFFFF;
+
+  private static final int CRC_AT = 72;
+
+  static int batchLength(int bodyLength) {
+    return Math.toIntExact(((long) BYTES + bodyLength + 1 + SECTOR - 1) / SECTOR * SECTOR);
+  }
+
+  /** Writes the header and returns its checksum. */
+  int encode(int version, byte[] target, int at) {
+    Arrays.fill(target, at, at + BYTES, (byte) 0);
+    ByteFields.putInt(target, at, MAGIC);
+    target[at + 4] = (byte) version;
+    target[at + 5] = (byte) kind;
+    ByteFields.putShort(target, at + 6, stampedSectors);
+    ByteFields.putLong(target, at + 8, storeTag);
+    ByteFields.putLong(target, at + 16, segment);
+    ByteFields.putInt(target, at + 24, offset);
+    ByteFields.putInt(target, at + 28, length);
+    ByteFields.putInt(target, at + 32, bodyLength);
+    ByteFields.putInt(target, at + 36, records);
+    ByteFields.putInt(target, at + 40, zeroSectors);
+    ByteFields.putInt(target, at + 44, bodyCrc);
+    ByteFields.putLong(target, at + 48, previous.batchNumber() + 1);
+    ByteFields.putLong(target, at + 56, previous.segment());
+    ByteFields.putInt(target, at + 64, previous.offset());
+    ByteFields.putInt(target, at + 68, previous.hash());
+    int crc = ByteFields.crc32c(target, at, CRC_AT);
+    ByteFields.putInt(target, at + CRC_AT, crc);
+    target[at + BYTES - 1] = HEADER_END;
+    return crc;
+  }
+
+  /** Whether the bytes are a header as somebody wrote it, whatever it says. */
+  public static boolean isIntact(byte[] source, int at) {
+    return ByteFields.getInt(source, at) == MAGIC
+        && ByteFields.getInt(source, at + CRC_AT) == ByteFields.crc32c(source, at, CRC_AT)
+        && source[at + BYTES - 1] == HEADER_END
+        && ByteFields.allZero(source, at + CRC_AT + 4, at + BYTES - 1);
+  }
+
+  public static int version(byte[] source, int at) {
+    return source[at + 4] & 0xFF;
+  }
+
+  /** Whether this library can read a version: its own and those before. */
+  public static boolean isSupported(int version) {
+    return version >= OLDEST_VERSION && version <= VERSION;
+  }
+
+  public static int hash(byte[] source, int at) {
+    return ByteFields.getInt(source, at + CRC_AT);
+  }
+
+  public static BatchHeader decode(byte[] source, int at) {
+    return new BatchHeader(
+        source[at + 5],
+        ByteFields.getLong(source, at + 8),
+        ByteFields.getLong(source, at + 16),
+        ByteFields.getInt(source, at + 24),
+        ByteFields.getInt(source, at + 28),
+        ByteFields.getInt(source, at + 32),
+        ByteFields.getInt(source, at + 36),
+        ByteFields.getInt(source, at + 40),
+        ByteFields.getUnsignedShort(source, at + 6),
+        ByteFields.getInt(source, at + 44),
+        new LogEnd(
+            ByteFields.getLong(source, at + 56),
+            ByteFields.getInt(source, at + 64),
+            ByteFields.getInt(source, at + 68),
+            ByteFields.getLong(source, at + 48) - 1));
+  }
+
+  /** Whether the header belongs exactly here. */
+  public boolean standsAt(long expectedStoreTag, long expectedSegment, long expectedOffset) {
+    return storeTag == expectedStoreTag && segment == expectedSegment && offset == expectedOffset;
+  }
+
+  /** Whether the lengths fit each other and the room up to {@code segmentSize}. */
+  public boolean isConsistent(long segmentSize) {
+    return kind >= DATA
+        && kind <= OPENING
+        && bodyLength >= 0
+        && length <= segmentSize - offset
+        && length == batchLength(bodyLength);
+  }
+}

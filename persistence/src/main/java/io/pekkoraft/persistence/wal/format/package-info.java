@@ -1,0 +1,12 @@
+/**
+ * The bytes of the write-ahead log, as specified in {@code docs/format.md}. A log consists of
+ * segments ({@link io.pekkoraft.persistence.wal.format.SegmentFormat}), a segment of batches
+ * ({@link io.pekkoraft.persistence.wal.format.BatchHeader}), and a batch of records ({@link
+ * io.pekkoraft.persistence.wal.format.RecordFormat}).
+ */
+@InternalApi
+@NullMarked
+package io.pekkoraft.persistence.wal.format;
+
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.NullMarked;

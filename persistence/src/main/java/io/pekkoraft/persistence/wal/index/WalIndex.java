@@ -1,0 +1,263 @@
+package io.pekkoraft.persistence.wal.index;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where every live event stands, and how much of each segment is alive. The writer changes it,
+ * replays read it, so every method holds the object's monitor, and for no longer than a look-up.
+ */
+public final class WalIndex {
+  private final Map<String, EventLocations> ids = new HashMap<>();
+  private final TreeMap<Long, Usage> segments = new TreeMap<>();
+
+  /** Ids that may have lost events to damage; the empty one stands for all that are not known. */
+  private final Set<String> lost = new TreeSet<>();
+
+  private final EventLocations.Released release = this::release;
+
+  /** That of the segment looked up last, which is nearly always the one looked up next. */
+  private @Nullable Usage recent;
+
+  /** What a segment still holds. */
+  private static final class Usage {
+    private final long segment;
+    private long liveBytes;
+    private int liveEvents;
+    private int readers;
+    private boolean dropped;
+
+    Usage(long segment) {
+      this.segment = segment;
+    }
+  }
+
+  public synchronized void addSegment(long segment) {
+    Usage unused = usage(segment);
+  }
+
+  public synchronized List<Long> liveSegments() {
+    List<Long> live = new ArrayList<>();
+    segments.forEach(
+        (segment, usage) -> {
+          if (!usage.dropped) {
+            live.add(segment);
+          }
+        });
+    return live;
+  }
+
+  public synchronized long highest(String persistenceId) {
+    EventLocations events = ids.get(persistenceId);
+    return events == null ? 0 : events.highest();
+  }
+
+  public synchronized long deletedTo(String persistenceId) {
+    EventLocations events = ids.get(persistenceId);
+    return events == null ? 0 : events.deletedTo();
+  }
+
+  public synchronized void raiseHighest(String persistenceId, long sequenceNr) {
+    events(persistenceId).raiseHighest(sequenceNr);
+  }
+
+  /** Adds an event that is durable, or moves it. */
+  public synchronized void put(
+      String persistenceId, long sequenceNr, long segment, int offset, int length) {
+    events(persistenceId).put(sequenceNr, segment, offset, length, release);
+    Usage usage = usage(segment);
+    usage.liveBytes += length;
+    usage.liveEvents++;
+  }
+
+  /**
+   * Moves an event that stands in {@code event} to where its copy is durable, if it lives still.
+   */
+  public synchronized void move(LiveEvent event, long segment, int offset) {
+    if (isLive(event)) {
+      RecordLocation old = event.location();
+      put(event.persistenceId(), old.sequenceNr(), segment, offset, old.length());
+    }
+  }
+
+  public synchronized void deleteTo(String persistenceId, long sequenceNr) {
+    events(persistenceId).deleteTo(sequenceNr, release);
+  }
+
+  /** Notes that events of an id may be lost. */
+  public synchronized void lose(String persistenceId) {
+    lost.add(persistenceId);
+  }
+
+  /** Forgets who has lost something: all of it is stated anew. */
+  public synchronized void forgetLost() {
+    lost.clear();
+  }
+
+  /** Notes that an id was never used, so that it can have lost nothing. */
+  public synchronized void neverUsed(String persistenceId) {
+    lost.remove(persistenceId);
+    if (!persistenceId.isEmpty()) {
+      raiseHighest(persistenceId, 0);
+    }
+  }
+
+  /** Whether events of an id may be lost. */
+  public synchronized boolean isLost(String persistenceId) {
+    return !lost.isEmpty()
+        && (lost.contains(persistenceId) || (lost.contains("") && !ids.containsKey(persistenceId)));
+  }
+
+  /** All ids that may have lost events, sorted. */
+  public synchronized Set<String> lost() {
+    return new TreeSet<>(lost);
+  }
+
+  /** Tells of every id what the log holds of it. */
+  public synchronized void forEachEvent(BiConsumer<String, EventLocations> visitor) {
+    ids.forEach(visitor);
+  }
+
+  private void release(long segment, int length) {
+    Usage usage = usage(segment);
+    usage.liveBytes -= length;
+    usage.liveEvents--;
+  }
+
+  private EventLocations events(String persistenceId) {
+    return ids.computeIfAbsent(persistenceId, id -> new EventLocations());
+  }
+
+  private Usage usage(long segment) {
+    Usage usage = recent;
+    if (usage == null || usage.segment != segment) {
+      usage = segments.computeIfAbsent(segment, Usage::new);
+      recent = usage;
+    }
+    return usage;
+  }
+
+  /** Tells (highest, deleted-to) of every persistence id, as a catalogue states them. */
+  public synchronized void forEachId(CatalogueVisitor visitor) {
+    ids.forEach((id, events) -> visitor.visit(id, events.highest(), events.deletedTo()));
+  }
+
+  /** Takes one line of the catalogue. */
+  public interface CatalogueVisitor {
+    void visit(String persistenceId, long highest, long deletedTo);
+  }
+
+  /**
+   * Finds up to {@code limit} events of an id and keeps their segments from being deleted until
+   * {@link #unpin} is told the same list.
+   */
+  public synchronized List<RecordLocation> pin(
+      String persistenceId, long from, long to, int limit) {
+    EventLocations events = ids.get(persistenceId);
+    if (events == null) {
+      return List.of();
+    }
+    List<RecordLocation> found = new ArrayList<>();
+    for (int i = events.indexOf(from); i < events.size() && found.size() < limit; i++) {
+      RecordLocation location = events.at(i);
+      if (location.sequenceNr() > to) {
+        break;
+      }
+      usage(location.segment()).readers++;
+      found.add(location);
+    }
+    return found;
+  }
+
+  /** Ends a {@link #pin} and returns the dropped segments that nobody reads any more. */
+  public synchronized List<Long> unpin(List<RecordLocation> pinned) {
+    List<Long> unread = new ArrayList<>();
+    for (RecordLocation location : pinned) {
+      Usage usage = usage(location.segment());
+      usage.readers--;
+      if (usage.readers == 0 && usage.dropped) {
+        remove(location.segment());
+        unread.add(location.segment());
+      }
+    }
+    return unread;
+  }
+
+  /** The oldest segment before {@code current} in which nothing is alive, or null. */
+  public synchronized @Nullable Long deadSegment(long current) {
+    for (Map.Entry<Long, Usage> entry : segments.headMap(current).entrySet()) {
+      if (entry.getValue().liveEvents == 0 && !entry.getValue().dropped) {
+        return entry.getKey();
+      }
+    }
+    return null;
+  }
+
+  /** Takes a segment out of the log. Returns whether its file can be deleted at once. */
+  public synchronized boolean drop(long segment) {
+    Usage usage = usage(segment);
+    usage.dropped = true;
+    if (usage.readers > 0) {
+      return false;
+    }
+    remove(segment);
+    return true;
+  }
+
+  private void remove(long segment) {
+    segments.remove(segment);
+    recent = null;
+  }
+
+  /** The oldest segment before {@code current} with at most {@code liveBytes} alive, or null. */
+  public synchronized @Nullable Long sparseSegment(long current, long liveBytes) {
+    for (Map.Entry<Long, Usage> entry : segments.headMap(current).entrySet()) {
+      Usage usage = entry.getValue();
+      if (!usage.dropped && usage.liveEvents > 0 && usage.liveBytes <= liveBytes) {
+        return entry.getKey();
+      }
+    }
+    return null;
+  }
+
+  /** All live events of a segment: to be copied, so there are few. */
+  public synchronized List<LiveEvent> liveEvents(long segment) {
+    List<LiveEvent> live = new ArrayList<>();
+    ids.forEach(
+        (id, events) -> {
+          for (int i = 0; i < events.size(); i++) {
+            RecordLocation location = events.at(i);
+            if (location.segment() == segment) {
+              live.add(new LiveEvent(id, location));
+            }
+          }
+        });
+    return live;
+  }
+
+  /** Whether the event still stands there: neither deleted nor moved since. */
+  public synchronized boolean isLive(LiveEvent event) {
+    EventLocations events = ids.get(event.persistenceId());
+    if (events == null) {
+      return false;
+    }
+    int i = events.indexOf(event.location().sequenceNr());
+    return i < events.size() && events.at(i).equals(event.location());
+  }
+
+  /** An event and where it stands. */
+  public record LiveEvent(String persistenceId, RecordLocation location) {}
+
+  /** How many live events a segment holds. */
+  public synchronized int liveCount(long segment) {
+    Usage usage = segments.get(segment);
+    return usage == null ? 0 : usage.liveEvents;
+  }
+}

@@ -1,0 +1,10 @@
+/**
+ * The in-memory index that says where each live event is stored. Start at {@link
+ * io.pekkoraft.persistence.wal.index.WalIndex}.
+ */
+@InternalApi
+@NullMarked
+package io.pekkoraft.persistence.wal.index;
+
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,21 @@
+package io.pekkoraft.persistence.wal.recovery;
+
+/** How far the opening of a log is, for whoever wonders why nothing starts. Safe for any thread. */
+public final class OpeningProgress {
+  private volatile String state = "its directory is being opened";
+
+  /** File {@code number} of {@code files} is being read. */
+  void verifying(int number, int files) {
+    state = "file " + number + " of " + files + " is being verified";
+  }
+
+  /** It is damaged, and all is read again. */
+  void salvaging() {
+    state = "it is damaged, and read again for what is lost";
+  }
+
+  @Override
+  public String toString() {
+    return state;
+  }
+}

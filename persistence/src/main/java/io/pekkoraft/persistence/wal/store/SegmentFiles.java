@@ -1,0 +1,145 @@
+package io.pekkoraft.persistence.wal.store;
+
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageFile;
+import io.pekkoraft.persistence.wal.format.SectorStamps;
+import io.pekkoraft.persistence.wal.format.SegmentFormat;
+import java.io.IOException;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the files of a store: each is complete and durable before it has its name. */
+public final class SegmentFiles {
+  /** Filled and flushed piece by piece, so that a batch's flush never waits for the whole file. */
+  static final int SLICE = 1 << 20;
+
+  private static final byte[] ZEROS = new byte[SLICE / 4];
+
+  private SegmentFiles() {}
+
+  /**
+   * Creates a segment of {@code size} zeros behind its header. The zeros are written, not left out:
+   * so a later flush has only data to write, and running out of space shows here; then nothing is
+   * left of it.
+   */
+  static void create(Storage storage, UUID store, long segment, int size) throws IOException {
+    create(storage, store, segment, size, 0, size);
+  }
+
+  /** The same in steps: writes these of the zeros. With the last ones it gets header and name. */
+  static void create(Storage storage, UUID store, long segment, int size, int from, int to)
+      throws IOException {
+    String temporary = temporary(segment);
+    if (from == 0) {
+      storage.delete(temporary);
+    }
+    try (StorageFile file = from == 0 ? storage.create(temporary) : storage.open(temporary)) {
+      for (int at = from; at < to; at += SLICE) {
+        writeZeros(file, at, Math.min(at + SLICE, to));
+        flush(file);
+      }
+      if (to < size) {
+        return;
+      }
+      byte[] header = SegmentFormat.encodeHeader(store, segment, size);
+      file.write(0, header, 0, header.length);
+      flush(file);
+    } catch (IOException failed) {
+      deleteUnfinished(storage, temporary, failed);
+      throw failed;
+    }
+    giveName(storage, temporary, SegmentFormat.fileName(segment));
+  }
+
+  private static void writeZeros(StorageFile file, int from, int to) throws IOException {
+    for (int at = from; at < to; at += ZEROS.length) {
+      file.write(at, ZEROS, 0, Math.min(ZEROS.length, to - at));
+    }
+  }
+
+  /** Deletes a segment that was begun. */
+  static void abandon(Storage storage, long segment) throws IOException {
+    storage.deleteGradually(temporary(segment));
+  }
+
+  private static String temporary(long segment) {
+    return SegmentFormat.fileName(segment) + SegmentFormat.TEMPORARY_SUFFIX;
+  }
+
+  /** Or what is free of a full disk would be taken by a part of a segment. */
+  private static void deleteUnfinished(Storage storage, String temporary, IOException failure) {
+    try {
+      storage.delete(temporary);
+    } catch (IOException alsoFailed) {
+      failure.addSuppressed(alsoFailed);
+    }
+  }
+
+  /**
+   * Makes a segment of a file that is no part of the log any more and has a name that a start
+   * deletes. Nothing is written but a header and the stamps of what the file holds.
+   *
+   * @param stamps if they are known
+   */
+  public static void recycle(
+      Storage storage,
+      String temporary,
+      byte @Nullable [] stamps,
+      UUID store,
+      long segment,
+      int size)
+      throws IOException {
+    try (StorageFile file = storage.open(temporary)) {
+      byte[] start = SectorStamps.stamp(file, segment, size, stamps);
+      byte[] header = SegmentFormat.encodeRecycledHeader(store, segment, size);
+      System.arraycopy(header, 0, start, 0, header.length);
+      file.write(0, start, 0, start.length);
+      flush(file);
+    }
+    giveName(storage, temporary, SegmentFormat.fileName(segment));
+  }
+
+  private static void giveName(Storage storage, String temporary, String name) throws IOException {
+    storage.rename(temporary, name);
+    try {
+      storage.syncDirectory();
+    } catch (IOException failed) {
+      throw new FlushFailedException(failed);
+    }
+  }
+
+  private static void flush(StorageFile file) throws FlushFailedException {
+    try {
+      file.flush();
+    } catch (IOException failed) {
+      throw new FlushFailedException(failed);
+    }
+  }
+
+  /** The storage could not make something durable: nothing it says later can be believed. */
+  static final class FlushFailedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    FlushFailedException(IOException cause) {
+      super("a flush has failed: " + cause.getMessage(), cause);
+    }
+  }
+
+  /**
+   * Creates a store: its first segment, then the file that says that there is a store, so that a
+   * directory without that file never holds an event.
+   */
+  static UUID createStore(Storage storage, int segmentSize) throws IOException {
+    UUID store = UUID.randomUUID();
+    create(storage, store, 1, segmentSize);
+    String temporary = SegmentFormat.STORE_FILE + SegmentFormat.TEMPORARY_SUFFIX;
+    try (StorageFile file = storage.create(temporary)) {
+      byte[] bytes = SegmentFormat.encodeStore(store);
+      file.write(0, bytes, 0, bytes.length);
+      file.flush();
+    }
+    storage.rename(temporary, SegmentFormat.STORE_FILE);
+    storage.syncDirectory();
+    return store;
+  }
+}

@@ -1,0 +1,329 @@
+package io.pekkoraft.persistence.wal.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageFile;
+import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.persistence.wal.format.BatchHeader;
+import io.pekkoraft.persistence.wal.format.EventRecord;
+import io.pekkoraft.persistence.wal.format.FileWindow;
+import io.pekkoraft.persistence.wal.format.LogEnd;
+import io.pekkoraft.persistence.wal.format.RecordFormat;
+import io.pekkoraft.persistence.wal.format.SegmentFormat;
+import io.pekkoraft.persistence.wal.format.WalDamagedException;
+import io.pekkoraft.persistence.wal.format.WalException;
+import io.pekkoraft.persistence.wal.index.RecordLocation;
+import io.pekkoraft.persistence.wal.index.RecordReader;
+import io.pekkoraft.persistence.wal.index.WalIndex;
+import io.pekkoraft.persistence.wal.recovery.OpeningProgress;
+import io.pekkoraft.persistence.wal.recovery.RecoveredWal;
+import io.pekkoraft.persistence.wal.recovery.SetAsideFiles;
+import io.pekkoraft.persistence.wal.recovery.WalRecovery;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The write-ahead log of one directory, without Pekko. Safe to use from several threads. After the
+ * first error of the storage whatever would write ends with {@link WalFailedException}; what was
+ * durable before can still be read.
+ */
+public final class WalStore implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(WalStore.class);
+
+  /** How many events a replay looks up and holds in their places at a time. */
+  static final int REPLAY_STEP = 512;
+
+  private static final int REPLAY_WINDOW = 128 << 10;
+  private static final Duration STATE_AGAIN_AFTER = Duration.ofSeconds(1);
+
+  private final Storage storage;
+  private final WalIndex index;
+  private final WalWriter writer;
+  private final Housekeeping deletions;
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  private WalStore(Storage storage, WalIndex index, WalWriter writer, Housekeeping deletions) {
+    this.storage = storage;
+    this.index = index;
+    this.writer = writer;
+    this.deletions = deletions;
+  }
+
+  /**
+   * Opens the log of the configured directory, verifying all of it, or creates it. Blocks.
+   *
+   * @throws WalException if the log is damaged, of another version, or not a log
+   * @throws IOException if the storage fails, or the directory is in use
+   */
+  public static WalStore open(
+      WalSettings settings, StorageProvider provider, WalExecutors executors) throws IOException {
+    return open(settings, provider, executors, new OpeningProgress());
+  }
+
+  /** The same, telling {@code progress} how far it is. */
+  public static WalStore open(
+      WalSettings settings,
+      StorageProvider provider,
+      WalExecutors executors,
+      OpeningProgress progress)
+      throws IOException {
+    Storage storage = provider.open(settings.directory());
+    boolean opened = false;
+    try {
+      RecoveredWal recovered = WalRecovery.recoverOrSalvage(storage, progress);
+      if (recovered == null) {
+        UUID store = SegmentFiles.createStore(storage, settings.segmentSize());
+        recovered =
+            RecoveredWal.sound(
+                store, new WalIndex(), LogEnd.NONE, 1, SegmentFormat.HEADER_BYTES, true);
+      } else if (recovered.fresh()) {
+        int size = settings.segmentSize() + catalogueBytes(recovered.index());
+        SegmentFiles.create(storage, recovered.store(), recovered.segment(), size);
+      }
+      WalIndex index = recovered.index();
+      boolean hasLostAll =
+          recovered.end().equals(LogEnd.NONE)
+              && storage.list().stream().anyMatch(SetAsideFiles::isOne);
+      if (hasLostAll) {
+        index.lose("");
+      }
+      WalLog log = WalLog.open(storage, recovered);
+      WalWriter writer = new WalWriter(settings, storage, executors, index, log);
+      opened = true;
+      WalStore opening = new WalStore(storage, index, writer, writer.housekeeping());
+      if (recovered.isSalvaged() || hasLostAll) {
+        opening.stateFindings(recovered);
+      }
+      return opening;
+    } finally {
+      if (!opened) {
+        storage.close();
+      }
+    }
+  }
+
+  private static int catalogueBytes(WalIndex index) {
+    long[] bytes = {0};
+    index.forEachId((id, highest, deletedTo) -> bytes[0] += catalogueBytes(id));
+    index.lost().forEach(id -> bytes[0] += catalogueBytes(id));
+    return Math.toIntExact(
+        (bytes[0] / BatchHeader.SECTOR + 1 + index.liveSegments().size()) * BatchHeader.SECTOR);
+  }
+
+  private static int catalogueBytes(String id) {
+    return RecordFormat.encodedLength(id.getBytes(UTF_8));
+  }
+
+  /** Writes down who has lost something, so that the next start knows it by itself. */
+  private void stateFindings(RecoveredWal recovered) {
+    deletions.evacuate(recovered.damaged());
+    state(recovered.missing());
+  }
+
+  private void state(Set<Long> missing) {
+    WalCallback stated =
+        failure -> {
+          if (failure instanceof WalFullException) {
+            writer.executors().timer().after(STATE_AGAIN_AFTER, () -> state(missing));
+          }
+        };
+    writer.submit(new Operations.Findings(missing, stated));
+  }
+
+  /** The ids that may have lost events, sorted; the empty one stands for all that are not known. */
+  public Set<String> lost() {
+    return index.lost();
+  }
+
+  /** Takes note that events of an id may be lost. */
+  public void lose(String persistenceId, WalCallback outcome) {
+    index.lose(persistenceId);
+    writer.submit(new Operations.Findings(Set.of(), outcome));
+  }
+
+  /** Takes note that an id was never used, so that it can be written whatever was lost. */
+  public void neverUsed(String persistenceId, WalCallback outcome) {
+    writer.submit(new Operations.NeverUsed(persistenceId, persistenceId.getBytes(UTF_8), outcome));
+  }
+
+  /**
+   * Runs a task that submits something to this store: at once, or when few enough bytes wait for
+   * the disk. Tasks run in their order, on the caller's thread or the writer's executor.
+   */
+  public void whenRoom(Runnable task) {
+    writer.whenRoom(task);
+  }
+
+  /** Writes events, all or none; {@code outcome} is told when they are durable. */
+  public void write(List<EventRecord> events, WalCallback outcome) {
+    writer.submit(new Operations.Write(events, outcome));
+  }
+
+  /** Deletes events up to a sequence number; the highest sequence number stays what it is. */
+  public void deleteTo(String persistenceId, long sequenceNr, WalCallback outcome) {
+    writer.submit(Operations.Delete.of(persistenceId, sequenceNr, outcome));
+  }
+
+  /** Tells {@code outcome} when all operations submitted before have ended. */
+  public void afterOutstanding(WalCallback outcome) {
+    writer.submit(new Operations.Barrier(outcome));
+  }
+
+  /**
+   * The highest sequence number that is durable, 0 if there is none.
+   *
+   * @throws EventsLostException if events of the id may be lost
+   */
+  public long highest(String persistenceId) {
+    requireWhole(persistenceId);
+    return index.highest(persistenceId);
+  }
+
+  /** Throws {@link EventsLostException} if events of the id may be lost. */
+  public void requireWhole(String persistenceId) {
+    if (index.isLost(persistenceId)) {
+      throw new EventsLostException(storage.describe(), persistenceId);
+    }
+  }
+
+  /**
+   * Reads events in the order of their sequence numbers and tells them to {@code consumer}, on the
+   * caller's thread. Only a bounded number is in memory at a time.
+   *
+   * @param to the last sequence number wanted, inclusive
+   * @param max how many events at most
+   * @throws EventsLostException if events of the id may be lost; none is told then
+   */
+  public void replay(
+      String persistenceId, long from, long to, long max, Consumer<EventRecord> consumer)
+      throws IOException {
+    requireWhole(persistenceId);
+    try (Reader reader = new Reader(persistenceId)) {
+      long next = from;
+      long left = max;
+      while (left > 0) {
+        List<RecordLocation> step =
+            index.pin(persistenceId, next, to, (int) Math.min(REPLAY_STEP, left));
+        if (step.isEmpty()) {
+          return;
+        }
+        reader.forgetWhatWasReadAhead();
+        try {
+          for (RecordLocation location : step) {
+            consumer.accept(reader.read(location));
+          }
+        } finally {
+          index.unpin(step).forEach(deletions::deleteSegment);
+        }
+        left -= step.size();
+        next = step.get(step.size() - 1).sequenceNr() + 1;
+      }
+    }
+  }
+
+  /** Reads one id's records, keeping the file it is in open. */
+  private final class Reader implements AutoCloseable {
+    private final String persistenceId;
+    private @Nullable StorageFile file;
+    private @Nullable FileWindow window;
+    private long segment;
+
+    Reader(String persistenceId) {
+      this.persistenceId = persistenceId;
+    }
+
+    EventRecord read(RecordLocation location) throws IOException {
+      if (writer.isClosed()) {
+        throw writer.whyClosed();
+      }
+      try {
+        FileWindow open = windowOf(location.segment());
+        int at = RecordReader.load(open, persistenceId, location);
+        return RecordFormat.decode(open.bytes(), at);
+      } catch (IOException | WalDamagedException failed) {
+        if (writer.isClosed()) {
+          throw writer.whyClosed(); // the file was closed during the read
+        }
+        writer.fail(failed);
+        throw failed;
+      }
+    }
+
+    /**
+     * To be called for each list of places, which are durable when they are looked up. What was
+     * read before may end in bytes that were written only since: where the log ended then, events
+     * may have been moved to.
+     */
+    void forgetWhatWasReadAhead() {
+      FileWindow open = window;
+      if (open != null) {
+        open.clear();
+      }
+    }
+
+    private FileWindow windowOf(long wanted) throws IOException {
+      FileWindow open = window;
+      if (open == null || segment != wanted) {
+        close();
+        StorageFile opened = storage.openForReading(SegmentFormat.fileName(wanted));
+        file = opened;
+        open = new FileWindow(opened, REPLAY_WINDOW);
+        window = open;
+        segment = wanted;
+      }
+      return open;
+    }
+
+    @Override
+    public void close() throws IOException {
+      StorageFile open = file;
+      file = null;
+      window = null;
+      if (open != null) {
+        open.close();
+      }
+    }
+  }
+
+  /** Why the store serves nothing any more, or null. */
+  public @Nullable WalException ended() {
+    return writer.ended();
+  }
+
+  /** Runs a task in the background once the store has met damage. The task may close the store. */
+  public void afterDamage(Runnable task) {
+    writer.afterDamage(task);
+  }
+
+  public WalCounters counters() {
+    return writer.counters();
+  }
+
+  public void closeQuietly() {
+    try {
+      close();
+    } catch (IOException failure) {
+      LOG.warn("Write-ahead log [{}] was not closed properly", storage.describe(), failure);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (closed.compareAndSet(false, true)) {
+      try {
+        writer.close();
+      } finally {
+        storage.close();
+      }
+    }
+  }
+}

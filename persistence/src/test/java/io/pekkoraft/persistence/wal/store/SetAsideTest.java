@@ -1,0 +1,74 @@
+package io.pekkoraft.persistence.wal.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.persistence.file.MemoryStorage;
+import io.pekkoraft.persistence.wal.format.SegmentFormat;
+import io.pekkoraft.persistence.wal.recovery.SetAsideFiles;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A log begins anew where another one cannot be opened. */
+class SetAsideTest {
+  private static MemoryStorage withoutStoreFile() {
+    LogFixture log = new LogFixture();
+    log.write("a", 1, "one");
+    Map<String, byte[]> files = new HashMap<>(log.storage.durable());
+    files.remove(SegmentFormat.STORE_FILE);
+    return MemoryStorage.of(files);
+  }
+
+  @Test
+  void what_is_left_is_kept_and_whatever_the_new_log_does_not_know_is_lost() throws IOException {
+    MemoryStorage storage = withoutStoreFile();
+    Map<String, byte[]> before = storage.durable();
+
+    assertThat(SetAsideFiles.all(storage)).isEqualTo(".set-aside-1");
+
+    before.forEach(
+        (name, bytes) -> assertThat(storage.durable()).containsEntry(name + ".set-aside-1", bytes));
+    LogFixture anew = new LogFixture(storage);
+    assertThat(anew.store.lost()).containsExactly("");
+    assertThatThrownBy(() -> anew.replay("a")).isInstanceOf(EventsLostException.class);
+    anew.run();
+    anew.store.neverUsed("b", new LogFixture.Result());
+    anew.run();
+    assertThat(anew.write("b", 1, "new").succeeded()).isTrue();
+
+    Map<String, byte[]> files = new HashMap<>(storage.durable());
+    files.keySet().removeIf(SetAsideFiles::isOne); // as somebody does who has looked
+    LogFixture later = LogFixture.reopened(files);
+    assertThat(later.replay("b")).isEqualTo(List.of("1 new"));
+    assertThatThrownBy(() -> later.replay("a")).isInstanceOf(EventsLostException.class);
+  }
+
+  @Test
+  void a_crash_before_the_new_log_has_said_what_is_lost_changes_nothing() throws IOException {
+    MemoryStorage storage = withoutStoreFile();
+    SetAsideFiles.all(storage);
+    LogFixture crashed = new LogFixture(storage); // none of its tasks has run
+    LogFixture again = LogFixture.reopened(crashed.storage.durable());
+    assertThat(again.store.lost()).containsExactly("");
+  }
+
+  @Test
+  void the_fourth_loss_is_for_a_person() throws IOException {
+    MemoryStorage storage = withoutStoreFile();
+    for (int i = 1; i <= 3; i++) {
+      assertThat(SetAsideFiles.all(storage)).isEqualTo(".set-aside-" + i);
+      LogFixture log = new LogFixture(storage);
+      log.run();
+      log.store.close();
+    }
+    List<String> files = storage.list();
+    assertThatThrownBy(() -> SetAsideFiles.all(storage))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("look after the disk")
+        .hasMessageContaining(".set-aside-1, -2, -3");
+    assertThat(storage.list()).isEqualTo(files);
+  }
+}

@@ -1,0 +1,109 @@
+package io.pekkoraft.persistence.wal.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.persistence.file.MemoryStorage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A full disk with a file system, such as btrfs, that takes new space for each write, also to a
+ * file that was filled before.
+ */
+class WalCopyOnWriteTest {
+  private static final String TEXT = "x".repeat(1000);
+
+  private final LogFixture log = new LogFixture(new MemoryStorage().copyOnWrite());
+
+  @Test
+  void it_refuses_writes_and_deletions_by_what_helps_and_goes_on_when_there_is_space() {
+    assertThat(log.write("a", 1, "one").succeeded()).isTrue();
+    log.storage.limitSpace(0);
+    for (int i = 0; i < 3; i++) {
+      assertThat(log.write("a", 2, "two").failure())
+          .isInstanceOf(WalFullException.class)
+          .hasMessageContaining("No space left on device")
+          .hasMessageContaining("Free some space of that disk");
+      assertThat(log.deleteTo("a", 1).failure()).isInstanceOf(WalFullException.class);
+      log.fireTimers();
+    }
+    LogFixture.Result highest = new LogFixture.Result();
+    log.store.afterOutstanding(highest);
+    log.run();
+    assertThat(highest.succeeded()).as("who asks for the highest number").isTrue();
+    assertThat(log.replay("a")).containsExactly("1 one");
+
+    log.storage.limitSpace(Long.MAX_VALUE);
+    assertThat(log.write("a", 2, "again").succeeded()).isTrue();
+    assertThat(log.deleteTo("a", 1).succeeded()).isTrue();
+    assertThat(log.replay("a")).containsExactly("2 again");
+    assertThat(LogFixture.reopened(log.storage.durable()).replay("a")).containsExactly("2 again");
+  }
+
+  /** What the first write has left behind the second must not be taken for the next batch. */
+  @Test
+  void what_a_refused_write_has_left_is_gone_wherever_it_was_cut_off() {
+    for (int sectors = 0; sectors < 12; sectors++) {
+      LogFixture cut = new LogFixture(new MemoryStorage().copyOnWrite());
+      cut.storage.limitSpace(512L * sectors);
+      assertThat(cut.write("a", 1, TEXT.repeat(6)).failure()).isInstanceOf(WalFullException.class);
+      assertThat(LogFixture.reopened(cut.storage.content()).replay("a")).isEmpty();
+
+      cut.storage.limitSpace(Long.MAX_VALUE);
+      assertThat(cut.write("a", 1, "short").succeeded()).isTrue();
+      for (Map<String, byte[]> files : List.of(cut.storage.content(), cut.storage.durable())) {
+        LogFixture reopened = LogFixture.reopened(files);
+        assertThat(reopened.replay("a")).containsExactly("1 short");
+        assertThat(reopened.write("a", 2, TEXT).succeeded()).isTrue();
+      }
+    }
+  }
+
+  /** The disk is full now and then, for seals, catalogues and marks too, and the power goes. */
+  @Test
+  void it_is_survived_at_every_write_of_a_long_life() {
+    for (long seed = 1; seed <= 20; seed++) {
+      liveLong(new SplittableRandom(seed));
+    }
+  }
+
+  private static void liveLong(SplittableRandom random) {
+    LogFixture life = new LogFixture(new MemoryStorage().copyOnWrite());
+    List<String> confirmed = new ArrayList<>();
+    int refused = 0;
+    for (int step = 0; step < 300; step++) {
+      if (random.nextInt(3) == 0) {
+        boolean full = random.nextInt(3) > 0;
+        life.storage.limitSpace(full ? random.nextInt(20) * 512L : Long.MAX_VALUE);
+      }
+      int number = confirmed.size() + 1;
+      String text = "x".repeat(random.nextInt(3000));
+      LogFixture.Result result = life.write("a", number, text);
+      assertThat(life.store.ended()).isNull();
+      if (result.succeeded()) {
+        confirmed.add(number + " " + text);
+      } else if (result.isDone()) {
+        assertThat(result.failure()).isInstanceOf(WalFullException.class);
+        refused++;
+      } else {
+        life.storage.limitSpace(Long.MAX_VALUE);
+        life.fireTimers();
+        assertThat(result.succeeded()).isTrue();
+        confirmed.add(number + " " + text);
+      }
+      if (random.nextInt(10) == 0) {
+        life.fireTimers();
+      }
+      if (random.nextInt(20) == 0) {
+        assertThat(LogFixture.reopened(life.storage.durable()).replay("a"))
+            .containsExactlyElementsOf(confirmed);
+        assertThat(LogFixture.reopened(life.storage.content()).replay("a"))
+            .containsExactlyElementsOf(confirmed);
+      }
+    }
+    assertThat(refused).isPositive();
+  }
+}

@@ -1,0 +1,135 @@
+package io.pekkoraft.persistence.wal.store;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.pekkoraft.persistence.file.MemoryStorage;
+import io.pekkoraft.persistence.wal.format.BatchHeader;
+import io.pekkoraft.persistence.wal.format.LogEnd;
+import io.pekkoraft.persistence.wal.format.SegmentFormat;
+import io.pekkoraft.persistence.wal.inspection.LogInspection;
+import io.pekkoraft.persistence.wal.recovery.LogFold;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Who has lost something stays known through all restarts. */
+class WalLostTest {
+  private static final String TEXT = "t".repeat(1000);
+
+  /** Of three ids, of which the last one is damaged: nobody knows what else has followed. */
+  private static Map<String, byte[]> damaged() {
+    LogFixture log = new LogFixture();
+    for (int i = 1; i <= 3; i++) {
+      log.write("a", i, "event a" + i);
+      log.write("b", i, "event b" + i);
+      log.write("c", i, "event c" + i);
+    }
+    return withDamage(log.storage.durable(), "event c3");
+  }
+
+  /** Flips a bit of the text, wherever it stands. */
+  private static Map<String, byte[]> withDamage(Map<String, byte[]> files, String text) {
+    Map<String, byte[]> changed = new HashMap<>(files);
+    String name =
+        files.keySet().stream()
+            .filter(SegmentFormat::isSegment)
+            .filter(segment -> indexOf(files, segment, text) > 0)
+            .findFirst()
+            .orElseThrow();
+    byte[] bytes = Objects.requireNonNull(files.get(name)).clone();
+    bytes[indexOf(files, name, text)] ^= 4;
+    changed.put(name, bytes);
+    return changed;
+  }
+
+  private static int indexOf(Map<String, byte[]> files, String name, String text) {
+    return new String(Objects.requireNonNull(files.get(name)), ISO_8859_1).indexOf(text);
+  }
+
+  private static void neverUsed(LogFixture log, String id) {
+    LogFixture.Result result = new LogFixture.Result();
+    log.store.neverUsed(id, result);
+    log.run();
+    assertThat(result.succeeded()).isTrue();
+  }
+
+  private static int fill(LogFixture log, String id, int from, long segment) {
+    int number = from;
+    while (!isUsed(log, segment)) {
+      assertThat(log.write(id, number++, TEXT).succeeded()).isTrue();
+    }
+    return number;
+  }
+
+  /** Whether there is a batch in a segment that was made of zeros. */
+  private static boolean isUsed(LogFixture log, long segment) {
+    byte[] bytes = log.storage.content().get(SegmentFormat.fileName(segment));
+    return bytes != null && BatchHeader.isIntact(bytes, SegmentFormat.HEADER_BYTES);
+  }
+
+  /** The segment that says so may go before the one that says who has lost something. */
+  @Test
+  void an_id_that_was_never_used_stays_usable_when_the_segment_that_says_so_is_dropped() {
+    WalSettings keeping =
+        new WalSettings(
+            Path.of("/memory"), "", LogFixture.SEGMENT_SIZE, 1 << 20, Duration.ofMillis(100), 0, 4);
+    LogFixture log = new LogFixture(MemoryStorage.of(damaged()), keeping);
+    log.run();
+    neverUsed(log, "d");
+    assertThat(log.store.highest("d")).isZero();
+    int next = fill(log, "d", 1, 5);
+    log.deleteTo("d", next - 1);
+    assertThat(log.storage.list())
+        .contains(SegmentFormat.fileName(2))
+        .doesNotContain(SegmentFormat.fileName(3));
+
+    LogFixture reopened = new LogFixture(MemoryStorage.of(log.storage.durable()), keeping);
+    assertThat(reopened.store.lost()).containsExactly("", "a", "b", "c");
+    assertThat(reopened.write("d", next, "goes on").succeeded()).isTrue();
+    assertThat(reopened.write("new", 1, "x").failure()).isInstanceOf(EventsLostException.class);
+  }
+
+  /** Of one that is damaged, the part that names it may be. */
+  @Test
+  void only_a_whole_opening_takes_the_place_of_what_was_said_to_be_lost_before() {
+    LogFold fold = new LogFold(false);
+    fold.index().lose("a");
+    BatchHeader opening =
+        new BatchHeader(BatchHeader.OPENING, 0, 2, 512, 512, 0, 0, 0, 0, 0, LogEnd.NONE);
+    fold.begin(opening, false);
+    assertThat(fold.index().lost()).containsExactly("a");
+    fold.begin(opening, true);
+    assertThat(fold.index().lost()).isEmpty();
+  }
+
+  /** Then nothing of it is left, and the log goes on behind the segment before. */
+  @Test
+  void a_newest_segment_that_is_cut_in_its_first_batch_is_damaged_once() {
+    LogFixture log = new LogFixture();
+    for (int i = 0; i < 40; i++) {
+      log.write("id-" + i, 1, "x");
+    }
+    fill(log, "a", 1, 3);
+    Map<String, byte[]> files = new HashMap<>(log.storage.durable());
+    String newest = SegmentFormat.fileName(3);
+    byte[] bytes = Objects.requireNonNull(files.get(newest));
+    files.put(newest, Arrays.copyOf(bytes, SegmentFormat.HEADER_BYTES + BatchHeader.SECTOR));
+
+    LogFixture reopened = LogFixture.reopened(files);
+    Set<String> lost = reopened.store.lost();
+    assertThat(lost).contains("a", "id-7", "");
+    reopened.run();
+    reopened.fireTimers();
+    assertThat(reopened.storage.list()).contains(newest + ".damaged");
+    MemoryStorage storage = MemoryStorage.of(reopened.storage.durable());
+    assertThatCode(() -> LogInspection.of(storage).verify()).doesNotThrowAnyException();
+    assertThat(LogFixture.reopened(storage.durable()).store.lost()).isEqualTo(lost);
+  }
+}
