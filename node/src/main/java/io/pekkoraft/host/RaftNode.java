@@ -31,7 +31,7 @@ import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.Recovering;
-import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.Subsystems;
 import io.pekkoraft.role.context.NodeIdentity;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.AddressBook;
@@ -368,7 +368,7 @@ public final class RaftNode {
             time.newLife(),
             settings.members(),
             settings.witness());
-    return new Recovering(new NodeContext(identity, settings.protocol(), ports));
+    return new Recovering(new Subsystems(identity, settings.protocol(), ports));
   }
 
   /**

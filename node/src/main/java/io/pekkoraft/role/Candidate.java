@@ -8,7 +8,6 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
-import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.state.RaftEvent;
 import java.util.HashSet;
 import java.util.Map;
@@ -31,16 +30,16 @@ public final class Candidate extends Role {
   private final long transferId;
   private final long earlierLeasesNanos;
 
-  Candidate(NodeContext node) {
-    this(node, PeerMessage.NO_TRANSFER, 0);
+  Candidate(Subsystems subsystems) {
+    this(subsystems, PeerMessage.NO_TRANSFER, 0);
   }
 
   /**
    * @param transferId the leadership transfer that asks for this election
    * @param earlierLeasesNanos how long leases may last that rest on leaders before
    */
-  Candidate(NodeContext node, long transferId, long earlierLeasesNanos) {
-    super(node);
+  Candidate(Subsystems subsystems, long transferId, long earlierLeasesNanos) {
+    super(subsystems);
     this.transferId = transferId;
     this.earlierLeasesNanos = earlierLeasesNanos;
   }
@@ -54,9 +53,9 @@ public final class Candidate extends Role {
   Role enter() {
     long term = state().term() + 1;
     if (isByTransfer()) {
-      node.handOver().begin();
+      subsystems.held.begin();
     }
-    node.record(new RaftEvent.TermAdvanced(term));
+    subsystems.advanceTerm(term);
     node.record(new RaftEvent.VoteCast(term, node.self()));
     node.arm(Timeout.ELECTION, randomElectionNanos());
     node.sendToOthers(new VoteRequest(term, state().log().last(), transferId));
@@ -68,22 +67,21 @@ public final class Candidate extends Role {
   }
 
   @Override
-  public Role onTimeout(Timeout timeout) {
+  Role onTimeout(Timeout timeout) {
     return timeout == Timeout.ELECTION
         ? become(
-            new PreCandidate(node),
+            new PreCandidate(subsystems),
             "the election of term " + state().term() + " was not won in time")
         : this;
   }
 
-  @Override
-  public Role onVoteReply(VoteReply reply) {
+  Role onVoteReply(NodeId from, VoteReply reply) {
     if (reply.verdict().granted()) {
-      granted.add(node.sender());
+      granted.add(from);
       return leadIfWon();
     }
-    refused.put(node.sender(), reply.verdict());
-    node.observer().voteRefused(node.sender(), false, reply.verdict());
+    refused.put(from, reply.verdict());
+    node.observer().voteRefused(from, false, reply.verdict());
     return this;
   }
 
@@ -100,9 +98,10 @@ public final class Candidate extends Role {
       return this;
     }
     granted.add(node.self());
-    granted.removeIf(node.namesakes()::doubts);
+    granted.removeIf(subsystems.duplicates::doubts);
     return state().configuration().isMajority(granted::contains)
-        ? become(new Leader(node, isByTransfer(), earlierLeasesNanos), "elected by " + granted)
+        ? become(
+            new Leader(subsystems, isByTransfer(), earlierLeasesNanos), "elected by " + granted)
         : this;
   }
 

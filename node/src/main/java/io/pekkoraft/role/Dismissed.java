@@ -5,7 +5,6 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.persistence.Readmission;
-import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.identity.DuplicateProcessException;
 import io.pekkoraft.state.RaftEvent;
 import java.util.List;
@@ -20,17 +19,17 @@ import java.util.List;
 public final class Dismissed extends Role {
   private final RuntimeException why;
 
-  private Dismissed(NodeContext node, RuntimeException why) {
-    super(node);
+  private Dismissed(Subsystems subsystems, RuntimeException why) {
+    super(subsystems);
     this.why = why;
   }
 
-  static Dismissed withLostLog(NodeContext node) {
-    return new Dismissed(node, Readmission.ofLostLog());
+  static Dismissed withLostLog(Subsystems subsystems) {
+    return new Dismissed(subsystems, Readmission.ofLostLog());
   }
 
-  static Dismissed besideAnother(NodeContext node) {
-    return new Dismissed(node, new DuplicateProcessException(node.self()));
+  static Dismissed besideAnother(Subsystems subsystems) {
+    return new Dismissed(subsystems, new DuplicateProcessException(subsystems.node.self()));
   }
 
   @Override
@@ -57,13 +56,8 @@ public final class Dismissed extends Role {
   }
 
   @Override
-  Role onRequests(List<ClientRequest> requests) {
-    return refuse(requests, new Outcome.MemberFailed(reason()));
-  }
-
-  @Override
-  public Role onTimeout(Timeout timeout) {
-    return this;
+  void onRequests(List<ClientRequest> requests) {
+    refuse(requests, new Outcome.MemberFailed(reason()));
   }
 
   @Override

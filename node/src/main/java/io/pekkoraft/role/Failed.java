@@ -3,9 +3,7 @@ package io.pekkoraft.role;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.role.context.NodeContext;
 import java.util.List;
 
 /**
@@ -19,8 +17,8 @@ public final class Failed extends Role {
   private final String reason;
   private final Throwable cause;
 
-  Failed(NodeContext node, String reason, Throwable cause) {
-    super(node);
+  Failed(Subsystems subsystems, String reason, Throwable cause) {
+    super(subsystems);
     this.reason = reason;
     this.cause = cause;
   }
@@ -32,15 +30,11 @@ public final class Failed extends Role {
 
   @Override
   Role enter() {
-    node.fail();
+
     node.cancel(Timeout.ELECTION);
     node.cancel(Timeout.HEARTBEAT);
     node.cancel(Timeout.TRANSFER);
-    node.handOver().failed(reason, new Outcome.MemberFailed(reason));
-    node.requests().failAll(new Outcome.Indeterminate("this node failed: " + reason));
-    node.reads().refuseAll(new Outcome.MemberFailed(reason));
-    node.snapshots().refuse(reason);
-    node.answers().leave();
+    subsystems.failed(reason);
     node.observer().failed(reason, cause);
     return this;
   }
@@ -51,43 +45,8 @@ public final class Failed extends Role {
   }
 
   @Override
-  Role onRequests(List<ClientRequest> requests) {
-    return refuse(requests, new Outcome.MemberFailed(reason));
-  }
-
-  @Override
-  public Role onTimeout(Timeout timeout) {
-    return this;
-  }
-
-  @Override
-  public Role onStorageFailed(NodeCommand.StorageFailed failed) {
-    return this;
-  }
-
-  @Override
-  public Role onStateMachineFailed(NodeCommand.StateMachineFailed failed) {
-    return this;
-  }
-
-  @Override
-  public Role onApplied(NodeCommand.Applied applied) {
-    return this;
-  }
-
-  @Override
-  public Role onSnapshotTaken(NodeCommand.SnapshotTaken taken) {
-    return this;
-  }
-
-  @Override
-  public Role onSnapshotNotTaken(NodeCommand.SnapshotNotTaken notTaken) {
-    return this;
-  }
-
-  @Override
-  public Role onRecovered(NodeCommand.Recovered recovered) {
-    return this;
+  void onRequests(List<ClientRequest> requests) {
+    refuse(requests, new Outcome.MemberFailed(reason));
   }
 
   @Override

@@ -5,71 +5,57 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.message.Bundles;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.FetchSnapshot;
-import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
-import io.pekkoraft.message.PeerMessage.ForwardProposal;
-import io.pekkoraft.message.PeerMessage.Forwarded;
+import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
-import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
-import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.apply.Applying;
+import io.pekkoraft.role.identity.PeerCheck;
+import io.pekkoraft.role.leadership.ElectionTimer;
+import io.pekkoraft.role.leadership.LeaderStickiness;
 import io.pekkoraft.role.read.FollowerReads;
-import io.pekkoraft.role.request.Forwards;
-import io.pekkoraft.role.snapshot.ArrivingParts;
+import io.pekkoraft.role.request.Forwarding;
 import io.pekkoraft.rules.AppendRule;
 import io.pekkoraft.state.RaftEvent;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers leaders and candidates (Raft 5.2), and waits to hear from a leader.
+ * Takes entries from the leader (Raft 5.3), and starts an election when it hears none (Raft 5.2).
  *
  * <p>From {@link Recovering}, and from every other role when a leader or a newer term is heard.
  * Next: {@link PreCandidate} when no leader has been heard for an election timeout, {@link
  * Candidate} when the leader hands its leadership over.
  */
 public final class Follower extends Role {
-  /** Before it was a follower. */
-  private final long waitedNanos;
-
-  private long timeoutNanos;
-  private long waitingSinceNanos;
+  private final ElectionTimer timer;
   private final FollowerReads reads;
+  private final Applying applying;
+  private final LeaderStickiness stickiness;
 
-  /** Whether this follower has heard whom it follows. */
+  /** Whether this follower has heard a leader yet. */
   private boolean hears;
 
-  Follower(NodeContext node) {
-    this(node, 0);
+  Follower(Subsystems subsystems) {
+    super(subsystems);
+    this.applying = subsystems.applying;
+    this.stickiness = subsystems.stickiness;
+    this.timer = new ElectionTimer(node, stickiness, this::randomElectionNanos);
+    this.reads = new FollowerReads(node, subsystems.reads);
   }
 
-  private Follower(NodeContext node, long waitedNanos) {
-    super(node);
-    this.waitedNanos = waitedNanos;
-    this.reads = new FollowerReads(node);
-  }
-
-  /**
-   * Who read its journal for longer than it holds off has waited enough, so that a group that
-   * starts as a whole is led sooner. What is left is some heartbeats, should there be a leader, and
-   * the random part.
-   */
-  static Follower afterRecovery(NodeContext node) {
-    NodeSettings settings = node.settings();
-    long heartbeats = 3 * settings.heartbeatInterval().toNanos();
-    boolean holdsOff = !node.contact().permitsVoteFor(node.self(), node.monotonicNanos());
-    return new Follower(
-        node, holdsOff ? 0 : Math.max(0, settings.electionTimeoutNanos() - heartbeats));
+  /** The time spent on reading the journal counts towards the first election timeout. */
+  static Follower afterRecovery(Subsystems subsystems) {
+    Follower follower = new Follower(subsystems);
+    follower.timer.countRecovery();
+    return follower;
   }
 
   @Override
@@ -79,210 +65,44 @@ public final class Follower extends Role {
 
   @Override
   Role enter() {
-    waitAnew();
-    waitingSinceNanos -= waitedNanos;
-    node.arm(Timeout.ELECTION, timeoutNanos - waitedNanos);
+    timer.start();
     return this;
   }
 
-  /** Whoever comes next finds a leader for them, or refuses them. */
+  /** The next role finds a leader for the reads that wait, or refuses them. */
   @Override
   void leave() {
-    node.handOver().hold(reads.takeAll());
+    subsystems.held.hold(reads.takeAll());
   }
 
-  private void waitAnew() {
-    waitingSinceNanos = node.monotonicNanos();
-    timeoutNanos = randomElectionNanos();
-  }
-
-  /**
-   * Hearing the leader only notes the time; the timer, when it fires, sees that and waits for the
-   * rest.
-   */
+  /** The leader of this term, if it was heard within the time that this node would wait for it. */
   @Override
-  public Role onTimeout(Timeout timeout) {
-    if (timeout != Timeout.ELECTION) {
-      return this;
-    }
-    if (node.ownDisk().isOlder()) {
-      return giveUpDisk();
-    }
-    forwards().forgetDone();
-    node.reads().forgetDone();
-    node.handOver().forgetDone();
-    node.snapshots().takeIfFull();
-    node.health().look();
-    long now = node.monotonicNanos();
-    long leftNanos =
-        Math.max(
-            timeoutNanos - (now - waitingSinceNanos),
-            patienceNanos() - (now - node.contact().atNanos()));
-    if (leftNanos <= 0 && !mayStand()) {
-      node.handOver().hold(reads.takeAll());
-      node.handOver().failed(reason(), new Outcome.NoLeader(reason()));
-      if (node.isWitness() && !hears && !node.isRemoved()) {
-        // A witness asks for no votes, so a copy that no leader reaches would never speak again.
-        node.ownDisk().greetAll();
-      }
-    }
-    if (leftNanos > 0 || !mayStand()) {
-      node.arm(Timeout.ELECTION, leftNanos > 0 ? leftNanos : timeoutNanos);
-      return this;
-    }
-    return become(
-        new PreCandidate(node), "no leader heard for " + timeoutNanos / 1_000_000 + " ms");
-  }
-
-  private Role giveUpDisk() {
-    long leftNanos = node.ownDisk().patienceNanos();
-    if (leftNanos > 0) {
-      node.arm(Timeout.ELECTION, leftNanos);
-      return this;
-    }
-    return become(Dismissed.withLostLog(node), node.ownDisk().reason());
-  }
-
-  /**
-   * The leader's process may have died: the random part of the timeout is left out, never the
-   * hold-off. The members stand one after the other, in the order of the configuration.
-   */
-  @Override
-  public Role onConnectionClosed(NodeCommand.ConnectionClosed closed) {
-    if (closed.peer().equals(leader())) {
-      waitingSinceNanos = node.contact().atNanos();
-      timeoutNanos = hintedElectionNanos(closed.peer());
-      node.arm(Timeout.ELECTION, timeoutNanos - (node.monotonicNanos() - waitingSinceNanos));
-    }
-    return this;
-  }
-
-  /** Long enough after the others' hold-off, whose last contact may have been a little later. */
-  private long hintedElectionNanos(NodeId dead) {
-    long base = node.settings().electionTimeoutNanos();
-    int turn = state().configuration().others(dead).indexOf(node.self());
-    return base + Math.min(base, base / 20 + turn * base / 10);
-  }
-
-  /** Whoever just gave its vote away gives the candidate time to win. */
-  @Override
-  Role onVoteGranted() {
-    waitAnew();
-    return this;
-  }
-
-  // --- the leader hands its leadership over (thesis 3.10)
-
-  /**
-   * Only what the newest message of the leader names too: one that comes late, after the transfer
-   * was aborted, means nothing.
-   */
-  @Override
-  public Role onTimeoutNow(TimeoutNow now) {
-    boolean live =
-        node.sender().equals(node.contact().leaderOf(now.term()))
-            && node.contact().isLiftedFor(now.transferId(), now.term() + 1, node.monotonicNanos())
-            && now.last().equals(state().log().last())
-            && mayStand();
-    return live
-        ? become(
-            new Candidate(node, now.transferId(), now.leasesNanos()),
-            node.sender() + " hands its leadership over")
-        : this;
-  }
-
-  // --- the leader speaks
-
-  /** Accepts the sender as this term's leader: there is one at most (Raft 5.2). */
-  private boolean heardLeader(long sentNanos, long transferId, long electionTimeoutNanos) {
-    long term = state().term();
-    NodeId known = node.contact().leaderOf(term);
-    if (known != null && !known.equals(node.sender())) {
-      return false;
-    }
-    node.holdOff().heard(node.sender(), electionTimeoutNanos);
-    node.contact()
-        .heard(
-            node.sender(),
-            term,
-            node.monotonicNanos(),
-            sentNanos,
-            transferId,
-            node.holdOff().nanos());
-    if (known == null || !hears) {
-      hears = true;
-      node.observer().leaderKnown(node.sender(), term);
-    }
-    if (known == null) {
-      node.greetUnanswered();
-      reads.leaderChanged(node.sender());
-      var unused = onRequests(node.handOver().succeeded(node.sender(), term));
-    }
-    return true;
-  }
-
-  private Role twoLeaders() {
-    return alarm(
-        "two leaders in term " + state().term() + ": " + leader() + " and " + node.sender());
+  public @Nullable NodeId leader() {
+    NodeId heard = node.contact().leaderOf(state().term());
+    boolean steppedDown = node.self().equals(heard);
+    return timer.isLeaderRecent() && !steppedDown && !subsystems.duplicates.isShared()
+        ? heard
+        : null;
   }
 
   @Override
-  public Role onHeartbeat(Heartbeat heartbeat) {
+  String reason() {
+    if (leader() != null) {
+      return "";
+    }
+    return subsystems.ownMembership.isRemoved()
+        ? subsystems.noMember()
+        : "no leader was heard in term " + state().term() + "; waiting to ask for an election";
+  }
+
+  // --- AppendEntries (Raft 5.3)
+
+  @Override
+  Role onAppendEntries(Header header, AppendEntries append) {
+    NodeId from = header.from();
     if (!heardLeader(
-        heartbeat.sentNanos(), heartbeat.transferId(), heartbeat.electionTimeoutNanos())) {
-      return twoLeaders();
-    }
-    long matched = node.contact().matchedIndex();
-    if (heartbeat.commitIndex() > 0) {
-      state().heardCommitted(new LogPosition(state().term(), heartbeat.commitIndex()));
-    }
-    if (heartbeat.commitIndex()
-        <= matched) { // else an entry that it lacks may skip one that it has
-      node.commitTo(heartbeat.commitIndex());
-    }
-    if (heartbeat.provenNanos() != Heartbeat.NOTHING_PROVEN && node.addressedByLife()) {
-      node.provenFresh(heartbeat.commitIndex(), heartbeat.provenNanos());
-    }
-    if (!heartbeat.results().isEmpty() && node.results().differsAt(node.sender()) == 0) {
-      long differs =
-          node.results().compare(node.sender(), heartbeat.resultsThrough(), heartbeat.results());
-      if (differs > 0) {
-        node.observer().resultsDiffer(differs, node.sender());
-      }
-    }
-    node.send(
-        node.sender(),
-        new HeartbeatReply(
-            state().term(),
-            heartbeat.sentNanos(),
-            durablyMatched(matched),
-            matched,
-            node.holdOff().promisedNanos(),
-            node.snapshots().appliedIndex(),
-            node.applying().awaitsStateAt(),
-            node.isWitness() ? 0 : node.snapshots().toldIndex(), // a witness holds no command
-            node.monotonicNanos(),
-            node.version(),
-            node.results().hashAt(node.snapshots().appliedIndex()),
-            node.results().differsAt(node.sender())));
-    send(node.sender(), forwards().seemingLost(state().term(), node.monotonicNanos()));
-    reads.heard(node.sender());
-    return this;
-  }
-
-  /**
-   * What a crash now would leave of the match. In an older term that is nothing: its leader could
-   * still replace the entries.
-   */
-  private long durablyMatched(long matched) {
-    boolean termDurable = node.durableHardState().term() == state().term();
-    return termDurable ? Math.min(matched, node.durableIndex()) : 0;
-  }
-
-  @Override
-  public Role onAppendEntries(AppendEntries append) {
-    if (!heardLeader(append.sentNanos(), append.transferId(), append.electionTimeoutNanos())) {
-      return twoLeaders();
+        from, append.sentNanos(), append.transferId(), append.electionTimeoutNanos())) {
+      return twoLeaders(from);
     }
     if (!node.isWitness() && append.slice().entries().stream().anyMatch(LogEntry::lacksPayload)) {
       return alarm(
@@ -291,26 +111,26 @@ public final class Follower extends Role {
     }
     AppendRule.Verdict verdict = AppendRule.decide(state(), append.slice());
     if (verdict instanceof AppendRule.Accept accept) {
-      return holdsBack(accept.append()) ? this : accept(append, accept);
+      return holdsBack(accept.append()) ? this : accept(header, append, accept);
     }
     if (verdict instanceof AppendRule.Refuse refuse) {
-      answer(append, false, refuse.index(), refuse.term());
+      answer(from, append, false, refuse.index(), refuse.term());
       return this;
     }
-    return alarm("the log of leader " + node.sender() + " contradicts this one: " + verdict);
+    return alarm("the log of leader " + from + " contradicts this one: " + verdict);
   }
 
   /**
-   * What is not taken now is as good as lost: the leader sends it again. The first entry of a new
-   * leader, which is no command, is taken all the same: with it what came before is committed.
+   * A full log takes no commands; the leader sends them again as if they were lost. The first entry
+   * of a new leader is no command and is taken, because it commits the entries before it.
    */
   private boolean holdsBack(List<LogEntry> entries) {
     return !entries.isEmpty()
-        && node.snapshots().room().holdsBack()
+        && subsystems.compaction.budget().holdsBack()
         && entries.stream().anyMatch(entry -> entry.kind().mayHoldCommand());
   }
 
-  private Role accept(AppendEntries append, AppendRule.Accept accept) {
+  private Role accept(Header header, AppendEntries append, AppendRule.Accept accept) {
     if (accept.truncateFrom() > 0) {
       node.record(new RaftEvent.LogTruncated(accept.truncateFrom()));
     }
@@ -319,9 +139,9 @@ public final class Follower extends Role {
     }
     long matched = append.slice().lastIndex();
     node.contact().matched(matched);
-    forwards().told(append, node.addressedByLife());
-    node.commitTo(Math.min(append.commitIndex(), matched));
-    answer(append, true, matched, 0);
+    subsystems.requests.forwards().told(append, PeerCheck.namesBootId(header));
+    applying.commitTo(Math.min(append.commitIndex(), matched));
+    answer(header.from(), append, true, matched, 0);
     return this;
   }
 
@@ -329,142 +149,218 @@ public final class Follower extends Role {
     return node.isWitness() ? entries.stream().map(LogEntry::forWitness).toList() : entries;
   }
 
-  private void answer(AppendEntries append, boolean success, long index, long conflictTerm) {
-    long previous = append.slice().previous().index();
+  private void answer(
+      NodeId leader, AppendEntries append, boolean success, long index, long conflictTerm) {
     node.send(
-        node.sender(),
+        leader,
         new AppendReply(
             state().term(),
             append.sentNanos(),
             success,
-            previous,
+            append.slice().previous().index(),
             index,
             conflictTerm,
-            success ? node.holdOff().promisedOnceDurableNanos() : node.holdOff().promisedNanos()));
+            success ? stickiness.promisedOnceDurableNanos() : stickiness.promisedNanos()));
   }
 
-  // --- a snapshot of the leader (Raft 7)
+  // --- heartbeats, which are answered without waiting for the disk
 
   @Override
-  public Role onInstallSnapshot(InstallSnapshot install) {
-    if (!heardLeader(install.sentNanos(), install.transferId(), 0)) {
-      return twoLeaders();
+  Role onHeartbeat(Header header, Heartbeat heartbeat) {
+    NodeId from = header.from();
+    if (!heardLeader(
+        from, heartbeat.sentNanos(), heartbeat.transferId(), heartbeat.electionTimeoutNanos())) {
+      return twoLeaders(from);
     }
-    SnapshotDescriptor snapshot = install.snapshot();
-    if (isCovered(snapshot.position()) && !node.applying().wants(snapshot)) {
-      answer(node.sender(), install.sentNanos(), snapshot.index(), snapshot.length(), true);
-    } else if (node.isWitness()) {
-      node.install(snapshot.withoutState());
-      node.contact().matched(snapshot.index());
-      answer(node.sender(), install.sentNanos(), snapshot.index(), snapshot.length(), true);
-    } else {
-      node.fetch().end();
-      node.arrivingParts().store(install);
+    long matched = node.contact().matchedIndex();
+    if (heartbeat.commitIndex() > 0) {
+      state().heardCommitted(new LogPosition(state().term(), heartbeat.commitIndex()));
     }
+    // All or nothing: an entry that is missing here may have one skipped that is here.
+    if (heartbeat.commitIndex() <= matched) {
+      applying.commitTo(heartbeat.commitIndex());
+    }
+    if (heartbeat.provenNanos() != Heartbeat.NOTHING_PROVEN && PeerCheck.namesBootId(header)) {
+      subsystems.reads.provenFresh(heartbeat.commitIndex(), heartbeat.provenNanos());
+    }
+    subsystems.results.compare(from, heartbeat);
+    node.send(
+        from,
+        new HeartbeatReply(
+            state().term(),
+            heartbeat.sentNanos(),
+            durablyMatched(matched),
+            matched,
+            stickiness.promisedNanos(),
+            applying.appliedIndex(),
+            applying.awaitsStateAt(),
+            node.isWitness() ? 0 : subsystems.compaction.toldIndex(), // it holds no command
+            node.monotonicNanos(),
+            node.version(),
+            subsystems.results.hashes().hashAt(applying.appliedIndex()),
+            subsystems.results.hashes().differsAt(from)));
+    subsystems.forwarding.repeatLost(from);
+    reads.heard(from);
     return this;
   }
 
-  /** Whether the log makes a snapshot unnecessary; then it is committed up to there. */
-  private boolean isCovered(LogPosition last) {
-    boolean covered = covers(last);
-    if (covered) {
-      node.contact().matched(last.index());
-      node.commitTo(last.index());
-    }
-    return covered;
-  }
-
   /**
-   * True if all that the snapshot holds is here already: its last entry is committed, or in the
-   * log.
+   * How much of the match would survive a crash now. Nothing would while the term is not on disk,
+   * because the leader of the older term could still replace the entries.
    */
-  private boolean covers(LogPosition last) {
-    return last.index() <= state().commitIndex()
-        || (state().log().reaches(last.index())
-            && state().log().termAt(last.index()) == last.term());
+  private long durablyMatched(long matched) {
+    boolean termDurable = node.durableHardState().term() == state().term();
+    return termDurable ? Math.min(matched, node.durableIndex()) : 0;
   }
 
-  @Override
-  void onFetchSnapshot(FetchSnapshot order) {
-    NodeId heard = node.contact().leaderOf(state().term());
-    if (heard != null && !heard.equals(node.sender())) {
-      return;
-    }
-    if (isCovered(order.last()) && node.applying().awaitsStateAt() == 0) {
-      SnapshotDescriptor own = state().snapshot();
-      long length = own == null ? 0 : own.length();
-      long committed = state().commitIndex();
-      node.contact().matched(committed);
-      answer(node.sender(), node.contact().sentNanos(), committed, length, true);
-    } else {
-      node.fetch().ordered(order);
-    }
-  }
+  // --- InstallSnapshot (Raft 7)
 
   @Override
-  public Role onSnapshotPartStored(NodeCommand.SnapshotPartStored stored) {
-    ArrivingParts.Sent part = node.arrivingParts().stored();
-    node.fetch().stored(stored);
-    NodeId leader = leader();
-    if (leader == null) {
+  Role onInstallSnapshot(Header header, InstallSnapshot install) {
+    if (!heardLeader(header.from(), install.sentNanos(), install.transferId(), 0)) {
+      return twoLeaders(header.from());
+    }
+    subsystems.receiver.onInstallSnapshot(header.from(), install);
+    return this;
+  }
+
+  /** Accepts the sender as this term's leader; false if the term has another one (Raft 5.2). */
+  private boolean heardLeader(
+      NodeId from, long sentNanos, long transferId, long electionTimeoutNanos) {
+    long term = state().term();
+    NodeId known = node.contact().leaderOf(term);
+    if (known != null && !known.equals(from)) {
+      return false;
+    }
+    stickiness.heard(from, electionTimeoutNanos);
+    node.contact()
+        .heard(from, term, node.monotonicNanos(), sentNanos, transferId, stickiness.nanos());
+    if (known == null || !hears) {
+      hears = true;
+      node.observer().leaderKnown(from, term);
+    }
+    if (known == null) {
+      subsystems.staleDisk.greetUnanswered(from);
+      reads.leaderChanged(from);
+      onRequests(subsystems.held.succeeded(from, term));
+    }
+    return true;
+  }
+
+  private Role twoLeaders(NodeId other) {
+    return alarm("two leaders in term " + state().term() + ": " + leader() + " and " + other);
+  }
+
+  // --- the election timeout (Raft 5.2)
+
+  @Override
+  Role onTimeout(Timeout timeout) {
+    if (timeout != Timeout.ELECTION) {
       return this;
     }
-    SnapshotDescriptor snapshot = stored.snapshot();
-    if (stored.complete() && !isCovered(snapshot.position())) {
-      node.install(snapshot);
-      node.contact().matched(snapshot.index());
-    } else if (stored.complete() && node.applying().wants(snapshot)) {
-      node.applying().take(snapshot);
+    if (subsystems.staleDisk.isOlder()) {
+      return giveUpDisk();
     }
-    if (part != null && part.term() == state().term()) { // an earlier leader's clock is its own
-      answer(leader, part.sentNanos(), snapshot.index(), stored.nextOffset(), stored.complete());
+    subsystems.requests.forwards().forgetDone();
+    subsystems.reads.forgetDone();
+    subsystems.held.forgetDone();
+    subsystems.compaction.takeIfFull();
+    subsystems.stalls.look();
+    long leftNanos = timer.leftNanos();
+    if (leftNanos > 0) {
+      node.arm(Timeout.ELECTION, leftNanos);
+      return this;
     }
+    if (!subsystems.ownMembership.mayStand()) {
+      return waitOn();
+    }
+    String reason = "no leader heard for " + timer.timeoutNanos() / 1_000_000 + " ms";
+    return become(new PreCandidate(subsystems), reason);
+  }
+
+  /** There is no leader, and this member may not stand for election. */
+  private Role waitOn() {
+    subsystems.held.hold(reads.takeAll());
+    subsystems.held.failed(reason(), new Outcome.NoLeader(reason()));
+    if (node.isWitness() && !hears && !subsystems.ownMembership.isRemoved()) {
+      // A witness asks for no votes, so a copy that no leader reaches would never speak again.
+      subsystems.staleDisk.greetAll();
+    }
+    node.arm(Timeout.ELECTION, timer.timeoutNanos());
     return this;
   }
 
-  private void answer(
-      NodeId to, long sentNanos, long snapshotIndex, long nextOffset, boolean done) {
-    node.send(
-        to, new InstallSnapshotReply(state().term(), sentNanos, snapshotIndex, nextOffset, done));
+  private Role giveUpDisk() {
+    long leftNanos = subsystems.staleDisk.patienceNanos();
+    if (leftNanos > 0) {
+      node.arm(Timeout.ELECTION, leftNanos);
+      return this;
+    }
+    return become(Dismissed.withLostLog(subsystems), subsystems.staleDisk.reason());
   }
 
-  // --- clients
-
-  /** The leader decides; whoever waits here keeps its own deadline. */
+  /** The candidate gets time to win. */
   @Override
-  Role onCommands(List<ClientRequest> commands) {
-    NodeId leader = leader();
-    if (leader == null) {
-      return super.onCommands(commands);
-    }
-    forward(commands, leader);
+  Role onVoteGranted(NodeId candidate) {
+    timer.reset();
     return this;
   }
 
-  @Override
-  Role onRequests(List<ClientRequest> requests) {
-    return super.onRequests(node.isWitness() ? refuseServing(requests, leader()) : requests);
+  void onConnectionClosed(NodeId peer) {
+    if (peer.equals(leader())) {
+      timer.leaderMayBeDead(peer);
+    }
   }
 
   /**
-   * A witness could not tell what became of a command when the leader is lost: it has neither the
-   * commands nor their results. Of the members it can.
-   *
-   * @return what is left
+   * The leader hands its leadership over (thesis 3.10). Its newest message must name the same
+   * transfer: an order that arrives after the transfer was aborted is ignored.
    */
-  private List<ClientRequest> refuseServing(List<ClientRequest> requests, @Nullable NodeId leader) {
-    String why =
-        "this member is a witness: it takes no requests, and has no state to answer from; ask "
-            + (leader == null ? "another member" : leader + ", which leads");
-    List<ClientRequest> left = new ArrayList<>();
-    for (ClientRequest request : requests) {
-      if (request.kind() == LogEntry.Kind.CONFIGURATION) {
-        left.add(request);
-      } else {
-        request.complete(new Outcome.MemberFailed(why));
-      }
+  Role onTimeoutNow(NodeId from, TimeoutNow now) {
+    boolean live =
+        from.equals(node.contact().leaderOf(now.term()))
+            && node.contact().isLiftedFor(now.transferId(), now.term() + 1, node.monotonicNanos())
+            && now.last().equals(state().log().last())
+            && subsystems.ownMembership.mayStand();
+    return live
+        ? become(
+            new Candidate(subsystems, now.transferId(), now.leasesNanos()),
+            from + " hands its leadership over")
+        : this;
+  }
+
+  // --- clients: commands go to the leader, and reads ask it what is committed
+
+  @Override
+  void onRequests(List<ClientRequest> requests) {
+    super.onRequests(node.isWitness() ? Forwarding.refuseAsWitness(requests, leader()) : requests);
+  }
+
+  @Override
+  void onCommands(List<ClientRequest> requests) {
+    NodeId leader = leader();
+    if (leader == null) {
+      super.onCommands(requests);
+    } else {
+      subsystems.forwarding.forward(requests, leader);
     }
-    return left;
+  }
+
+  /**
+   * A refusal is final if this term's leader leads on without its quorum. Other refused requests go
+   * to the next leader, or wait for it.
+   */
+  void onForwardReply(ForwardReply reply) {
+    boolean ofThisTerm = reply.term() >= state().term();
+    List<ClientRequest> refused =
+        subsystems.forwarding.answered(
+            reply, refusal -> ofThisTerm && refusal instanceof Outcome.NoLeader);
+    if (!ofThisTerm && leader() != null) {
+      proposeAgain(refused);
+    } else if (!refused.isEmpty()) {
+      subsystems.held.begin();
+      subsystems.held.hold(refused);
+    }
   }
 
   @Override
@@ -477,101 +373,15 @@ public final class Follower extends Role {
     }
   }
 
-  /** What the leader names is committed: if it is here, it need not be heard of once more. */
-  @Override
-  public Role onReadIndexReply(ReadIndexReply reply) {
+  /** The index that the leader names is committed, so the read need not wait for a heartbeat. */
+  void onReadIndexReply(NodeId from, ReadIndexReply reply) {
     if (reply.index() <= node.contact().matchedIndex()) {
-      node.commitTo(reply.index());
+      applying.commitTo(reply.index());
     }
-    reads.answered(reply);
-    return this;
+    reads.answered(from, reply);
   }
 
-  @Override
-  String awaited(ClientRequest request) {
-    return reads.has(request) ? "the leader to say what is committed" : super.awaited(request);
-  }
-
-  private void forward(List<ClientRequest> requests, NodeId leader) {
-    List<Forwarded> forwarded = new ArrayList<>(requests.size());
-    for (ClientRequest request : requests) {
-      if (request.onlyInTerm() != 0) {
-        request.complete(new Outcome.NotLeader(leader));
-        continue;
-      }
-      if (request.command().length > node.settings().maxCommandBytes()) {
-        request.complete(new Outcome.TooLarge(node.settings().maxCommandBytes()));
-        continue;
-      }
-      if (!request.mayTakeEffect()) {
-        continue;
-      }
-      request.trace().forwarded(leader);
-      forwarded.add(
-          forwards()
-              .add(
-                  request,
-                  state().term(),
-                  node.monotonicNanos(),
-                  node.settings().electionTimeoutNanos()));
-    }
-    send(leader, forwarded);
-  }
-
-  private void send(NodeId leader, List<Forwarded> requests) {
-    Bundles.send(
-        requests,
-        request -> request.command().length(),
-        node.settings().maxAppendBytes(),
-        some -> node.send(leader, new ForwardProposal(state().term(), some)));
-  }
-
-  private Forwards forwards() {
-    return node.requests().forwards();
-  }
-
-  /** The leader of this term leads on, and lacks its quorum. */
-  @Override
-  boolean isFinal(Outcome refusal, long term) {
-    return term >= state().term() && refusal instanceof Outcome.NoLeader;
-  }
-
-  /** They wait for the next leader, unless that is known already. */
-  @Override
-  Role onRefused(List<ClientRequest> requests, long term) {
-    if (term < state().term() && leader() != null) {
-      return super.onRefused(requests, term);
-    }
-    node.handOver().begin();
-    node.handOver().hold(requests);
-    return this;
-  }
-
-  /**
-   * How long the leader heard last may be silent: a timeout that is shorter than its own could end
-   * between two heartbeats of an idle group.
-   */
-  private long patienceNanos() {
-    return timeoutNanos + node.holdOff().nanos() - node.settings().electionTimeoutNanos();
-  }
-
-  /** The leader of this term, if it was heard within the time that this node would wait for it. */
-  @Override
-  public @Nullable NodeId leader() {
-    NodeId heard = node.contact().leaderOf(state().term());
-    boolean recent = node.monotonicNanos() - node.contact().atNanos() < patienceNanos();
-    return recent && !node.self().equals(heard) && !node.namesakes().isShared()
-        ? heard
-        : null; // self: it led this term, and gave up
-  }
-
-  @Override
-  String reason() {
-    if (leader() != null) {
-      return "";
-    }
-    return node.isRemoved()
-        ? node.noMember()
-        : "no leader was heard in term " + state().term() + "; waiting to ask for an election";
+  boolean asksLeaderFor(ClientRequest read) {
+    return reads.has(read);
   }
 }

@@ -9,7 +9,6 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.VoteVerdict;
-import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.rules.VoteRule;
 import java.util.HashSet;
 import java.util.List;
@@ -33,8 +32,8 @@ public final class PreCandidate extends Role {
   private final Map<NodeId, VoteVerdict> refused = new TreeMap<>();
   private long round;
 
-  public PreCandidate(NodeContext node) {
-    super(node);
+  PreCandidate(Subsystems subsystems) {
+    super(subsystems);
   }
 
   @Override
@@ -43,70 +42,69 @@ public final class PreCandidate extends Role {
   }
 
   @Override
-  public Role enter() {
+  Role enter() {
     String reason = "nobody was heard leading in term " + state().term();
-    node.handOver().failed(reason, new Outcome.NoLeader(reason));
+    subsystems.held.failed(reason, new Outcome.NoLeader(reason));
     return ask();
   }
 
   /** Whose own vote would not be on disk in time cannot win, and would only take others' votes. */
   private Role ask() {
-    node.health().look();
+    subsystems.stalls.look();
     round = node.nextRound();
     granted.clear();
     refused.clear();
     node.arm(Timeout.ELECTION, randomElectionNanos());
-    if (!node.health().canVoteInTime()) {
+    if (!subsystems.stalls.canVoteInTime()) {
       return this;
     }
     if (VoteRule.permitsOwn(state())) {
       granted.add(node.self());
     }
-    state().configuration().others(node.self()).forEach(node::introduceTo);
+    state().configuration().others(node.self()).forEach(subsystems.peers::introduceTo);
     node.sendToOthers(new PreVoteRequest(state().term() + 1, round, state().log().last()));
     return promoteIfWon();
   }
 
   @Override
-  public Role onTimeout(Timeout timeout) {
+  Role onTimeout(Timeout timeout) {
     if (timeout != Timeout.ELECTION) {
       return this;
     }
-    node.requests().forwards().forgetDone();
+    subsystems.requests.forwards().forgetDone();
     return ask();
   }
 
-  @Override
-  public Role onPreVoteReply(PreVoteReply reply) {
+  Role onPreVoteReply(NodeId from, PreVoteReply reply) {
     if (reply.round() != round) {
       return this;
     }
     if (!reply.verdict().granted()) {
-      refused.put(node.sender(), reply.verdict());
-      node.observer().voteRefused(node.sender(), true, reply.verdict());
+      refused.put(from, reply.verdict());
+      node.observer().voteRefused(from, true, reply.verdict());
       return this;
     }
     if (reply.term() != state().term() + 1) {
       return this;
     }
-    granted.add(node.sender());
+    granted.add(from);
     return promoteIfWon();
   }
 
   /** The hold-off rule once more, on a clock read now: it binds a node's own vote too. */
   private Role promoteIfWon() {
-    granted.removeIf(node.namesakes()::doubts);
+    granted.removeIf(subsystems.duplicates::doubts);
     boolean won = state().configuration().isMajority(granted::contains);
     if (!won || !permitsVoteFor(node.self(), node.monotonicNanos())) {
       return this;
     }
-    return become(new Candidate(node), "a majority would vote for this node: " + granted);
+    return become(new Candidate(subsystems), "a majority would vote for this node: " + granted);
   }
 
   /** The candidate gets its time. */
   @Override
-  Role onVoteGranted() {
-    return become(new Follower(node), "voted for " + node.sender());
+  Role onVoteGranted(NodeId candidate) {
+    return become(new Follower(subsystems), "voted for " + candidate);
   }
 
   @Override

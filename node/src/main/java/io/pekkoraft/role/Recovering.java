@@ -2,8 +2,6 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.state.LogRecovery;
 import io.pekkoraft.state.NodeState;
 
@@ -15,8 +13,8 @@ import io.pekkoraft.state.NodeState;
  */
 public final class Recovering extends Role {
 
-  public Recovering(NodeContext node) {
-    super(node);
+  public Recovering(Subsystems subsystems) {
+    super(subsystems);
   }
 
   @Override
@@ -34,22 +32,16 @@ public final class Recovering extends Role {
     return false;
   }
 
-  @Override
-  public Role onRecovered(NodeCommand.Recovered recovered) {
+  Role onRecovered(NodeCommand.Recovered recovered) {
     NodeState state;
     try {
       state = LogRecovery.recover(recovered.log());
     } catch (IllegalStateException | IllegalArgumentException e) {
       return fail("the journal cannot be used: " + e.getMessage(), e);
     }
-    node.recovered(state, recovered.log().fresh());
-    node.ownDisk().greetAll();
-    return become(Follower.afterRecovery(node), "recovered " + state.log());
-  }
-
-  @Override
-  public Role onTimeout(Timeout timeout) {
-    return this;
+    subsystems.recovered(state, recovered.log().fresh());
+    subsystems.staleDisk.greetAll();
+    return become(Follower.afterRecovery(subsystems), "recovered " + state.log());
   }
 
   @Override

@@ -182,10 +182,10 @@ class ElectionTest {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.elapse(500); // a hint might start a round early; this life is not old enough
     node.runtime.contact().heard(B, 5, node.ports.now, 1, 0, 0);
-    PreCandidate early = new PreCandidate(node.runtime);
+    PreCandidate early = new PreCandidate(node.subsystems);
     early.enter();
-    node.runtime.handlerReturned();
-    assertThat(early.onPreVoteReply(new PreVoteReply(6, round(node), VoteVerdict.GRANT)))
+    node.subsystems.handlerReturned();
+    assertThat(early.onPreVoteReply(B, new PreVoteReply(6, round(node), VoteVerdict.GRANT)))
         .isSameAs(early);
   }
 

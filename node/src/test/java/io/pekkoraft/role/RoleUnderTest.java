@@ -60,6 +60,7 @@ public final class RoleUnderTest {
   public static final long HOLD_OFF_NANOS = SETTINGS.electionTimeoutNanos();
 
   public final RecordingPorts ports;
+  public final Subsystems subsystems;
   public final NodeContext runtime;
   private final Map<NodeId, Long> lives = new HashMap<>();
 
@@ -77,9 +78,10 @@ public final class RoleUnderTest {
   public RoleUnderTest(NodeSettings settings, long startNanos, Configuration configuration) {
     this.ports = new RecordingPorts(startNanos);
     this.configuration = configuration;
-    runtime =
-        new NodeContext(new NodeIdentity(GROUP, A, 1, OWN_LIFE, configuration), settings, ports);
-    role = new Recovering(runtime);
+    subsystems =
+        new Subsystems(new NodeIdentity(GROUP, A, 1, OWN_LIFE, configuration), settings, ports);
+    runtime = subsystems.node();
+    role = new Recovering(subsystems);
   }
 
   /** A follower with this term and log, its life just begun. */

@@ -24,7 +24,7 @@ import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.Recovering;
 import io.pekkoraft.role.Role;
-import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.Subsystems;
 import io.pekkoraft.role.context.NodeIdentity;
 import io.pekkoraft.state.NodeState;
 import java.time.Duration;
@@ -70,7 +70,7 @@ public final class NodeUnderTest {
   private final SimulatedDisk disk;
   private final Map<String, Long> lives = new HashMap<>();
   private long life;
-  private @Nullable NodeContext runtime;
+  private @Nullable Subsystems runtime;
   private @Nullable Behavior<NodeCommand> role;
 
   private NodeUnderTest(NodeSettings settings, RandomGenerator random, String... members) {
@@ -118,8 +118,8 @@ public final class NodeUnderTest {
       throw new IllegalStateException("a runs already");
     }
     life++;
-    NodeContext fresh =
-        new NodeContext(new NodeIdentity(group, ITSELF, 1, life, configuration), settings, ports);
+    Subsystems fresh =
+        new Subsystems(new NodeIdentity(group, ITSELF, 1, life, configuration), settings, ports);
     runtime = fresh;
     role = new Recovering(fresh);
     RecoveredLog read = disk.read();
@@ -140,8 +140,8 @@ public final class NodeUnderTest {
     ports.crash();
   }
 
-  private NodeContext running() {
-    NodeContext present = runtime;
+  private Subsystems running() {
+    Subsystems present = runtime;
     if (present == null) {
       throw new IllegalStateException("a does not run: recover() starts it");
     }
@@ -348,7 +348,7 @@ public final class NodeUnderTest {
 
   /** Term, vote, log, commit and snapshot, as its process has them. */
   public NodeState state() {
-    return running().state();
+    return running().node().state();
   }
 
   public long term() {

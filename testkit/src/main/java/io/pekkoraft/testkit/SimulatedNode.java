@@ -13,7 +13,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.Recovering;
 import io.pekkoraft.role.Role;
-import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.Subsystems;
 import io.pekkoraft.role.context.NodeIdentity;
 import io.pekkoraft.state.NodeState;
 import java.util.ArrayDeque;
@@ -41,7 +41,7 @@ public final class SimulatedNode {
   private final Deque<EventQueue.Event> backlog = new ArrayDeque<>();
 
   private @Nullable SimulatedProcess process;
-  private @Nullable NodeContext runtime;
+  private @Nullable Subsystems runtime;
   private @Nullable Role role;
   private boolean damaged;
 
@@ -139,7 +139,7 @@ public final class SimulatedNode {
 
   /** Whether this member takes another one for one that understands it, as it does itself. */
   boolean speaksBy(Feature feature, NodeId to) {
-    return runtime != null && runtime.isUnderstoodBy(to, feature);
+    return runtime != null && runtime.node().isUnderstoodBy(to, feature);
   }
 
   // --- the process
@@ -166,8 +166,8 @@ public final class SimulatedNode {
             life,
             simulation.founding(),
             member.witness());
-    NodeContext fresh =
-        new NodeContext(identity, settings, simulation.tampering().portsFor(this, started));
+    Subsystems fresh =
+        new Subsystems(identity, settings, simulation.tampering().portsFor(this, started));
     runtime = fresh;
     role = new Recovering(fresh);
     simulation.tell(listener -> listener.processChanged(this));
@@ -380,22 +380,22 @@ public final class SimulatedNode {
 
   /** What the process knows; only while it runs. */
   public NodeState state() {
-    NodeContext present = runtime;
+    Subsystems present = runtime;
     if (present == null) {
       throw new IllegalStateException(id() + " does not run");
     }
-    return present.state();
+    return present.node().state();
   }
 
   /** The same, or null while it does not run. */
   @Nullable NodeState known() {
-    NodeContext present = runtime;
-    return present == null ? null : present.state();
+    Subsystems present = runtime;
+    return present == null ? null : present.node().state();
   }
 
   /** The entry at which its state machine has stopped; 0 if it goes on. */
   long stoppedAt() {
-    NodeContext present = runtime;
+    Subsystems present = runtime;
     StoppedApplying stopped = present == null ? null : present.applying().stopped();
     return stopped == null ? 0 : stopped.index();
   }

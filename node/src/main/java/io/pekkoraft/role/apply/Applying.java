@@ -14,7 +14,7 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
-import io.pekkoraft.role.leadership.PublishedLeadership;
+import io.pekkoraft.role.request.PendingRequests;
 import io.pekkoraft.rules.ApplyRule;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftLog;
@@ -29,6 +29,24 @@ import org.jspecify.annotations.Nullable;
  * its state was made anew. Belongs to the node's actor.
  */
 public final class Applying {
+
+  /** The part of a member that takes snapshots of what is applied. */
+  public interface Listener {
+    /** {@link Applying#appliedIndex} may have grown. */
+    default void applied() {}
+
+    /** The state machine threw after this entry. */
+    default void stopped(long index) {}
+
+    /** The state was replaced by that of a received snapshot, and the log stays. */
+    default void received(SnapshotDescriptor snapshot) {}
+
+    /** Whether the log may take more commands. */
+    default boolean logHasRoom() {
+      return true;
+    }
+  }
+
   private static final byte[] NOTHING = {};
 
   /**
@@ -48,6 +66,7 @@ public final class Applying {
 
   private final NodeContext node;
   private final NodePorts ports;
+  private final PendingRequests requests;
   private final LogLoader loader;
 
   /** What the state machine's own store holds: a later leader may know of fewer commits. */
@@ -72,8 +91,10 @@ public final class Applying {
   /** Of committed entries that are not handed over, those up to here were told so. */
   private long refused;
 
-  /** Of this member while it leads; null otherwise. */
-  private @Nullable PublishedLeadership leadership;
+  private long appliedIndex;
+
+  private Listener listener = new Listener() {};
+  private @Nullable Runnable beforeStateGoesBack;
 
   private @Nullable StoppedApplying stopped;
   private long awaitsStateAt;
@@ -90,10 +111,11 @@ public final class Applying {
   /** Set while nothing is handed over because the log may yet prove the state machine's store. */
   private @Nullable UnprovenStoreException unproven;
 
-  public Applying(NodeContext node, NodePorts ports) {
+  public Applying(NodeContext node, NodePorts ports, PendingRequests requests) {
     this.node = node;
     this.ports = ports;
-    this.loader = new LogLoader(node, ports);
+    this.requests = requests;
+    this.loader = new LogLoader(node, ports, this::skips);
   }
 
   /** Of the state machine's behaviour, that is in force for what comes next. */
@@ -101,9 +123,18 @@ public final class Applying {
     return version;
   }
 
-  /** Under this leadership others read the state; null: this member leads no longer. */
-  public void readUnder(@Nullable PublishedLeadership now) {
-    leadership = now;
+  public void listen(Listener listener) {
+    this.listener = listener;
+  }
+
+  /** A leader ends its lease before its state goes back; null: this member leads no longer. */
+  public void beforeStateGoesBack(@Nullable Runnable action) {
+    beforeStateGoesBack = action;
+  }
+
+  /** The last entry that the state machine has applied to its present state. */
+  public long appliedIndex() {
+    return appliedIndex;
   }
 
   /** Why nothing more is applied here; null if all is well. */
@@ -121,7 +152,7 @@ public final class Applying {
       return awaitsStateAt;
     }
     boolean isDue = node.monotonicNanos() - threwNanos >= pauseNanos(threw);
-    return isDue || !node.snapshots().room().isLeft() ? stopped.index() : 0;
+    return isDue || !listener.logHasRoom() ? stopped.index() : 0;
   }
 
   private long pauseNanos(long exceptions) {
@@ -195,20 +226,20 @@ public final class Applying {
   public void take(SnapshotDescriptor snapshot) {
     ports.restore(snapshot);
     restored(snapshot.index());
-    node.snapshots().received(snapshot);
+    listener.received(snapshot);
     advance();
   }
 
   private void restoreOwn() {
-    if (leadership != null) {
-      leadership.stateGoesBack();
+    if (beforeStateGoesBack != null) {
+      beforeStateGoesBack.run();
     }
     reached = Math.max(reached, handed);
     SnapshotDescriptor own = node.state().snapshot();
     ports.restore(own == null ? beforeAnyCommand() : own);
     restored(node.state().snapshotIndex());
     threw = 0; // what it threw at is skipped: that was no fault of this member
-    node.snapshots().appliedAnewFrom(base);
+    appliedIndex = Math.max(0, base - 1); // until it reports the restored state
   }
 
   private SnapshotDescriptor beforeAnyCommand() {
@@ -219,6 +250,8 @@ public final class Applying {
   // --- what the state machine says
 
   public void applied(NodeCommand.Applied applied) {
+    appliedIndex = Math.max(appliedIndex, applied.index());
+    listener.applied();
     if (applied.heldIndex() > 0) {
       heldIndex = applied.heldIndex();
       heldHash = applied.heldHash();
@@ -261,7 +294,7 @@ public final class Applying {
             needsOperator ? String.valueOf(cause.getMessage()) : how + cause,
             advice(isLost, index)),
         cause);
-    node.snapshots().stopped(Math.max(0, index - 1));
+    stoppedAfter(Math.max(0, index - 1));
     advance();
   }
 
@@ -312,8 +345,13 @@ public final class Applying {
           new StoppedApplying(
               index, state.log().hashAt(index), store.reason(state), UnprovenStoreException.ADVICE),
           store);
-      node.snapshots().stopped(index - 1);
+      stoppedAfter(index - 1);
     }
+  }
+
+  private void stoppedAfter(long index) {
+    appliedIndex = index;
+    listener.stopped(index);
   }
 
   private void stop(StoppedApplying why, @Nullable Throwable cause) {
@@ -333,8 +371,15 @@ public final class Applying {
     return isInLog && log.hashAt(heldIndex) == heldHash ? heldIndex : 0;
   }
 
+  /** Raises the commit index, and hands the newly committed entries to the state machine. */
+  public void commitTo(long index) {
+    if (node.state().commitTo(index)) {
+      advance();
+    }
+  }
+
   /** Hands over what is committed and may be applied now. */
-  public void advance() {
+  private void advance() {
     NodeState state = node.state();
     if (unproven != null) {
       judge(unproven, state);
@@ -417,7 +462,7 @@ public final class Applying {
     if (!entries.isEmpty()) {
       handed = end;
       refused = end;
-      ports.apply(entries, node.requests().take(entries));
+      ports.apply(entries, requests.take(entries));
     }
   }
 
@@ -450,9 +495,9 @@ public final class Applying {
     }
     List<LogEntry> entries = entries(state, refused, state.commitIndex());
     refused = state.commitIndex();
-    List<@Nullable ClientRequest> requests = node.requests().take(entries);
+    List<@Nullable ClientRequest> waiting = requests.take(entries);
     for (int i = 0; i < entries.size(); i++) {
-      ClientRequest request = requests.get(i);
+      ClientRequest request = waiting.get(i);
       if (request != null) {
         request.complete(unapplied(entries.get(i), stopped.toString()));
       }

@@ -8,6 +8,7 @@ import io.pekkoraft.rules.ApplyRule;
 import io.pekkoraft.state.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Reads committed entries that are {@linkplain LogEntry#unloaded unloaded} back from the journal,
@@ -16,6 +17,7 @@ import java.util.List;
 final class LogLoader {
   private final NodeContext node;
   private final NodePorts ports;
+  private final Supplier<List<LogEntry>> skips;
 
   /** Successive entries, the first one after {@link #after}. */
   private final List<LogEntry> loaded = new ArrayList<>();
@@ -30,9 +32,10 @@ final class LogLoader {
 
   private long failedNanos;
 
-  LogLoader(NodeContext node, NodePorts ports) {
+  LogLoader(NodeContext node, NodePorts ports, Supplier<List<LogEntry>> skips) {
     this.node = node;
     this.ports = ports;
+    this.skips = skips;
   }
 
   /**
@@ -50,7 +53,7 @@ final class LogLoader {
     if (end() >= Math.min(through, node.state().log().unloadedIndex())) {
       return through;
     }
-    long ready = ApplyRule.notBetween(node.applying().skips(), end(), handed);
+    long ready = ApplyRule.notBetween(skips.get(), end(), handed);
     if (ready <= handed && asked == 0 && !failed) {
       asked = end() + 1;
       ports.readLog(asked, Applying.MOST_BYTES_AHEAD);

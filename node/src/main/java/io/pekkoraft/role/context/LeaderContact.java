@@ -28,7 +28,7 @@ public final class LeaderContact {
   }
 
   /** Whom the lives before this one have heard is forgotten, but not for how long they promised. */
-  void owes(long holdOffNanos) {
+  public void owes(long holdOffNanos) {
     formerLivesUntilNanos = lifeStartNanos + holdOffNanos;
     othersUntilNanos = formerLivesUntilNanos;
     untilNanos = formerLivesUntilNanos;

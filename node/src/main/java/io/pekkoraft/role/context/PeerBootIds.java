@@ -3,7 +3,6 @@ package io.pekkoraft.role.context;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
-import io.pekkoraft.role.identity.DuplicateProcesses;
 import io.pekkoraft.rules.LossRule;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Lives have no order, so a late message of an earlier life looks like a newer one. It is
  * believed: its term, round and promises are judged as ever, and the next message of the present
  * life puts the address right. To call a life over for good would be a guess, and a wrong one would
- * silence the peer until its next restart. Whether two lives go on side by side, {@link
+ * silence the peer until its next restart. Whether two lives go on side by side, {@code
  * DuplicateProcesses} finds out.
  */
 public final class PeerBootIds {
@@ -40,12 +39,13 @@ public final class PeerBootIds {
   }
 
   private final Map<NodeId, Peer> peers = leastRecentlyUsed(REMEMBERED);
+  private @Nullable NodeId spokeLast;
 
   /**
    * @param features {@link Header#features}
    * @return true if the peer was known by another life until now
    */
-  boolean heard(NodeId id, long incarnation, long life, long features, long nowNanos) {
+  public boolean heard(NodeId id, long incarnation, long life, long features, long nowNanos) {
     Peer peer = peers.computeIfAbsent(id, unknown -> new Peer());
     if (peer.incarnation != incarnation) {
       peer.incarnation = incarnation;
@@ -66,6 +66,15 @@ public final class PeerBootIds {
     return restarted;
   }
 
+  /** This peer's message is being handled, or answered. */
+  public void spoke(NodeId id) {
+    spokeLast = id;
+  }
+
+  boolean hasSpokenLast(NodeId id) {
+    return id.equals(spokeLast);
+  }
+
   /** What the life that was heard last understands; nothing beside what all do if none was. */
   long featuresOf(NodeId id) {
     Peer peer = peers.get(id);
@@ -79,13 +88,13 @@ public final class PeerBootIds {
   }
 
   /** Of the data directory of that life, or as it was introduced; 0 if nobody knows. */
-  long incarnationOf(NodeId id) {
+  public long incarnationOf(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null ? 0 : peer.incarnation == 0 ? peer.introducedIncarnation : peer.incarnation;
   }
 
   /** The present life has said which number its start has. */
-  void numbered(NodeId id) {
+  public void numbered(NodeId id) {
     Peer peer = peers.get(id);
     if (peer != null) {
       peer.numberedLife = peer.life;
@@ -93,13 +102,13 @@ public final class PeerBootIds {
   }
 
   /** False if a peer has started anew, and has not said which number that start has. */
-  boolean isNumbered(NodeId id) {
+  public boolean isNumbered(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null || !peer.startedAnew || peer.numberedLife == peer.life;
   }
 
   /** The present life has this on disk; see {@link LossRule}. */
-  void promised(NodeId id, LogPosition promised) {
+  public void promised(NodeId id, LogPosition promised) {
     Peer peer = peers.get(id);
     if (peer != null) {
       peer.promised.merge(peer.life, promised, PeerBootIds::newer);
@@ -107,7 +116,7 @@ public final class PeerBootIds {
   }
 
   /** The newest that lives before the present one had on disk. */
-  LogPosition promisedBefore(NodeId id) {
+  public LogPosition promisedBefore(NodeId id) {
     Peer peer = peers.get(id);
     LogPosition newest = LogPosition.ZERO;
     if (peer != null) {
@@ -131,14 +140,14 @@ public final class PeerBootIds {
   }
 
   /** It says that it is a member by the configuration that stands there. */
-  void introduced(NodeId id, long incarnation, LogPosition members) {
+  public void introduced(NodeId id, long incarnation, LogPosition members) {
     Peer peer = peers.computeIfAbsent(id, unknown -> new Peer());
     peer.introducedIncarnation = incarnation;
     peer.introducedBy = members;
   }
 
   /** Whether it has said so of this configuration, or of a newer one. */
-  boolean isIntroduced(NodeId id, long incarnation, LogPosition members) {
+  public boolean isIntroduced(NodeId id, long incarnation, LogPosition members) {
     Peer peer = peers.get(id);
     return peer != null
         && peer.introducedBy != null

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ public final class DuplicateProcesses {
 
   private final NodeContext node;
   private final PeerBootIds lives;
+  private final Consumer<NodeId> onOutlived;
   private final long electionTimeoutNanos;
   private final Map<NodeId, KnownBootIds> names = new TreeMap<>();
   private long lookedNanos;
@@ -55,9 +57,14 @@ public final class DuplicateProcesses {
   private boolean mustStop;
   private boolean leads;
 
-  public DuplicateProcesses(NodeContext node, PeerBootIds lives) {
+  /**
+   * @param onOutlived called with a peer that counts this process again after a duplicate has
+   *     stopped
+   */
+  DuplicateProcesses(NodeContext node, PeerBootIds lives, Consumer<NodeId> onOutlived) {
     this.node = node;
     this.lives = lives;
+    this.onOutlived = onOutlived;
     this.electionTimeoutNanos = node.settings().electionTimeoutNanos();
     this.lookedNanos = node.monotonicNanos();
     this.answeredNanos = lookedNanos - electionTimeoutNanos;
@@ -93,7 +100,7 @@ public final class DuplicateProcesses {
    *
    * @param changed whether it was another life that spoke before
    */
-  public void heard(NodeId peer, long life, boolean changed, long nowNanos) {
+  void heard(NodeId peer, long life, boolean changed, long nowNanos) {
     KnownBootIds known = names.get(peer);
     if (known == null) {
       if (!changed || !mayHaveTwo(peer)) {
@@ -123,7 +130,7 @@ public final class DuplicateProcesses {
    *
    * @return what to tell that process; null: nothing
    */
-  public @Nullable LivesHeard heardElsewhere(NodeId peer, long life) {
+  @Nullable LivesHeard heardElsewhere(NodeId peer, long life) {
     long present = lives.of(peer);
     if (present == Header.UNKNOWN_LIFE || present == life) {
       return null;
@@ -137,7 +144,7 @@ public final class DuplicateProcesses {
     LivesHeard question =
         new LivesHeard(node.state().term(), peer, List.of(present, life), known.isDoubted());
     if (known.isNews(question, node.monotonicNanos(), electionTimeoutNanos / 2)) {
-      node.sendToAnyLife(peer, question);
+      node.sendToAnyProcess(peer, question);
     }
     return null;
   }
@@ -157,23 +164,23 @@ public final class DuplicateProcesses {
         });
   }
 
-  public void on(AboutNamesakes message) {
+  public void on(NodeId from, AboutNamesakes message) {
     if (message instanceof StillHere here) {
-      onStillHere(here);
+      onStillHere(from, here);
     } else if (message instanceof LivesHeard heard) {
       if (heard.member().equals(node.self())) {
-        onToldOfItself(heard);
+        onToldOfItself(from, heard);
       } else if (node.state().configuration().member(heard.member()) != null) {
-        onLivesHeard(heard);
+        onLivesHeard(from, heard);
       }
     }
   }
 
-  private void onLivesHeard(LivesHeard heard) {
+  private void onLivesHeard(NodeId from, LivesHeard heard) {
     long now = node.monotonicNanos();
     NodeId peer = heard.member();
     KnownBootIds known = known(peer);
-    known.testified(node.sender(), heard.lives(), now);
+    known.testified(from, heard.lives(), now);
     if (known.isDoubted() || (heard.doubted() && heard.lives().size() > 1)) {
       known.end(heard.ending()); // a late word, once the doubt is over, ends nobody
     }
@@ -181,19 +188,18 @@ public final class DuplicateProcesses {
       LivesHeard passedOn =
           new LivesHeard(node.state().term(), peer, heard.lives(), heard.doubted(), known.ending());
       if (known.isNews(passedOn, now, electionTimeoutNanos / 2)) {
-        node.sendToAnyLife(peer, passedOn);
+        node.sendToAnyProcess(peer, passedOn);
       }
       if (heard.doubted() && !known.isDoubted()) {
         doubt(peer, known);
       }
     }
     if (heard.doubted() && !known.isDoubted()) {
-      node.sendToAnyLife(node.sender(), word(peer, known));
+      node.sendToAnyProcess(from, word(peer, known));
     }
   }
 
-  private void onStillHere(StillHere here) {
-    NodeId peer = node.sender();
+  private void onStillHere(NodeId peer, StillHere here) {
     KnownBootIds known = known(peer);
     long life = lives.of(peer);
     known.ranBeside(life, here.others());
@@ -223,7 +229,7 @@ public final class DuplicateProcesses {
 
   private void toAllOthers(AboutNamesakes message) {
     for (NodeId other : node.state().configuration().others(node.self())) {
-      node.sendToAnyLife(other, message);
+      node.sendToAnyProcess(other, message);
     }
   }
 
@@ -308,7 +314,7 @@ public final class DuplicateProcesses {
     return mustStop;
   }
 
-  private void onToldOfItself(LivesHeard heard) {
+  private void onToldOfItself(NodeId from, LivesHeard heard) {
     long now = node.monotonicNanos();
     long own = node.identity().life();
     if (heard.ending() == own) {
@@ -327,7 +333,7 @@ public final class DuplicateProcesses {
     } else if (others.isEmpty()) {
       shared = false;
       if (stays) {
-        node.ownDisk().outlives(node.sender());
+        onOutlived.accept(from);
       }
       return;
     }

@@ -6,7 +6,9 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.PeerBootIds;
 import io.pekkoraft.rules.LossRule;
+import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
 import java.util.HashSet;
 import java.util.Set;
@@ -28,6 +30,8 @@ public final class StaleDiskCheck {
   private static final int PATIENCE_TIMEOUTS = 3;
 
   private final NodeContext node;
+  private final PeerBootIds bootIds;
+  private final DuplicateProcesses duplicates;
   private final Set<NodeId> answered = new HashSet<>();
   private boolean fresh;
   private LogPosition recovered = LogPosition.ZERO;
@@ -40,8 +44,10 @@ public final class StaleDiskCheck {
   private boolean older;
   private long olderSinceNanos;
 
-  public StaleDiskCheck(NodeContext node) {
+  StaleDiskCheck(NodeContext node, PeerBootIds bootIds, DuplicateProcesses duplicates) {
     this.node = node;
+    this.bootIds = bootIds;
+    this.duplicates = duplicates;
   }
 
   /**
@@ -70,21 +76,62 @@ public final class StaleDiskCheck {
     }
   }
 
-  /** Whether this start has not yet learnt what a peer knows of those before it. */
-  public boolean mustAsk(NodeId peer) {
-    return !fresh && !answered.contains(peer);
+  /**
+   * Asks a peer what it knows of earlier starts of this member, unless it has said so already. It
+   * may not have run when this member started, or may have been cut off.
+   *
+   * @return true if it was asked, and its answer will count
+   */
+  public boolean greetUnanswered(NodeId peer) {
+    boolean mustAsk = !fresh && !answered.contains(peer);
+    if (mustAsk) {
+      node.send(peer, new PeerMessage.OtherLife(node.state().term()));
+    }
+    return mustAsk && node.state().configuration().has(peer, bootIds.incarnationOf(peer));
+  }
+
+  /** Tells a peer that has restarted what its earlier starts have promised. */
+  public void remind(NodeId peer) {
+    NodeState state = node.state();
+    LogPosition committed = state.committed();
+    LogPosition heard = state.heardCommitted();
+    node.send(
+        peer,
+        new Acknowledged(
+            state.term(),
+            bootIds.promisedBefore(peer),
+            heard.compareTo(committed) > 0 ? heard : committed,
+            state.hardState().startOf(peer, bootIds.incarnationOf(peer)),
+            startOnDisk()));
+  }
+
+  /** A peer says which start it is in, and what it knows of earlier starts of this member. */
+  public void onAcknowledged(NodeId from, Acknowledged known) {
+    node.state().heardCommitted(known.committed());
+    recordStartOf(from, known.ownStart());
+    compare(from, known);
   }
 
   /**
-   * The sender says what it knows of earlier starts of this member. What it says again may come
-   * from another process of this name.
+   * @param number of the peer's start; 0 if it has none on its disk yet
    */
-  public void told(Acknowledged known) {
+  private void recordStartOf(NodeId peer, long number) {
+    if (number > 0) {
+      bootIds.numbered(peer);
+    }
+    long incarnation = bootIds.incarnationOf(peer);
+    if (number > node.state().hardState().startOf(peer, incarnation)) {
+      node.record(new RaftEvent.StartKnown(new MemberStart(peer, incarnation, number)));
+    }
+  }
+
+  /** Only a peer's first answer counts: a later one may be about another process of this name. */
+  private void compare(NodeId from, Acknowledged known) {
     if (outlives) {
-      claim(known.knownStart());
+      claim(from, known.knownStart());
       return;
     }
-    if (!answered.add(node.sender())) {
+    if (!answered.add(from)) {
       return;
     }
     boolean newerStart =
@@ -124,7 +171,7 @@ public final class StaleDiskCheck {
     }
   }
 
-  private void claim(long known) {
+  private void claim(NodeId from, long known) {
     if (known > startOnDisk() || startOnDisk() == 0) {
       start = LossRule.nextStart(known, node.identity().life());
       announced = false;
@@ -132,7 +179,7 @@ public final class StaleDiskCheck {
           new RaftEvent.StartKnown(
               new MemberStart(node.self(), node.identity().incarnation(), start)));
     } else if (known < startOnDisk()) { // or two such members would answer each other for ever
-      node.remind(node.sender());
+      remind(from);
     }
   }
 
@@ -140,12 +187,12 @@ public final class StaleDiskCheck {
   public void persisted() {
     if (!announced && start != 0 && startOnDisk() == start) {
       announced = true;
-      node.state().configuration().others(node.self()).forEach(node::remind);
+      node.state().configuration().others(node.self()).forEach(this::remind);
     }
   }
 
   public boolean isOlder() {
-    if (older && node.namesakes().isShared()) {
+    if (older && duplicates.isShared()) {
       older = false; // what the other process has promised says nothing of this one's disk
     }
     return older;

@@ -60,6 +60,11 @@ public final class LeaderStickiness {
             : Math.max(ownNanos, Math.min(electionTimeoutNanos, LONGEST_NANOS)));
   }
 
+  /** The journal is read: what earlier runs have promised binds this one too. */
+  public void recovered() {
+    node.contact().owes(Math.max(ownNanos, recordedNanos()));
+  }
+
   /** This member leads, and holds off because of itself. */
   public void leads() {
     lasts(ownNanos);
@@ -84,7 +89,7 @@ public final class LeaderStickiness {
   }
 
   /** What this or an earlier life may have promised, as far as this node knows. */
-  public long recordedNanos() {
+  private long recordedNanos() {
     return node.state().hardState().holdOffNanos();
   }
 

@@ -7,10 +7,12 @@ import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.replication.LeaderClock;
 import io.pekkoraft.role.replication.Replication;
 import io.pekkoraft.role.request.HeldRequests;
+import io.pekkoraft.role.snapshot.StallDetector;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeadershipTransfer {
   private final NodeContext node;
+  private final HeldRequests held;
+  private final QuorumWatch quorum;
   private final LeaderClock clock;
   private final Replication replication;
   private final PublishedLeadership leadership;
@@ -36,23 +40,28 @@ public final class LeadershipTransfer {
    */
   public LeadershipTransfer(
       NodeContext node,
+      HeldRequests held,
+      Applying applying,
+      StallDetector stalls,
+      QuorumWatch quorum,
       LeaderClock clock,
       Replication replication,
       PublishedLeadership leadership,
       Consumer<List<ClientRequest>> goOn) {
     this.node = node;
+    this.held = held;
+    this.quorum = quorum;
     this.clock = clock;
     this.replication = replication;
     this.leadership = leadership;
     this.goOn = goOn;
     this.successors = new Successors(node, replication);
-    this.givingWay = new StalledLeader(node, successors, this);
+    this.givingWay = new StalledLeader(node, applying, stalls, successors, this);
   }
 
   /** This leader is new; what waited for one goes on here. */
   public void elected() {
-    goOn.accept(
-        node.handOver().aborted("this member was elected itself, in term " + node.state().term()));
+    goOn.accept(held.aborted("this member was elected itself, in term " + node.state().term()));
   }
 
   /** This leader is none any more. */
@@ -71,7 +80,7 @@ public final class LeadershipTransfer {
    */
   public boolean holds(List<ClientRequest> requests) {
     if (transfer != null) {
-      node.handOver().hold(requests);
+      held.hold(requests);
     }
     return transfer != null;
   }
@@ -86,21 +95,35 @@ public final class LeadershipTransfer {
     return transfer != null && transfer.made(candidate, named, askedTerm, node.state().term());
   }
 
-  /**
-   * @param weakness why this leader itself is unable to do it; empty if it is able
-   */
-  public void asked(NodeCommand.TransferLeadership asked, String weakness) {
+  /** An operator asks for a transfer. A leader that hears no majority refuses. */
+  public void asked(NodeCommand.TransferLeadership asked) {
+    start(asked, quorum.isHeard());
+  }
+
+  /** This leader has to go, so it tries even if it has not heard a majority for a while. */
+  void handOverTo(NodeId target) {
+    long end = node.monotonicNanos() + node.settings().electionTimeoutNanos();
+    start(new NodeCommand.TransferLeadership(target, end, outcome -> {}), true);
+  }
+
+  private void start(NodeCommand.TransferLeadership asked, boolean mayTry) {
     NodeId target = asked.to() == null ? successors.bestPrepared(0) : asked.to();
-    String obstacle = obstacle(target, weakness);
+    String unable = target == null ? null : whyUnable(target);
     long now = node.monotonicNanos();
-    if (!obstacle.isEmpty() || target == null) {
-      asked.replyTo().accept(new TransferOutcome.Refused(obstacle));
+    if (transfer != null) {
+      refuse(asked, "a transfer to " + transfer.target() + " is under way");
+    } else if (target == null) {
+      refuse(asked, "no other voter is able to lead now");
+    } else if (unable != null) {
+      refuse(asked, unable);
+    } else if (!mayTry) {
+      refuse(asked, quorum.silence());
     } else if (asked.deadlineNanos() - now <= 0) {
       asked.replyTo().accept(new TransferOutcome.Aborted("its time was over before it began"));
     } else {
       long leftNanos =
           Math.min(asked.deadlineNanos() - now, node.settings().electionTimeoutNanos());
-      node.handOver().begin(asked.replyTo());
+      held.begin(asked.replyTo());
       begin(target, now + leftNanos);
       node.arm(Timeout.TRANSFER, leftNanos);
     }
@@ -115,22 +138,17 @@ public final class LeadershipTransfer {
   public boolean begin(Predicate<NodeId> among) {
     NodeId target = successors.bestPrepared(0, among);
     if (target != null) {
-      long end = node.monotonicNanos() + node.settings().electionTimeoutNanos();
-      asked(new NodeCommand.TransferLeadership(target, end, outcome -> {}), "");
+      handOverTo(target);
     }
     return transfer != null;
   }
 
-  private String obstacle(@Nullable NodeId target, String weakness) {
-    if (transfer != null) {
-      return "a transfer to " + transfer.target() + " is under way";
-    }
-    if (target == null) {
-      return "no other voter is able to lead now";
-    }
-    return target.equals(node.self())
-        ? "this member leads already"
-        : successors.whyUnable(target).isEmpty() ? weakness : successors.whyUnable(target);
+  private @Nullable String whyUnable(NodeId target) {
+    return target.equals(node.self()) ? "this member leads already" : successors.whyUnable(target);
+  }
+
+  private static void refuse(NodeCommand.TransferLeadership asked, String reason) {
+    asked.replyTo().accept(new TransferOutcome.Refused(reason));
   }
 
   /** The lease ends before a word leaves that lets others vote in spite of it. */
@@ -144,7 +162,7 @@ public final class LeadershipTransfer {
 
   /** Called with each heartbeat: what was said to the target may have been lost. */
   public void beat() {
-    node.handOver().forgetDone();
+    held.forgetDone();
     targetAsked = false;
     proceed();
   }
@@ -181,6 +199,6 @@ public final class LeadershipTransfer {
     clock.nameTransfer(PeerMessage.NO_TRANSFER);
     replication.sendHeartbeats();
     String reason = aborted.target() + " did not take over in time; this member goes on leading";
-    goOn.accept(node.handOver().aborted(reason));
+    goOn.accept(held.aborted(reason));
   }
 }

@@ -3,6 +3,7 @@ package io.pekkoraft.role.leadership;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.rules.LeaderLease;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,28 +11,30 @@ import java.util.Map;
 /** What voters have promised a leader: no other one is elected while a majority holds off. */
 final class LeaseProof {
   private final NodeContext node;
+  private final PeerCheck peers;
+  private final LeaderStickiness stickiness;
   private final long electedNanos;
   private final long neverNanos;
   private final Map<NodeId, Long> provenNanos = new HashMap<>();
 
-  LeaseProof(NodeContext node, long electedNanos) {
+  LeaseProof(NodeContext node, PeerCheck peers, LeaderStickiness stickiness, long electedNanos) {
     this.node = node;
+    this.peers = peers;
+    this.stickiness = stickiness;
     this.electedNanos = electedNanos;
     this.neverNanos = electedNanos - 2 * node.settings().electionTimeoutNanos();
   }
 
   /**
-   * The sender of the message that is being handled holds off.
+   * A voter has promised to stick to this leader.
    *
    * @param sentNanos when that was sent which it answers; of an earlier term it says nothing
    * @param holdOffNanos for how long from when it heard that
    */
-  void promised(long sentNanos, long holdOffNanos) {
+  void promised(NodeId from, long sentNanos, long holdOffNanos) {
     if (sentNanos - electedNanos >= 0) {
       provenNanos.merge(
-          node.sender(),
-          proven(sentNanos, holdOffNanos),
-          (before, now) -> now - before > 0 ? now : before);
+          from, proven(sentNanos, holdOffNanos), (before, now) -> now - before > 0 ? now : before);
     }
   }
 
@@ -43,7 +46,7 @@ final class LeaseProof {
 
   /** {@link LeaderLease#provenNanos} of the least promise in the best majority. */
   long quorumProvenNanos() {
-    long own = proven(node.monotonicNanos(), node.holdOff().promisedNanos());
+    long own = proven(node.monotonicNanos(), stickiness.promisedNanos());
     return node.state()
         .configuration()
         .reachedByMajority(
@@ -51,9 +54,7 @@ final class LeaseProof {
               if (voter.equals(node.self())) {
                 return own;
               }
-              return node.namesakes().doubts(voter)
-                  ? neverNanos
-                  : provenNanos.getOrDefault(voter, neverNanos);
+              return peers.doubts(voter) ? neverNanos : provenNanos.getOrDefault(voter, neverNanos);
             });
   }
 }

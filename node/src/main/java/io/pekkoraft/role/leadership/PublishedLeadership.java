@@ -1,8 +1,11 @@
 package io.pekkoraft.role.leadership;
 
 import io.pekkoraft.api.Leadership;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.replication.LeaderClock;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * The lease of a leader that others in its process may see: there once an entry of its term is
  * applied, and as long as nobody else may be elected; not while the state is made anew.
  */
-@SuppressWarnings("deprecation")
-public // the one who may prolong and end it
-final class PublishedLeadership {
+@SuppressWarnings("deprecation") // only this class may prolong and end a Leadership
+public final class PublishedLeadership {
   private final NodeContext node;
+  private final Applying applying;
   private final LeaderClock clock;
   private final boolean byTransfer;
   private final long earlierLeasesNanos;
@@ -33,19 +36,26 @@ final class PublishedLeadership {
    * @param earlierLeasesNanos how long leases may last that rest on leaders before
    */
   public PublishedLeadership(
-      NodeContext node, LeaderClock clock, boolean byTransfer, long earlierLeasesNanos) {
+      NodeContext node,
+      PeerCheck peers,
+      Applying applying,
+      LeaderStickiness stickiness,
+      LeaderClock clock,
+      boolean byTransfer,
+      long earlierLeasesNanos) {
     this.node = node;
+    this.applying = applying;
     this.clock = clock;
     this.byTransfer = byTransfer;
     this.earlierLeasesNanos = earlierLeasesNanos;
     this.electedNanos = node.monotonicNanos();
     this.ownTermIndex = node.state().log().lastIndex() + 1;
-    this.proof = new LeaseProof(node, electedNanos);
+    this.proof = new LeaseProof(node, peers, stickiness, electedNanos);
   }
 
   /** {@link LeaseProof#promised}. */
-  public void promised(long sentNanos, long holdOffNanos) {
-    proof.promised(sentNanos, holdOffNanos);
+  public void promised(NodeId from, long sentNanos, long holdOffNanos) {
+    proof.promised(from, sentNanos, holdOffNanos);
   }
 
   /**
@@ -58,7 +68,7 @@ final class PublishedLeadership {
     if (leadership != null) {
       leadership.acknowledged(provenNanos);
     } else if (clock.transferId() == PeerMessage.NO_TRANSFER
-        && node.snapshots().appliedIndex() >= Math.max(ownTermIndex, seenIndex)
+        && applying.appliedIndex() >= Math.max(ownTermIndex, seenIndex)
         && provenNanos - clock.namedNanos() > 0) {
       leadership =
           new Leadership(
@@ -88,7 +98,7 @@ final class PublishedLeadership {
 
   /** To be called before the state machine goes back: it will be applying once more. */
   public void stateGoesBack() {
-    seenIndex = Math.max(seenIndex, node.snapshots().appliedIndex());
+    seenIndex = Math.max(seenIndex, applying.appliedIndex());
     end();
   }
 

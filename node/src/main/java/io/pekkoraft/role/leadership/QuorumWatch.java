@@ -15,6 +15,7 @@ import java.util.Map;
  */
 public final class QuorumWatch {
   private final NodeContext node;
+  private final long electedNanos;
   private final long longestBeatNanos;
   private final Map<NodeId, Long> heardNanos = new HashMap<>();
   private long beatAtNanos;
@@ -23,7 +24,12 @@ public final class QuorumWatch {
   public QuorumWatch(NodeContext node) {
     this.node = node;
     this.longestBeatNanos = 2 * node.settings().heartbeatInterval().toNanos();
-    this.beatAtNanos = node.monotonicNanos();
+    this.electedNanos = node.monotonicNanos();
+    this.beatAtNanos = electedNanos;
+  }
+
+  public long electedNanos() {
+    return electedNanos;
   }
 
   /** The heartbeat timer has fired. */
@@ -38,15 +44,25 @@ public final class QuorumWatch {
     return ranNanos;
   }
 
-  /** The sender of the message that is being handled answers, to whatever this leader has sent. */
-  public void answered() {
-    heardNanos.put(node.sender(), ranNanos);
+  /** A member has answered, to whatever this leader has sent. */
+  public void answered(NodeId from) {
+    heardNanos.put(from, ranNanos);
   }
 
   /** Whether a member has answered this leader within an election timeout of such time. */
   public boolean hears(NodeId member) {
     Long heard = heardNanos.get(member);
     return heard != null && ranNanos - heard < node.settings().electionTimeoutNanos();
+  }
+
+  /** Whether a majority has answered so recently that this leader takes requests. */
+  public boolean isHeard() {
+    return quietNanos() < node.settings().leaseNanos();
+  }
+
+  /** Why it takes none, for people to read. */
+  public String silence() {
+    return "this leader has not heard a majority for " + quietNanos() / 1_000_000 + " ms";
   }
 
   /** Until the last heartbeat; being elected counts as the first answer of all. */

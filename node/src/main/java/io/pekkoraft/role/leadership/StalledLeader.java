@@ -2,7 +2,7 @@ package io.pekkoraft.role.leadership;
 
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.snapshot.StallDetector;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +16,21 @@ final class StalledLeader {
   private static final int PAUSE_ELECTION_TIMEOUTS = 2;
 
   private final NodeContext node;
+  private final Applying applying;
+  private final StallDetector stalls;
   private final Successors successors;
   private final LeadershipTransfer transfer;
   private @Nullable Long triedNanos;
 
-  StalledLeader(NodeContext node, Successors successors, LeadershipTransfer transfer) {
+  StalledLeader(
+      NodeContext node,
+      Applying applying,
+      StallDetector stalls,
+      Successors successors,
+      LeadershipTransfer transfer) {
     this.node = node;
+    this.applying = applying;
+    this.stalls = stalls;
     this.successors = successors;
     this.transfer = transfer;
   }
@@ -32,11 +41,11 @@ final class StalledLeader {
    * @return true if this leader has to step down, for nobody took over from it
    */
   boolean mustStepDown() {
-    StallDetector health = node.health();
-    health.look();
-    boolean disk = health.diskHangs();
-    StoppedApplying stopped = node.applying().stopped();
-    if (!disk && stopped == null && !health.stateMachineHangs()) {
+
+    stalls.look();
+    boolean disk = stalls.diskHangs();
+    StoppedApplying stopped = applying.stopped();
+    if (!disk && stopped == null && !stalls.stateMachineHangs()) {
       triedNanos = null;
       return false;
     }
@@ -49,10 +58,11 @@ final class StalledLeader {
     if (disk && triedNanos != null) {
       return true;
     }
-    long applied = disk ? 0 : stopped == null ? health.dueIndex() : stopped.index();
+    long applied = disk ? 0 : stopped == null ? stalls.dueIndex() : stopped.index();
     NodeId target = successors.bestPrepared(applied);
     if (target != null) {
-      handOverTo(target);
+      triedNanos = node.monotonicNanos();
+      transfer.handOverTo(target);
     }
     return disk && target == null;
   }
@@ -60,14 +70,5 @@ final class StalledLeader {
   private boolean mayTry() {
     long pauseNanos = PAUSE_ELECTION_TIMEOUTS * node.settings().electionTimeoutNanos();
     return triedNanos == null || node.monotonicNanos() - triedNanos >= pauseNanos;
-  }
-
-  private void handOverTo(NodeId target) {
-    long now = node.monotonicNanos();
-    triedNanos = now;
-    transfer.asked(
-        new NodeCommand.TransferLeadership(
-            target, now + node.settings().electionTimeoutNanos(), outcome -> {}),
-        "");
   }
 }

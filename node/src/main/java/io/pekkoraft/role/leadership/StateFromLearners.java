@@ -5,8 +5,10 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FetchSnapshot.Source;
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.replication.Replication;
+import io.pekkoraft.role.snapshot.SnapshotFetch;
 import io.pekkoraft.state.NodeState;
 import java.util.List;
 
@@ -16,12 +18,20 @@ import java.util.List;
  */
 public final class StateFromLearners {
   private final NodeContext node;
+  private final Applying applying;
+  private final SnapshotFetch fetch;
   private final Replication replication;
   private final PublishedLeadership leadership;
 
   public StateFromLearners(
-      NodeContext node, Replication replication, PublishedLeadership leadership) {
+      NodeContext node,
+      Applying applying,
+      SnapshotFetch fetch,
+      Replication replication,
+      PublishedLeadership leadership) {
     this.node = node;
+    this.applying = applying;
+    this.fetch = fetch;
     this.replication = replication;
     this.leadership = leadership;
   }
@@ -29,7 +39,7 @@ public final class StateFromLearners {
   /** Called with each heartbeat, unless the leadership is being handed over. */
   public void beat() {
     NodeState state = node.state();
-    long awaited = node.applying().awaitsStateAt();
+    long awaited = applying.awaitsStateAt();
     if (awaited == 0 || !state.log().reaches(awaited)) {
       return;
     }
@@ -42,15 +52,15 @@ public final class StateFromLearners {
             .toList();
     if (!sources.isEmpty()) {
       LogPosition last = new LogPosition(state.log().termAt(awaited), awaited);
-      node.fetch().ordered(new FetchSnapshot(state.term(), last, sources));
+      fetch.ordered(new FetchSnapshot(state.term(), last, sources));
     }
   }
 
   /** All of this snapshot is stored here. The log stays as it is. */
   public void fetched(SnapshotDescriptor snapshot) {
-    if (snapshot.index() <= node.state().commitIndex() && node.applying().wants(snapshot)) {
+    if (snapshot.index() <= node.state().commitIndex() && applying.wants(snapshot)) {
       leadership.stateGoesBack();
-      node.applying().take(snapshot);
+      applying.take(snapshot);
     }
   }
 }

@@ -45,7 +45,7 @@ final class Successors {
   @Nullable NodeId bestPrepared(long appliedIndex, Predicate<NodeId> among) {
     return replication.followers().stream()
         .filter(progress -> among.test(progress.follower))
-        .filter(progress -> whyUnable(progress.follower).isEmpty())
+        .filter(progress -> whyUnable(progress.follower) == null)
         .filter(progress -> progress.appliedIndex() >= appliedIndex)
         .max(
             Comparator.comparingLong(Progress::matchIndex)
@@ -55,8 +55,8 @@ final class Successors {
         .orElse(null);
   }
 
-  /** Why this member cannot lead soon; empty if it can. */
-  String whyUnable(NodeId id) {
+  /** Why this member cannot lead soon; null if it can. */
+  @Nullable String whyUnable(NodeId id) {
     Progress progress = replication.progress(id);
     if (progress == null || !node.state().configuration().isStayingVoter(id)) {
       return id + " is no other voter of this group";
@@ -74,7 +74,7 @@ final class Successors {
     long waitingNanos = progress.waitingNanos(node.monotonicNanos());
     return waitingNanos >= 2 * node.settings().electionTimeoutNanos()
         ? id + "'s disk has not answered for " + waitingNanos / 1_000_000 + " ms"
-        : "";
+        : null;
   }
 
   /**

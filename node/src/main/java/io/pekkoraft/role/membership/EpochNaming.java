@@ -6,6 +6,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.replication.Replication;
 import io.pekkoraft.role.request.InternalRequest;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class EpochNaming {
 
   private final NodeContext node;
+  private final Applying applying;
   private final Replication replication;
   private final PeerLiveness attendance;
   private final long electedNanos;
@@ -34,8 +36,10 @@ public final class EpochNaming {
 
   private @Nullable InternalRequest asked;
 
-  public EpochNaming(NodeContext node, Replication replication, PeerLiveness attendance) {
+  public EpochNaming(
+      NodeContext node, Applying applying, Replication replication, PeerLiveness attendance) {
     this.node = node;
+    this.applying = applying;
     this.replication = replication;
     this.attendance = attendance;
     this.electedNanos = node.monotonicNanos();
@@ -67,7 +71,7 @@ public final class EpochNaming {
     if (isUnderWay() || (isNeeded && appliers().allMatch(this::mayUnderstand))) {
       return false;
     }
-    fromIndex = Math.max(fromIndex, node.applying().handedIndex() + 1);
+    fromIndex = Math.max(fromIndex, applying.handedIndex() + 1);
     return true;
   }
 

@@ -2,6 +2,7 @@ package io.pekkoraft.role.membership;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.leadership.QuorumWatch;
 import io.pekkoraft.role.replication.Progress;
 import io.pekkoraft.role.replication.Replication;
@@ -31,6 +32,7 @@ public final class PeerLiveness {
   }
 
   private final NodeContext node;
+  private final PeerCheck peers;
   private final Replication replication;
   private final QuorumWatch quorum;
   private final Map<NodeId, Seen> seen = new HashMap<>();
@@ -40,8 +42,10 @@ public final class PeerLiveness {
 
   private long roundNanos;
 
-  public PeerLiveness(NodeContext node, Replication replication, QuorumWatch quorum) {
+  public PeerLiveness(
+      NodeContext node, PeerCheck peers, Replication replication, QuorumWatch quorum) {
     this.node = node;
+    this.peers = peers;
     this.replication = replication;
     this.quorum = quorum;
     this.roundIndex = node.state().log().lastIndex();
@@ -83,7 +87,7 @@ public final class PeerLiveness {
   }
 
   boolean answers(NodeId member) {
-    return member.equals(node.self()) || (quorum.hears(member) && !node.namesakes().doubts(member));
+    return member.equals(node.self()) || (quorum.hears(member) && !peers.doubts(member));
   }
 
   /** {@link QuorumWatch#ranNanos}. */

@@ -15,12 +15,14 @@ import java.util.List;
  */
 public final class FollowerReads {
   private final NodeContext node;
+  private final Reads confirmed;
   private final ReadRounds<ClientRequest> rounds = new ReadRounds<>();
   private long round;
   private long askedNanos;
 
-  public FollowerReads(NodeContext node) {
+  public FollowerReads(NodeContext node, Reads confirmed) {
     this.node = node;
+    this.confirmed = confirmed;
   }
 
   public void take(List<ClientRequest> reads, NodeId leader) {
@@ -67,18 +69,18 @@ public final class FollowerReads {
     take(takeAll(), leader);
   }
 
-  public void answered(ReadIndexReply reply) {
+  public void answered(NodeId from, ReadIndexReply reply) {
     if (!rounds.isUnderWay() || reply.round() != round) {
       return; // late: there are other reads now
     }
     List<ClientRequest> reads = rounds.end();
     if (reply.index() == 0) {
-      String reason = node.sender() + " leads no more, or hears no majority";
+      String reason = from + " leads no more, or hears no majority";
       reads.forEach(read -> read.complete(new Outcome.NoLeader(reason)));
     } else {
-      reads.forEach(read -> node.reads().await(reply.index(), read));
+      reads.forEach(read -> confirmed.await(reply.index(), read));
     }
-    begin(node.sender());
+    begin(from);
   }
 
   public boolean has(ClientRequest read) {

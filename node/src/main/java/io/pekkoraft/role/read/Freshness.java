@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * follow know when that was by their own clock, since the leader repeats the newest time that it
  * has heard of them: what it says was sent later.
  */
-public final class Freshness {
+final class Freshness {
 
   /** Whoever has {@code index} has all that was answered up to then, by the own clock. */
   private record Proof(long index, long atNanos) {}
 
   /** In place of an index. */
-  public static final long UNKNOWN = -1;
+  static final long UNKNOWN = -1;
 
   private final NodeContext node;
   private final LongSupplier reached;
@@ -29,12 +29,12 @@ public final class Freshness {
   /**
    * @param reached the last entry that the state holds, or will hold before anything is read
    */
-  public Freshness(NodeContext node, LongSupplier reached) {
+  Freshness(NodeContext node, LongSupplier reached) {
     this.node = node;
     this.reached = reached;
   }
 
-  public void proven(long index, long atNanos) {
+  void proven(long index, long atNanos) {
     look();
     if (coming == null) {
       coming = new Proof(index, atNanos);
@@ -56,7 +56,7 @@ public final class Freshness {
    * The entry whose state holds all that was answered until {@code age} ago, whatever the clocks
    * are within the drift bound; or {@link #UNKNOWN}.
    */
-  public long indexNoOlderThan(Duration age) {
+  long indexNoOlderThan(Duration age) {
     Duration oldest = age();
     Proof proof = newest;
     return proof != null && oldest != null && oldest.compareTo(age) <= 0 ? proof.index() : UNKNOWN;
@@ -65,7 +65,7 @@ public final class Freshness {
   /**
    * How old the state is at most, whatever the clocks are within the drift bound; null: unknown.
    */
-  public @Nullable Duration age() {
+  @Nullable Duration age() {
     look();
     Proof proof = newest;
     if (proof == null) {

@@ -33,10 +33,10 @@ public final class LeaderReads {
   }
 
   /** A client of this node. */
-  private record Own(NodeContext node, ClientRequest read) implements Asker {
+  private record Own(Reads confirmed, ClientRequest read) implements Asker {
     @Override
     public void told(long index) {
-      node.reads().await(index, read);
+      confirmed.await(index, read);
     }
 
     @Override
@@ -62,26 +62,29 @@ public final class LeaderReads {
 
     @Override
     public boolean isDone() {
-      return node.lifeOf(id) != life;
+      return node.bootIdOf(id) != life;
     }
   }
 
   private final NodeContext node;
+  private final Reads confirmed;
   private final Replication replication;
   private final PublishedLeadership leadership;
   private final ReadRounds<Asker> rounds = new ReadRounds<>();
   private long askedNanos;
   private long readIndex;
 
-  public LeaderReads(NodeContext node, Replication replication, PublishedLeadership leadership) {
+  public LeaderReads(
+      NodeContext node, Reads confirmed, Replication replication, PublishedLeadership leadership) {
     this.node = node;
+    this.confirmed = confirmed;
     this.leadership = leadership;
     this.replication = replication;
   }
 
   public void take(List<ClientRequest> reads) {
     for (ClientRequest read : reads) {
-      join(new Own(node, read), read.consistency() instanceof ReadConsistency.Lease);
+      join(new Own(confirmed, read), read.consistency() instanceof ReadConsistency.Lease);
     }
     proceed();
   }
@@ -99,15 +102,15 @@ public final class LeaderReads {
   public void proveFreshness() {
     NodeState state = node.state();
     if (state.committed().term() == state.term()) {
-      node.provenFresh(state.commitIndex(), replication.ledUntilNanos());
+      confirmed.provenFresh(state.commitIndex(), replication.ledUntilNanos());
     }
   }
 
-  /** The sender of the message that is being handled asks. */
-  public void take(ReadIndexRequest request) {
-    NodeId sender = node.sender();
+  /** Another member asks, for its clients. */
+  public void take(NodeId sender, ReadIndexRequest request) {
     RequestTrace trace = node.tracer().heard(RequestTracer.Part.CONFIRM, request.trace());
-    join(new Member(node, sender, node.lifeOf(sender), request.round(), trace), request.byLease());
+    join(
+        new Member(node, sender, node.bootIdOf(sender), request.round(), trace), request.byLease());
     proceed();
   }
 

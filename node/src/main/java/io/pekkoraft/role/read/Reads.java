@@ -1,15 +1,19 @@
 package io.pekkoraft.role.read;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads of this node's clients of which it is known what the state has to hold. They go to the
@@ -20,20 +24,59 @@ public final class Reads {
 
   private record Waiting(long index, long number, ClientRequest read) {}
 
-  private final NodeContext node;
   private final NodePorts ports;
+  private final Applying applying;
+  private final Freshness handedFreshness;
+  private final Freshness appliedFreshness;
   private final PriorityQueue<Waiting> waiting =
       new PriorityQueue<>(
           Comparator.comparingLong(Waiting::index).thenComparingLong(Waiting::number));
   private long number;
 
-  public Reads(NodeContext node, NodePorts ports) {
-    this.node = node;
+  public Reads(NodeContext node, NodePorts ports, Applying applying) {
+
     this.ports = ports;
+    this.applying = applying;
+    this.handedFreshness = new Freshness(node, applying::handedIndex);
+    this.appliedFreshness = new Freshness(node, applying::appliedIndex);
+  }
+
+  /**
+   * Takes a read if this member knows by itself which entry the read has to see.
+   *
+   * @param proveFreshness called before the age of the state is looked at
+   * @return false if the leader has to be asked
+   */
+  public boolean takeWithoutLeader(ClientRequest read, Runnable proveFreshness) {
+    ReadConsistency consistency = read.consistency();
+    long index = Freshness.UNKNOWN;
+    if (consistency instanceof ReadConsistency.Local) {
+      index = 0;
+    } else if (consistency instanceof ReadConsistency.NotBefore bound) {
+      index = bound.index();
+    } else if (consistency instanceof ReadConsistency.AtMost bound) {
+      proveFreshness.run();
+      index = handedFreshness.indexNoOlderThan(bound.age());
+    }
+    if (index != Freshness.UNKNOWN) {
+      await(index, read);
+    }
+    return index != Freshness.UNKNOWN;
+  }
+
+  /** A state with this entry has all that was answered up to then, by this member's clock. */
+  public void provenFresh(long index, long atNanos) {
+    handedFreshness.proven(index, atNanos);
+    appliedFreshness.proven(index, atNanos);
+  }
+
+  /** How old the applied state is at most; null if that is not known. */
+  public @Nullable Duration appliedAge() {
+    return appliedFreshness.age();
   }
 
   /** The read is answered when the state holds the entry at {@code index}. */
-  public void await(long index, ClientRequest read) {
+  void await(long index, ClientRequest read) {
     waiting.add(new Waiting(index, number++, read));
   }
 
@@ -45,13 +88,13 @@ public final class Reads {
     if (waiting.isEmpty()) {
       return;
     }
-    StoppedApplying stopped = node.applying().stopped();
+    StoppedApplying stopped = applying.stopped();
     if (stopped != null) {
       refuseAll(new Outcome.MemberFailed(stopped.toString()));
       return;
     }
-    long handed = node.applying().handedIndex();
-    if (node.applying().isPast(handed)) {
+    long handed = applying.handedIndex();
+    if (applying.isPast(handed)) {
       return;
     }
     List<ClientRequest> ready = new ArrayList<>();

@@ -6,7 +6,9 @@ import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.snapshot.LogBudget;
 import io.pekkoraft.rules.SkipRule;
 import io.pekkoraft.state.RaftLog;
 import java.util.List;
@@ -15,10 +17,15 @@ import org.jspecify.annotations.Nullable;
 /** Which requests of clients a leader appends. */
 public final class CommandAdmission {
   private final NodeContext node;
+  private final Applying applying;
+  private final LogBudget budget;
   private final Replication replication;
 
-  public CommandAdmission(NodeContext node, Replication replication) {
+  public CommandAdmission(
+      NodeContext node, Applying applying, LogBudget budget, Replication replication) {
     this.node = node;
+    this.applying = applying;
+    this.budget = budget;
     this.replication = replication;
   }
 
@@ -50,7 +57,7 @@ public final class CommandAdmission {
   }
 
   private @Nullable Outcome refusalOfCommand(ClientRequest request, long uncommittedBytes) {
-    StoppedApplying stopped = node.applying().stopped();
+    StoppedApplying stopped = applying.stopped();
     if (stopped != null) {
       return new Outcome.MemberFailed(stopped.toString());
     }
@@ -59,9 +66,7 @@ public final class CommandAdmission {
     if (bytes > settings.maxCommandBytes()) {
       return new Outcome.TooLarge(settings.maxCommandBytes());
     }
-    boolean full =
-        uncommittedBytes + bytes > settings.maxUncommittedBytes()
-            || !node.snapshots().room().isLeft();
+    boolean full = uncommittedBytes + bytes > settings.maxUncommittedBytes() || !budget.isLeft();
     return full ? new Outcome.Overloaded(settings.heartbeatInterval()) : null;
   }
 
@@ -86,7 +91,7 @@ public final class CommandAdmission {
   private @Nullable Outcome refusalOfOld(SkippedEntry skip) {
     RaftLog log = node.state().log();
     long since = log.payloadBytes(skip.index(), log.unloadedIndex());
-    return node.applying().stopped() != null || since <= node.settings().retainedLogBytes()
+    return applying.stopped() != null || since <= node.settings().retainedLogBytes()
         ? null
         : new Outcome.Rejected(
             "entry %d is too old to be undone: a member that cannot apply it takes the state of another"

@@ -25,6 +25,7 @@ final class FetchOrder implements SnapshotDelivery {
   private static final long UNKNOWN = Long.MAX_VALUE;
 
   private final NodeContext node;
+  private final Retention retention;
   private final Replication replication;
   private final NodeId follower;
   private final long begunNanos;
@@ -34,12 +35,18 @@ final class FetchOrder implements SnapshotDelivery {
   private long stored;
 
   /** So new that the leader's log follows it. */
-  FetchOrder(NodeContext node, Replication replication, NodeId follower) {
-    this(node, replication, follower, LogPosition.ZERO);
+  FetchOrder(NodeContext node, Retention retention, Replication replication, NodeId follower) {
+    this(node, retention, replication, follower, LogPosition.ZERO);
   }
 
-  private FetchOrder(NodeContext node, Replication replication, NodeId follower, LogPosition last) {
+  private FetchOrder(
+      NodeContext node,
+      Retention retention,
+      Replication replication,
+      NodeId follower,
+      LogPosition last) {
     this.node = node;
+    this.retention = retention;
     this.replication = replication;
     this.follower = follower;
     this.last = last;
@@ -48,8 +55,8 @@ final class FetchOrder implements SnapshotDelivery {
 
   /** For the state machine alone: the follower has the log. */
   static FetchOrder ofState(
-      NodeContext node, Replication replication, NodeId follower, long index) {
-    return new FetchOrder(node, replication, follower, position(node, index));
+      NodeContext node, Retention retention, Replication replication, NodeId follower, long index) {
+    return new FetchOrder(node, retention, replication, follower, position(node, index));
   }
 
   private static LogPosition position(NodeContext node, long index) {
@@ -59,7 +66,7 @@ final class FetchOrder implements SnapshotDelivery {
 
   @Override
   public long leftBytes() {
-    SnapshotDescriptor fetched = node.snapshots().retention().of(follower);
+    SnapshotDescriptor fetched = retention.of(follower);
     return fetched == null ? 0 : Math.max(0, fetched.length() - stored);
   }
 
@@ -84,7 +91,7 @@ final class FetchOrder implements SnapshotDelivery {
 
   /** What it has begun to fetch does, as long as the log above it is there. */
   private void keepWhatFollows(List<Progress> others) {
-    Retention retention = node.snapshots().retention();
+
     SnapshotDescriptor own = node.state().snapshot();
     SnapshotDescriptor begun = retention.of(follower);
     if (begun != null && begun.index() > last.index()) {

@@ -8,6 +8,7 @@ import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand.LogRead;
 import io.pekkoraft.message.NodeCommand.SnapshotPartRead;
@@ -19,7 +20,11 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.OtherLife;
 import io.pekkoraft.message.PeerMessage.Placed;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.identity.PeerCheck;
+import io.pekkoraft.role.request.Placements;
+import io.pekkoraft.role.snapshot.LogCompaction;
 import io.pekkoraft.role.snapshot.Retention;
+import io.pekkoraft.role.snapshot.StallDetector;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftLog;
 import java.util.ArrayList;
@@ -37,6 +42,11 @@ public final class Replication {
   private static final int APPENDS_READ = 8;
 
   private final NodeContext node;
+  private final PeerCheck peers;
+  private final Placements placements;
+  private final ResultHashes results;
+  private final LogCompaction compaction;
+  private final StallDetector stalls;
   private final List<Progress> followers = new ArrayList<>();
   private final long electedNanos;
   private final long neverNanos;
@@ -48,8 +58,21 @@ public final class Replication {
   /**
    * @param nextIndex where to look first: after the log's present end
    */
-  public Replication(NodeContext node, LeaderClock clock, long nextIndex) {
+  public Replication(
+      NodeContext node,
+      PeerCheck peers,
+      Placements placements,
+      ResultHashes results,
+      LogCompaction compaction,
+      StallDetector stalls,
+      LeaderClock clock,
+      long nextIndex) {
     this.node = node;
+    this.peers = peers;
+    this.placements = placements;
+    this.results = results;
+    this.compaction = compaction;
+    this.stalls = stalls;
     this.clock = clock;
     this.electedNanos = node.monotonicNanos();
     this.neverNanos = electedNanos - 2 * node.settings().electionTimeoutNanos();
@@ -84,11 +107,11 @@ public final class Replication {
     if (voter.equals(node.self())) {
       return node.durableIndex();
     }
-    if (!node.knowsStartOf(voter)) {
+    if (!peers.knowsStartOf(voter)) {
       return 0;
     }
     Progress progress = progress(voter);
-    return progress == null || node.namesakes().doubts(voter) ? 0 : progress.countedIndex();
+    return progress == null || peers.doubts(voter) ? 0 : progress.countedIndex();
   }
 
   /**
@@ -97,7 +120,7 @@ public final class Replication {
    */
   long snapshotIndex(NodeId voter) {
     if (voter.equals(node.self())) {
-      return node.snapshots().oldestStateIndex();
+      return compaction.oldestStateIndex();
     }
     Progress progress = progress(voter);
     return progress == null
@@ -122,9 +145,7 @@ public final class Replication {
     Progress progress = progress(voter);
     return voter.equals(node.self())
         ? LeaderClock.later(nowNanos, clock.newestNanos())
-        : progress == null || node.namesakes().doubts(voter)
-            ? neverNanos
-            : progress.ackedSentNanos();
+        : progress == null || peers.doubts(voter) ? neverNanos : progress.ackedSentNanos();
   }
 
   /**
@@ -137,7 +158,7 @@ public final class Replication {
         .configuration()
         .reachedByMajority(
             voter ->
-                voter.equals(node.self()) || node.knowsStartOf(voter)
+                voter.equals(node.self()) || peers.knowsStartOf(voter)
                     ? ackedNanos(voter, now)
                     : neverNanos);
   }
@@ -156,8 +177,8 @@ public final class Replication {
   }
 
   /** An answer to what this node sent as the leader of an earlier term says nothing of this one. */
-  private void withSender(long sentNanos, Consumer<Progress> handler) {
-    Progress progress = progress(node.sender());
+  private void withSender(NodeId from, long sentNanos, Consumer<Progress> handler) {
+    Progress progress = progress(from);
     if (progress != null && sentNanos - electedNanos >= 0) {
       handler.accept(progress);
       if (!progress.isWitness()) {
@@ -176,7 +197,7 @@ public final class Replication {
     NodeState state = node.state();
     if (progress.matchIndex() < state.configurationPosition().index()
         || !state.configuration().isVoter(node.self())) {
-      node.introduceTo(progress.follower);
+      peers.introduceTo(progress.follower);
     }
   }
 
@@ -210,7 +231,7 @@ public final class Replication {
     long now = node.monotonicNanos();
     long patience = node.settings().electionTimeoutNanos();
     long storedByOne = node.durableIndex();
-    long storedByAll = node.health().canVoteInTime() ? node.durableIndex() : last;
+    long storedByAll = stalls.canVoteInTime() ? node.durableIndex() : last;
     for (Progress other : followers) {
       if (!other.isWitness() && node.state().configuration().isVoter(other.follower)) {
         storedByOne = Math.max(storedByOne, durableMatch(other.follower));
@@ -228,7 +249,7 @@ public final class Replication {
   }
 
   private void sendRuns(Progress progress) {
-    if (node.namesakes().doubts(progress.follower)) {
+    if (peers.doubts(progress.follower)) {
       return; // whatever it answers is not counted
     }
     long mayHave = mayHave(progress);
@@ -270,20 +291,20 @@ public final class Replication {
   /** From the journal if it has the log from there on, else by a snapshot. */
   private void sendFromDisk(Progress progress, long previous) {
     long from = position(progress, previous) == null ? previous : previous + 1;
-    if (!node.snapshots().retention().hasLogFrom(from)) {
+    if (!compaction.retention().hasLogFrom(from)) {
       startSnapshot(progress);
     } else if (previous >= mayHave(progress)) {
       return; // a witness that may have no more yet: each read would only lead to the next one
     } else if (progress.readFrom() != from && hasRoomForARead(progress)) {
       progress.readFrom(from);
-      node.snapshots().readLog(from, APPENDS_READ * (long) node.settings().maxAppendBytes());
+      compaction.readLog(from, APPENDS_READ * (long) node.settings().maxAppendBytes());
     }
   }
 
   /** Of an entry before those that are read; null if it has to be read too. */
   private @Nullable LogPosition position(Progress progress, long index) {
     RaftLog log = node.state().log();
-    SnapshotDescriptor had = node.snapshots().retention().of(progress.follower);
+    SnapshotDescriptor had = compaction.retention().of(progress.follower);
     if (log.reaches(index)) {
       return new LogPosition(log.termAt(index), index);
     }
@@ -299,7 +320,7 @@ public final class Replication {
     List<LogEntry> entries = read.entries();
     boolean isGone = entries.isEmpty() && read.firstIndex() <= node.state().snapshotIndex();
     if (isGone) {
-      node.snapshots().retention().lacks(read.firstIndex());
+      compaction.retention().lacks(read.firstIndex());
     }
     boolean isOfThisLog = !entries.isEmpty() && isOfThisLog(entries.get(entries.size() - 1));
     for (Progress progress : followers) {
@@ -380,7 +401,7 @@ public final class Replication {
 
   private List<Placed> placed(Progress progress, EntrySlice slice) {
     NodeId to = progress.follower;
-    return node.requests().placements().of(to, node.lifeOf(to), progress.matchIndex(), slice);
+    return placements.of(to, node.bootIdOf(to), progress.matchIndex(), slice);
   }
 
   /**
@@ -390,11 +411,11 @@ public final class Replication {
   public void sendHeartbeats() {
     long now = clock.stamp();
     for (Progress progress : followers) {
-      if (node.namesakes().doubts(progress.follower)) {
+      if (peers.doubts(progress.follower)) {
         progress.forget(node.state().log().lastIndex() + 1);
       }
       introduceTo(progress);
-      if (!node.knowsStartOf(progress.follower)) {
+      if (!peers.knowsStartOf(progress.follower)) {
         node.send(progress.follower, new OtherLife(node.state().term()));
       }
       node.send(progress.follower, heartbeat(progress, now));
@@ -424,7 +445,7 @@ public final class Replication {
             ? heard - (nowNanos - ledUntilNanos()) // what was heard of its clock, it showed before
             : Heartbeat.NOTHING_PROVEN,
         differsBy,
-        differsBy == 0 ? List.of() : node.results().since(progress.agreedIndex(), differsBy),
+        differsBy == 0 ? List.of() : results.since(progress.agreedIndex(), differsBy),
         node.durableIndex());
   }
 
@@ -445,8 +466,9 @@ public final class Replication {
 
   // --- answers
 
-  public void onHeartbeatReply(HeartbeatReply reply) {
+  public void onHeartbeatReply(NodeId from, HeartbeatReply reply) {
     withSender(
+        from,
         reply.sentNanos(),
         progress -> {
           progress.contact(reply.sentNanos());
@@ -470,7 +492,7 @@ public final class Replication {
   }
 
   private void compare(Progress progress, HeartbeatReply reply) {
-    int own = node.results().hashAt(reply.appliedIndex());
+    int own = results.hashAt(reply.appliedIndex());
     if (own != 0 && reply.resultHash() != 0) {
       progress.compared(reply.appliedIndex(), own == reply.resultHash());
     }
@@ -480,8 +502,9 @@ public final class Replication {
     progress.differsAt(reply.differsAt());
   }
 
-  public void onAppendReply(AppendReply reply) {
+  public void onAppendReply(NodeId from, AppendReply reply) {
     withSender(
+        from,
         reply.sentNanos(),
         progress -> {
           progress.contact(reply.sentNanos());
@@ -492,13 +515,13 @@ public final class Replication {
             if (progress.contradicted()) {
               node.observer()
                   .alarm(
-                      node.sender()
+                      from
                           + " refuses index "
                           + reply.previousIndex()
                           + ", which it acknowledged: it has lost a part of its log. It is told to"
                           + " take no part any more; its own log says what helps");
             }
-            node.remind(progress.follower);
+            peers.staleDisk().remind(progress.follower);
             return; // heartbeats go on asking; at once would be at the speed of the network
           } else if (progress.isRefused(reply.previousIndex())) {
             long meet =
@@ -524,15 +547,15 @@ public final class Replication {
 
   private void startSnapshot(Progress progress) {
     SnapshotDescriptor newest = node.state().snapshot();
-    SnapshotDescriptor had = node.snapshots().retention().of(progress.follower);
+    SnapshotDescriptor had = compaction.retention().of(progress.follower);
     SnapshotDescriptor begun =
         had != null && had.hasState() && had.index() >= progress.nextIndex() ? had : null;
     SnapshotDelivery delivery =
         progress.isWitness() && newest != null
             ? send(progress, newest.withoutState())
             : fetches(progress)
-                ? new FetchOrder(node, this, progress.follower)
-                : send(progress, begun == null ? node.snapshots().withState() : begun);
+                ? new FetchOrder(node, compaction.retention(), this, progress.follower)
+                : send(progress, begun == null ? compaction.withState() : begun);
     if (delivery != null) {
       progress.startSnapshot(delivery);
       delivery.proceed();
@@ -546,15 +569,17 @@ public final class Replication {
 
   private @Nullable SnapshotDelivery send(
       Progress progress, @Nullable SnapshotDescriptor snapshot) {
-    return snapshot == null ? null : new SnapshotTransfer(node, clock, progress.follower, snapshot);
+    return snapshot == null
+        ? null
+        : new SnapshotTransfer(node, compaction, clock, progress.follower, snapshot);
   }
 
   /** The follower has the log, and needs another state: entries go on being sent meanwhile. */
   private void sendState(Progress progress, long index) {
     SnapshotDelivery delivery =
         fetches(progress)
-            ? FetchOrder.ofState(node, this, progress.follower, index)
-            : send(progress, node.snapshots().reaching(index));
+            ? FetchOrder.ofState(node, compaction.retention(), this, progress.follower, index)
+            : send(progress, compaction.reaching(index));
     if (delivery != null) {
       progress.startState(delivery);
       delivery.proceed();
@@ -568,7 +593,7 @@ public final class Replication {
    */
   public void lookWhoCatchesUp() {
     RaftLog log = node.state().log();
-    Retention retention = node.snapshots().retention();
+    Retention retention = compaction.retention();
     long nowNanos = node.monotonicNanos();
     double entries = Math.max(1, log.lastIndex() - log.base().index());
     double most = node.settings().retainedLogBytes() / 2.0;
@@ -587,7 +612,7 @@ public final class Replication {
       }
       catchesUp |= answers && lacks > most && retention.of(progress.follower) == null;
     }
-    node.snapshots().followerCatchesUp(catchesUp);
+    compaction.followerCatchesUp(catchesUp);
   }
 
   public void onPartRead(SnapshotPartRead read) {
@@ -597,8 +622,9 @@ public final class Replication {
     }
   }
 
-  public void onInstallReply(InstallSnapshotReply reply) {
+  public void onInstallReply(NodeId from, InstallSnapshotReply reply) {
     withSender(
+        from,
         reply.sentNanos(),
         progress -> {
           progress.contact(reply.sentNanos());

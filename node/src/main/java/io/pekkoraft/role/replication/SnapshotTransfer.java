@@ -7,6 +7,7 @@ import io.pekkoraft.message.NodeCommand.SnapshotPartRead;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.snapshot.LogCompaction;
 import io.pekkoraft.role.snapshot.PartWindow;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -28,6 +29,7 @@ final class SnapshotTransfer implements SnapshotDelivery {
   private record Part(long sentNanos, long end) {}
 
   private final NodeContext node;
+  private final LogCompaction compaction;
   private final LeaderClock clock;
   private final NodeId follower;
   private final PartWindow window;
@@ -41,15 +43,20 @@ final class SnapshotTransfer implements SnapshotDelivery {
   private int repetitions;
 
   SnapshotTransfer(
-      NodeContext node, LeaderClock clock, NodeId follower, SnapshotDescriptor snapshot) {
+      NodeContext node,
+      LogCompaction compaction,
+      LeaderClock clock,
+      NodeId follower,
+      SnapshotDescriptor snapshot) {
     this.node = node;
+    this.compaction = compaction;
     this.clock = clock;
     this.follower = follower;
     this.snapshot = snapshot;
     this.window = new PartWindow(node);
     this.movedNanos = node.monotonicNanos();
     this.lastSentNanos = movedNanos - 1;
-    node.snapshots().retention().needs(follower, snapshot);
+    compaction.retention().needs(follower, snapshot);
   }
 
   @Override
@@ -65,7 +72,7 @@ final class SnapshotTransfer implements SnapshotDelivery {
     if (readingFrom == NOTHING && more && fits) {
       readingFrom = next;
       if (snapshot.hasState()) {
-        node.snapshots().readPart(follower, snapshot, next, window.partBytes());
+        compaction.readPart(follower, snapshot, next, window.partBytes());
       } else {
         read(new SnapshotPartRead(follower, snapshot, next, NO_BYTES));
       }
@@ -101,11 +108,11 @@ final class SnapshotTransfer implements SnapshotDelivery {
    * The file cannot be read: the newest takes its place. If it is that, it is tried again later.
    */
   private void replace() {
-    SnapshotDescriptor newest = node.snapshots().withState();
+    SnapshotDescriptor newest = compaction.withState();
     goOnFrom(0);
     if (newest != null && !newest.equals(snapshot)) {
       snapshot = newest;
-      node.snapshots().retention().needs(follower, newest);
+      compaction.retention().needs(follower, newest);
       proceed();
     }
   }

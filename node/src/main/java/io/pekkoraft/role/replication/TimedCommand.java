@@ -2,6 +2,7 @@ package io.pekkoraft.role.replication;
 
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.role.CommandTimes;
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
@@ -10,6 +11,7 @@ import io.pekkoraft.role.context.NodeContext;
  */
 public final class TimedCommand {
   private final NodeContext node;
+  private final Applying applying;
   private final Replication replication;
 
   /** Of the command's entry; 0 if none is followed. */
@@ -22,8 +24,9 @@ public final class TimedCommand {
   private long committedNanos;
   private long appliedNanos;
 
-  public TimedCommand(NodeContext node, Replication replication) {
+  public TimedCommand(NodeContext node, Applying applying, Replication replication) {
     this.node = node;
+    this.applying = applying;
     this.replication = replication;
   }
 
@@ -54,7 +57,7 @@ public final class TimedCommand {
     if (replicatedNanos == 0 && (committedNanos > 0 || isReplicated())) {
       replicatedNanos = tookNanos;
     }
-    if (appliedNanos == 0 && node.snapshots().appliedIndex() >= index) {
+    if (appliedNanos == 0 && applying.appliedIndex() >= index) {
       appliedNanos = tookNanos;
     }
     if (durableNanos > 0 && appliedNanos > 0) {

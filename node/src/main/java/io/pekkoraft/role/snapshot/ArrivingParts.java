@@ -20,7 +20,7 @@ public final class ArrivingParts {
    * @param term of the leader that sent it
    * @param sentNanos that leader's clock
    */
-  public record Sent(long term, long sentNanos) {}
+  record Sent(long term, long sentNanos) {}
 
   private final NodePorts ports;
   private final Deque<Sent> stored = new ArrayDeque<>();
@@ -29,7 +29,7 @@ public final class ArrivingParts {
     this.ports = ports;
   }
 
-  public void store(InstallSnapshot part) {
+  void store(InstallSnapshot part) {
     store(part.snapshot(), part.offset(), part.bytes(), part.term(), part.sentNanos());
   }
 
@@ -45,7 +45,7 @@ public final class ArrivingParts {
   }
 
   /** One was stored: the first of those that wait; null if none does. */
-  public @Nullable Sent stored() {
+  @Nullable Sent stored() {
     return stored.pollFirst();
   }
 }

@@ -2,6 +2,7 @@ package io.pekkoraft.role.snapshot;
 
 import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.state.RaftLog;
@@ -23,13 +24,15 @@ public final class LogBudget {
 
   private final NodeContext node;
   private final NodePorts ports;
+  private final Applying applying;
   private final Retention retention;
   private final long heapBytes;
   private final UnloadRule unloading;
 
-  LogBudget(NodeContext node, NodePorts ports, Retention retention) {
+  LogBudget(NodeContext node, NodePorts ports, Applying applying, Retention retention) {
     this.node = node;
     this.ports = ports;
+    this.applying = applying;
     this.retention = retention;
     this.heapBytes = node.settings().retainedLogBytes();
     this.unloading = new UnloadRule(heapBytes);
@@ -74,7 +77,7 @@ public final class LogBudget {
    */
   public boolean holdsBack() {
     return !isLeft()
-        && !node.applying().needsMoreEntries()
+        && !applying.needsMoreEntries()
         && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
   }
 

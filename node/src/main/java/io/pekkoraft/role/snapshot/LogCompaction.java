@@ -7,10 +7,12 @@ import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.SnapshotLaterException;
 import io.pekkoraft.message.NodeCommand.SnapshotTaken;
 import io.pekkoraft.message.NodeCommand.TakeSnapshot;
 import io.pekkoraft.role.SnapshotWay;
 import io.pekkoraft.role.apply.ApplyStall;
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.state.NodeState;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the log within its {@link LogBudget}: has snapshots taken of what is applied, and drops
  * what they cover (Raft 7).
  */
-public final class LogCompaction {
+public final class LogCompaction implements Applying.Listener {
 
   /**
    * After a failure, while commands are taken all the same: an attempt holds up the state machine.
@@ -36,7 +38,8 @@ public final class LogCompaction {
 
   private final NodeContext node;
   private final NodePorts ports;
-  private long appliedIndex;
+  private final Applying applying;
+
   private boolean taking;
 
   /** The snapshot that was begun last holds the entries up to here; 0 after an exception. */
@@ -48,7 +51,7 @@ public final class LogCompaction {
   private long beganNanos;
   private @Nullable SnapshotTaken waitingForJournal;
   private @Nullable SnapshotDescriptor installed;
-  private final LogBudget room;
+  private final LogBudget budget;
   private final Retention retention;
   private final StateExport export;
   private final ApplyStall standstill;
@@ -64,18 +67,15 @@ public final class LogCompaction {
    */
   private record Wanted(long index, TakeSnapshot asked, long sinceNanos) {}
 
-  public LogCompaction(NodeContext node, NodePorts ports) {
+  public LogCompaction(NodeContext node, NodePorts ports, Applying applying) {
     this.node = node;
     this.ports = ports;
-    this.retention = new Retention(node);
-    this.room = new LogBudget(node, ports, retention);
+    this.applying = applying;
+    this.retention = new Retention(node, () -> budget().diskBytes());
+    this.budget = new LogBudget(node, ports, applying, retention);
     this.export = new StateExport(node, retention);
     this.standstill = new ApplyStall(node);
     this.takenNanos = ports.monotonicNanos();
-  }
-
-  public long appliedIndex() {
-    return appliedIndex;
   }
 
   /**
@@ -86,7 +86,7 @@ public final class LogCompaction {
   public long oldestStateIndex() {
     long stored = ports.storedIndex();
     long snapshot = node.state().snapshotIndex();
-    long asked = Math.max(begunIndex, node.applying().restoredIndex());
+    long asked = Math.max(begunIndex, applying.restoredIndex());
     return stored == Applier.NO_STORE ? snapshot : Math.max(snapshot, Math.max(stored, asked));
   }
 
@@ -109,35 +109,32 @@ public final class LogCompaction {
     ports.readLog(firstIndex, maxBytes);
   }
 
-  public LogBudget room() {
-    return room;
+  public LogBudget budget() {
+    return budget;
   }
 
   /** Whether the log takes no command until the state machine has written a snapshot. */
   boolean holdsUpCommands() {
-    return taking && waitingForJournal == null && !room.isLeft();
+    return taking && waitingForJournal == null && !budget.isLeft();
   }
 
-  public void applied(long index) {
-    appliedIndex = Math.max(appliedIndex, index);
+  @Override
+  public boolean logHasRoom() {
+    return budget.isLeft();
+  }
+
+  @Override
+  public void applied() {
     journalAdvanced();
     takeIfFull();
-  }
-
-  /**
-   * The state machine goes back to this entry, and tells when it is there; then it is handed all
-   * after it once more.
-   */
-  public void appliedAnewFrom(long index) {
-    appliedIndex = Math.max(0, index - 1);
   }
 
   /**
    * The state machine threw after this entry: it writes no snapshot, and what it was to restore is
    * not in use.
    */
+  @Override
   public void stopped(long index) {
-    appliedIndex = index;
     begunIndex = 0;
     taking = false;
     export.failed();
@@ -147,17 +144,18 @@ public final class LogCompaction {
     refuse("the state machine failed after entry " + index);
   }
 
-  /** A snapshot could not be written; it is tried again after a while. */
-  public void notTaken(String why) {
-    postponed();
-    failedNanos = node.monotonicNanos();
-    refuse(why);
-  }
-
-  /** It is asked for again when the next entries are applied. */
-  public void postponed() {
+  /**
+   * No snapshot was written, and the log goes on growing. One that the state machine has postponed
+   * is asked for again when the next entries are applied; one that has failed, after a pause.
+   */
+  public void notTaken(Throwable cause) {
     taking = false;
     export.failed();
+    if (!(cause instanceof SnapshotLaterException)) {
+      node.observer().alarm("cannot write a snapshot, the log is kept: " + cause);
+      failedNanos = node.monotonicNanos();
+      refuse(String.valueOf(cause.getMessage()));
+    }
   }
 
   /**
@@ -172,7 +170,7 @@ public final class LogCompaction {
 
   /** Takes one, unless the newest has all that is applied. */
   public void take(TakeSnapshot asked) {
-    StoppedApplying stopped = node.applying().stopped();
+    StoppedApplying stopped = applying.stopped();
     if (node.isWitness()) {
       asked.refused().accept("a witness has no state: ask another member");
     } else if (stopped != null) {
@@ -181,7 +179,7 @@ public final class LogCompaction {
       if (asked.unreadable() != null) {
         unreadable(asked.unreadable());
       }
-      long index = Math.max(asked.leastIndex(), appliedIndex);
+      long index = Math.max(asked.leastIndex(), applying.appliedIndex());
       unanswered.add(new Wanted(Math.max(1, index), asked, node.monotonicNanos()));
       answerWanted();
     }
@@ -238,19 +236,21 @@ public final class LogCompaction {
         return true;
       }
     }
-    return room.isHalfUsed() || standstill.lasts(appliedIndex);
+    return budget.isHalfUsed() || standstill.lasts(applying.appliedIndex());
   }
 
   private void takeIfWanted() {
     NodeState state = node.state();
-    if (taking || appliedIndex <= state.snapshotIndex()) {
+    if (taking || applying.appliedIndex() <= state.snapshotIndex()) {
       return;
     }
-    boolean isAskedFor = askedFor > state.snapshotIndex() && askedFor <= appliedIndex;
-    if ((isAskedFor || isDue(state) || room.needsSnapshot(appliedIndex, followerCatchesUp))
+    boolean isAskedFor = askedFor > state.snapshotIndex() && askedFor <= applying.appliedIndex();
+    if ((isAskedFor
+            || isDue(state)
+            || budget.needsSnapshot(applying.appliedIndex(), followerCatchesUp))
         && mayTake()) {
       taking = true;
-      begunIndex = node.applying().handedIndex();
+      begunIndex = applying.handedIndex();
       beganNanos = node.monotonicNanos();
       ports.takeSnapshot();
     }
@@ -260,13 +260,15 @@ public final class LogCompaction {
     return !followerCatchesUp
         && node.settings()
             .snapshots()
-            .isDue(appliedIndex - state.snapshotIndex(), node.monotonicNanos() - takenNanos);
+            .isDue(
+                applying.appliedIndex() - state.snapshotIndex(),
+                node.monotonicNanos() - takenNanos);
   }
 
   private boolean mayTake() {
     return !taking
-        && node.applying().stopped() == null
-        && !holdsSkipped(node.applying().handedIndex())
+        && applying.stopped() == null
+        && !holdsSkipped(applying.handedIndex())
         && mayTry();
   }
 
@@ -275,7 +277,7 @@ public final class LogCompaction {
    * committed: a snapshot of it would leave no way back.
    */
   private boolean holdsSkipped(long index) {
-    for (LogEntry skip : node.applying().skips()) {
+    for (LogEntry skip : applying.skips()) {
       if (skip.index() > index && SkippedEntry.ofPayload(skip.payload()).index() <= index) {
         return true;
       }
@@ -319,8 +321,8 @@ public final class LogCompaction {
     if (ready == null
         && export.writing() == null
         && mayTake()
-        && appliedIndex >= Math.max(index, state.snapshotIndex())) {
-      begunIndex = node.applying().handedIndex(); // the state machine works in order
+        && applying.appliedIndex() >= Math.max(index, state.snapshotIndex())) {
+      begunIndex = applying.handedIndex(); // the state machine works in order
       export.begins(descriptor(state, new SnapshotTaken(begunIndex, "", 0, "")));
       ports.takeSnapshotToSend();
     }
@@ -352,7 +354,7 @@ public final class LogCompaction {
   }
 
   private boolean mayTry() {
-    int pause = room.isLeft() ? PAUSE_ELECTION_TIMEOUTS : PAUSE_WITHOUT_ROOM_ELECTION_TIMEOUTS;
+    int pause = budget.isLeft() ? PAUSE_ELECTION_TIMEOUTS : PAUSE_WITHOUT_ROOM_ELECTION_TIMEOUTS;
     long pauseNanos = pause * node.settings().electionTimeoutNanos();
     return failedNanos == null || node.monotonicNanos() - failedNanos >= pauseNanos;
   }
@@ -373,6 +375,7 @@ public final class LogCompaction {
    * A received snapshot takes the place of the state alone: once the state machine has read it, it
    * is as if it had written it.
    */
+  @Override
   public void received(SnapshotDescriptor snapshot) {
     waitingForJournal =
         new SnapshotTaken(
@@ -384,7 +387,7 @@ public final class LogCompaction {
    * machine has read it: before, it may still have to read the file of an earlier one, which a cut
    * removes.
    */
-  public void installed(SnapshotDescriptor snapshot) {
+  void installed(SnapshotDescriptor snapshot) {
     installed = snapshot;
     retention.startsAt(snapshot.index() + 1);
   }
@@ -397,11 +400,11 @@ public final class LogCompaction {
     SnapshotDescriptor received = installed;
     if (received != null
         && node.durableIndex() >= received.index()
-        && appliedIndex >= received.index()) {
+        && applying.appliedIndex() >= received.index()) {
       installed = null;
       ports.compact(received, export.cut(received, 0));
     }
-    room.unload(appliedIndex);
+    budget.unload(applying.appliedIndex());
     compactTaken();
   }
 
@@ -412,7 +415,7 @@ public final class LogCompaction {
     }
     NodeState state = node.state();
     boolean overtaken = snapshot.index() <= state.snapshotIndex() || holdsSkipped(snapshot.index());
-    if (!overtaken && Math.min(node.durableIndex(), appliedIndex) < snapshot.index()) {
+    if (!overtaken && Math.min(node.durableIndex(), applying.appliedIndex()) < snapshot.index()) {
       return;
     }
     waitingForJournal = null;
@@ -427,7 +430,7 @@ public final class LogCompaction {
     takenNanos = node.monotonicNanos();
     SnapshotDescriptor snapshot = descriptor(state, taken);
     long before = size(state.log());
-    node.record(new RaftEvent.LogCompacted(snapshot, room.firstIndexToKeep(taken.index())));
+    node.record(new RaftEvent.LogCompacted(snapshot, budget.firstIndexToKeep(taken.index())));
     ports.compact(snapshot, export.cut(snapshot, before - size(state.log())));
   }
 

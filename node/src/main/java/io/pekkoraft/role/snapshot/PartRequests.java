@@ -23,6 +23,7 @@ final class PartRequests {
   private record Asked(long end, long atNanos, long number) {}
 
   private final NodeContext node;
+  private final ArrivingParts arriving;
   private final NodeId source;
   private final SnapshotDescriptor snapshot;
   private final PartWindow window;
@@ -50,8 +51,14 @@ final class PartRequests {
   /**
    * @param askedNanos when its first part was asked for
    */
-  PartRequests(NodeContext node, NodeId source, SnapshotDescriptor snapshot, long askedNanos) {
+  PartRequests(
+      NodeContext node,
+      ArrivingParts arriving,
+      NodeId source,
+      SnapshotDescriptor snapshot,
+      long askedNanos) {
     this.node = node;
+    this.arriving = arriving;
     this.source = source;
     this.snapshot = snapshot;
     this.window = new PartWindow(node);
@@ -153,8 +160,7 @@ final class PartRequests {
       storing++;
       long term = node.state().term();
       boolean isLed = node.contact().leaderOf(term) != null;
-      node.arrivingParts()
-          .store(snapshot, arrived, bytes, isLed ? term : 0, node.contact().sentNanos());
+      arriving.store(snapshot, arrived, bytes, isLed ? term : 0, node.contact().sentNanos());
       arrived += bytes.length();
     }
   }

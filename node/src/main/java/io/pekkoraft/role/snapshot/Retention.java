@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public final class Retention {
   private record Need(SnapshotDescriptor snapshot, long droppedBefore, long heardNanos) {}
 
   private final NodeContext node;
+  private final LongSupplier diskBudget;
   private final Map<NodeId, Need> needs = new TreeMap<>();
 
   /** The journal has the log from here on. */
@@ -36,8 +38,12 @@ public final class Retention {
   /** A member had to begin anew; until a cut finds that nobody catches up. */
   private boolean wasTooLittle;
 
-  Retention(NodeContext node) {
+  /**
+   * @param diskBudget so much of the log stays on disk anyway
+   */
+  Retention(NodeContext node, LongSupplier diskBudget) {
     this.node = node;
+    this.diskBudget = diskBudget;
   }
 
   /** The journal holds the log from this entry on, and nothing before it. */
@@ -89,7 +95,7 @@ public final class Retention {
   }
 
   private long keptBytes(Need need) {
-    return droppedBytes - need.droppedBefore() - node.snapshots().room().diskBytes();
+    return droppedBytes - need.droppedBefore() - diskBudget.getAsLong();
   }
 
   /** Whether half of what may be kept for a member is, or all of it was not enough last time. */

@@ -20,37 +20,40 @@ public final class ServedSnapshots {
   private record Given(SnapshotDescriptor snapshot, long sinceNanos) {}
 
   private final NodeContext node;
+  private final LogCompaction compaction;
+  private final StallDetector stalls;
   private final Map<NodeId, Given> given = new TreeMap<>();
 
-  public ServedSnapshots(NodeContext node) {
+  public ServedSnapshots(NodeContext node, LogCompaction compaction, StallDetector stalls) {
     this.node = node;
+    this.compaction = compaction;
+    this.stalls = stalls;
   }
 
-  public void wanted(SnapshotWanted wanted) {
-    NodeId member = node.sender();
+  public void wanted(NodeId member, SnapshotWanted wanted) {
     SnapshotDescriptor asked = wanted.snapshot();
     SnapshotDescriptor snapshot = asked == null ? choose(member, wanted.index()) : asked;
     if (snapshot == null) {
       node.send(member, notYet());
       return;
     }
-    node.snapshots().retention().needs(member, snapshot);
+    compaction.retention().needs(member, snapshot);
     if (wanted.maxBytes() > 0) {
       Given before = given.get(member);
       if (before == null || !before.snapshot().equals(snapshot)) {
         given.put(member, new Given(snapshot, node.monotonicNanos()));
       }
       int most = Math.min(wanted.maxBytes(), node.settings().snapshotPartBytes());
-      node.snapshots().readPart(member, snapshot, wanted.offset(), most);
+      compaction.readPart(member, snapshot, wanted.offset(), most);
     }
   }
 
   private SnapshotPart notYet() {
     long term = node.state().term();
-    SnapshotDescriptor coming = node.snapshots().exporting();
-    return coming == null || node.health().diskHangs()
+    SnapshotDescriptor coming = compaction.exporting();
+    return coming == null || stalls.diskHangs()
         ? SnapshotPart.none(term)
-        : SnapshotPart.writing(term, coming, node.snapshots().capturedBytesWritten());
+        : SnapshotPart.writing(term, coming, compaction.capturedBytesWritten());
   }
 
   /** What it has begun to fetch, if that does; null, and one will be written, if none does. */
@@ -58,17 +61,17 @@ public final class ServedSnapshots {
     Given before = given.get(member);
     if (before != null
         && before.snapshot().index() >= index
-        && before.snapshot().equals(node.snapshots().retention().of(member))) {
+        && before.snapshot().equals(compaction.retention().of(member))) {
       return before.snapshot();
     }
-    return node.isWitness() ? null : node.snapshots().reaching(index);
+    return node.isWitness() ? null : compaction.reaching(index);
   }
 
   /** Gives nothing to a follower to which this leader sends the snapshot unasked. */
   public void read(SnapshotPartRead read) {
     boolean isUnreadable = read.bytes().length() == 0 && read.offset() < read.snapshot().length();
     if (isUnreadable) {
-      node.snapshots().unreadable(read.snapshot());
+      compaction.unreadable(read.snapshot());
     }
     Given present = given.get(read.follower());
     if (present == null || !present.snapshot().equals(read.snapshot())) {

@@ -1,6 +1,7 @@
 package io.pekkoraft.role.snapshot;
 
 import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FetchSnapshot.Source;
@@ -8,7 +9,9 @@ import io.pekkoraft.message.NodeCommand.SnapshotPartStored;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.role.SnapshotWay;
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.identity.PeerCheck;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,9 @@ public final class SnapshotFetch {
   private static final int LEAST_IN_VAIN = 5;
 
   private final NodeContext node;
+  private final PeerCheck peers;
+  private final Applying applying;
+  private final ArrivingParts arriving;
   private List<Source> sources = List.of();
   private long index;
 
@@ -69,8 +75,12 @@ public final class SnapshotFetch {
   private long questionNanos;
   private long keptNanos;
 
-  public SnapshotFetch(NodeContext node) {
+  public SnapshotFetch(
+      NodeContext node, PeerCheck peers, Applying applying, ArrivingParts arriving) {
     this.node = node;
+    this.peers = peers;
+    this.applying = applying;
+    this.arriving = arriving;
     this.questionNanos = node.monotonicNanos() - node.settings().electionTimeoutNanos();
   }
 
@@ -83,7 +93,7 @@ public final class SnapshotFetch {
     sources = order.from();
     index = order.last().index();
     for (Source one : sources) {
-      node.vouchedFor(one.member(), one.incarnation());
+      peers.vouchedFor(one.member(), one.incarnation());
     }
     boolean tooOld = parts != null && parts.snapshot().index() < index;
     if ((source == null || tooOld) && !sources.isEmpty()) {
@@ -121,9 +131,9 @@ public final class SnapshotFetch {
     node.send(whom.member(), new SnapshotWanted(node.state().term(), index, which, 0, maxBytes));
   }
 
-  public void on(SnapshotPart part) {
+  public void on(NodeId sender, SnapshotPart part) {
     Source from = source;
-    if (from == null || !from.member().equals(node.sender())) {
+    if (from == null || !from.member().equals(sender)) {
       return;
     }
     heardNanos = node.monotonicNanos();
@@ -145,7 +155,7 @@ public final class SnapshotFetch {
       return;
     }
     if (present == null && part.offset() == 0 && given.index() >= index) {
-      present = new PartRequests(node, from.member(), given, questionNanos);
+      present = new PartRequests(node, arriving, from.member(), given, questionNanos);
       parts = present;
       sourceWrites = false;
       askedInVain = 0;
@@ -167,7 +177,7 @@ public final class SnapshotFetch {
   }
 
   /** A part of some snapshot was stored. */
-  public void stored(SnapshotPartStored part) {
+  void stored(SnapshotPartStored part) {
     PartRequests present = parts;
     Source from = source;
     if (from == null || present == null || !isSame(present.snapshot(), part.snapshot())) {
@@ -206,7 +216,7 @@ public final class SnapshotFetch {
 
   private void proceed(Source from) {
     PartRequests present = parts;
-    if (node.state().commitIndex() >= index && node.applying().awaitsStateAt() == 0) {
+    if (node.state().commitIndex() >= index && applying.awaitsStateAt() == 0) {
       end();
     } else if (sourceWrites && hasWaited(progressNanos, writingTimeouts)) {
       writingTimeouts *= 2;
@@ -221,7 +231,7 @@ public final class SnapshotFetch {
   }
 
   /** It is needed no more, or the leader sends one itself. */
-  public void end() {
+  void end() {
     source = null;
     parts = null;
     whole = null;

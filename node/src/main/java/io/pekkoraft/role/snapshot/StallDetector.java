@@ -1,5 +1,6 @@
 package io.pekkoraft.role.snapshot;
 
+import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
@@ -13,6 +14,8 @@ public final class StallDetector {
   private static final long NANOS_PER_MS = 1_000_000;
 
   private final NodeContext node;
+  private final Applying applying;
+  private final LogCompaction compaction;
 
   private boolean writing;
   private long writingSinceNanos;
@@ -27,8 +30,10 @@ public final class StallDetector {
   /** What the state machine has yet to do fills the log; until half of the log is free again. */
   private boolean behind;
 
-  public StallDetector(NodeContext node) {
+  public StallDetector(NodeContext node, Applying applying, LogCompaction compaction) {
     this.node = node;
+    this.applying = applying;
+    this.compaction = compaction;
   }
 
   public void writeBegins() {
@@ -59,12 +64,12 @@ public final class StallDetector {
 
   /** A state that is behind, or the snapshot without which nothing new is committed. */
   private boolean owes() {
-    return dueIndex > appliedIndex || node.snapshots().holdsUpCommands();
+    return dueIndex > appliedIndex || compaction.holdsUpCommands();
   }
 
   /** Once that costs commands there is none. */
   private long patienceNanos() {
-    int timeouts = node.snapshots().room().isLeft() ? PATIENCE_ELECTION_TIMEOUTS : 1;
+    int timeouts = compaction.budget().isLeft() ? PATIENCE_ELECTION_TIMEOUTS : 1;
     return timeouts * node.settings().electionTimeoutNanos();
   }
 
@@ -75,16 +80,16 @@ public final class StallDetector {
 
   /** Looks how far the state machine is, and tells what has changed. Called now and then. */
   public void look() {
-    long applied = node.snapshots().appliedIndex();
+    long applied = applying.appliedIndex();
     if (applied != appliedIndex || !owes()) {
       appliedIndex = applied;
       appliedNanos = node.monotonicNanos();
       dueIndex = node.state().commitIndex();
     }
     behind =
-        node.applying().stopped() == null
+        applying.stopped() == null
             && applied < node.state().commitIndex()
-            && !(behind ? node.snapshots().room().isHalfEmpty() : node.snapshots().room().isLeft());
+            && !(behind ? compaction.budget().isHalfEmpty() : compaction.budget().isLeft());
     String trouble =
         diskHangs() ? "disk" : stateMachineHangs() ? "state machine" : behind ? "behind" : "";
     if (!trouble.equals(told)) {
@@ -99,7 +104,7 @@ public final class StallDetector {
       return "the disk has not finished a write for " + writingNanos() / NANOS_PER_MS + " ms";
     }
     if (stateMachineHangs()) {
-      long restored = node.applying().restoredIndex();
+      long restored = applying.restoredIndex();
       return "the state machine has "
           + (dueIndex > appliedIndex ? "applied nothing" : "not finished a snapshot")
           + " after entry "
@@ -113,7 +118,7 @@ public final class StallDetector {
     }
     return behind
         ? "the state machine is "
-            + (node.state().commitIndex() - node.snapshots().appliedIndex())
+            + (node.state().commitIndex() - applying.appliedIndex())
             + " entries behind, for which the log has no more room: it takes new ones only as fast"
             + " as they are applied"
         : "";

@@ -255,7 +255,7 @@ class UnloadedLogTest {
     node.deliver(new Applied(1));
     read(2, 12);
     assertThat(node.ports.restored).as("at the start, and now").hasSize(2);
-    assertThat(node.runtime.applying().awaitsStateAt()).isEqualTo(12);
+    assertThat(node.subsystems.applying().awaitsStateAt()).isEqualTo(12);
   }
 
   private void leadAfterTen() {

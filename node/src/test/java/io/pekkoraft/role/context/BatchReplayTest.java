@@ -43,7 +43,7 @@ class BatchReplayTest {
       for (int events = 1 + random.nextInt(4); events > 0; events--) {
         recordSomething(random);
       }
-      runtime.handlerReturned();
+      runtime.flush();
       checkDurable();
       if (persisted < ports.writes.size() && random.nextInt(3) > 0) {
         persist();
@@ -63,7 +63,7 @@ class BatchReplayTest {
 
   private void persist() {
     runtime.persisted(ports.writes.get(persisted++).ticket());
-    runtime.handlerReturned();
+    runtime.flush();
   }
 
   private void recordSomething(Random random) {
@@ -115,9 +115,15 @@ class BatchReplayTest {
 
   private void install(Random random, NodeState state) {
     long index = state.commitIndex() + 1 + random.nextInt(20);
-    runtime.install(
-        new SnapshotDescriptor(
-            new LogPosition(state.term(), index), random.nextLong(), CONFIGURATION, "f", 1, "h"));
+    runtime.record(
+        new RaftEvent.SnapshotInstalled(
+            new SnapshotDescriptor(
+                new LogPosition(state.term(), index),
+                random.nextLong(),
+                CONFIGURATION,
+                "f",
+                1,
+                "h")));
   }
 
   private void compact(Random random, NodeState state) {

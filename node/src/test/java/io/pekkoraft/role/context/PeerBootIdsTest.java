@@ -90,7 +90,7 @@ class PeerBootIdsTest {
         new Envelope(
             new Header(header.group(), B, 9, 300, header.to(), 1, 77), new Heartbeat(1, 0, 0, 0)));
 
-    assertThat(node.runtime.lifeOf(B)).isEqualTo(200);
+    assertThat(node.runtime.bootIdOf(B)).isEqualTo(200);
   }
 
   @Test

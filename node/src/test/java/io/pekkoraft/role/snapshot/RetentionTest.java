@@ -17,7 +17,7 @@ class RetentionTest {
 
   private final RoleUnderTest node =
       RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a"), 1, terms(1));
-  private final Retention retention = new Retention(node.runtime);
+  private final Retention retention = new Retention(node.runtime, () -> 0);
 
   private SnapshotDescriptor snapshot(long index) {
     return new SnapshotDescriptor(

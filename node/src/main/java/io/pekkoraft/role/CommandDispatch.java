@@ -1,0 +1,190 @@
+package io.pekkoraft.role;
+
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.Timeout;
+
+/**
+ * Hands each message of the node's actor to its handler: those of timers, journal, state machine
+ * and clients. What all roles treat alike goes straight to its subsystem. Each method returns the
+ * role that takes the next message.
+ */
+record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.Visitor<Role> {
+
+  // --- peers and timers
+
+  @Override
+  public Role onEnvelope(Envelope envelope) {
+    return role.onEnvelope(envelope);
+  }
+
+  @Override
+  public Role onTimeout(Timeout timeout) {
+    return role.onTimeout(timeout);
+  }
+
+  @Override
+  public Role onConnectionClosed(NodeCommand.ConnectionClosed closed) {
+    if (role instanceof Follower follower) {
+      follower.onConnectionClosed(closed.peer());
+    }
+    return role;
+  }
+
+  @Override
+  public Role onSaidElsewhere(NodeCommand.SaidElsewhere said) {
+    if (role.hearsPeers()) {
+      subsystems.peers.saidElsewhere(said);
+    }
+    return role;
+  }
+
+  // --- the journal
+
+  @Override
+  public Role onRecovered(NodeCommand.Recovered recovered) {
+    if (role instanceof Recovering recovering) {
+      return recovering.onRecovered(recovered);
+    }
+    return hasFailed() ? role : role.alarm("the journal was recovered twice");
+  }
+
+  @Override
+  public Role onPersisted(NodeCommand.Persisted persisted) {
+    if (!role.participates()) {
+      return role;
+    }
+    subsystems.persisted(persisted.ticket());
+    return role.onDurable();
+  }
+
+  @Override
+  public Role onStorageFailed(NodeCommand.StorageFailed failed) {
+    if (hasFailed()) {
+      return role;
+    }
+    return role.fail("storage failed: " + failed.cause().getMessage(), failed.cause());
+  }
+
+  @Override
+  public Role onLogRead(NodeCommand.LogRead read) {
+    if (role instanceof Leader leader) {
+      leader.parts.replication.onLogRead(read);
+    }
+    if (role.participates()) {
+      subsystems.applying.read(read);
+    }
+    return role;
+  }
+
+  // --- the state machine
+
+  @Override
+  public Role onApplied(NodeCommand.Applied applied) {
+    if (!hasFailed()) {
+      subsystems.applying.applied(applied);
+      subsystems.results.applied(applied);
+    }
+    if (role instanceof Leader leader) {
+      leader.onApplied(applied);
+    }
+    return role;
+  }
+
+  /** Raft needs no state machine: only an error that ends the process anyway fails this node. */
+  @Override
+  public Role onStateMachineFailed(NodeCommand.StateMachineFailed failed) {
+    if (hasFailed()) {
+      return role;
+    }
+    if (UserCode.isFatal(failed.cause())) {
+      return role.fail(
+          "the state machine failed at entry " + failed.index() + ": " + failed.cause(),
+          failed.cause());
+    }
+    subsystems.applying.threw(failed.index(), failed.cause());
+    return role;
+  }
+
+  // --- snapshots
+
+  @Override
+  public Role onTakeSnapshot(NodeCommand.TakeSnapshot take) {
+    if (role.participates()) {
+      subsystems.compaction.take(take);
+    } else {
+      take.refused().accept(role.reason());
+    }
+    return role;
+  }
+
+  @Override
+  public Role onSnapshotTaken(NodeCommand.SnapshotTaken taken) {
+    if (!hasFailed()) {
+      subsystems.compaction.taken(taken);
+    }
+    return role;
+  }
+
+  @Override
+  public Role onSnapshotNotTaken(NodeCommand.SnapshotNotTaken notTaken) {
+    if (!hasFailed()) {
+      subsystems.compaction.notTaken(notTaken.cause());
+    }
+    return role;
+  }
+
+  @Override
+  public Role onSnapshotPartRead(NodeCommand.SnapshotPartRead read) {
+    if (role instanceof Leader leader) {
+      leader.parts.replication.onPartRead(read);
+    }
+    subsystems.served.read(read);
+    return role;
+  }
+
+  @Override
+  public Role onSnapshotPartStored(NodeCommand.SnapshotPartStored stored) {
+    subsystems.receiver.onPartStored(stored, role instanceof Follower ? role.leader() : null);
+    if (role instanceof Leader leader && stored.complete()) {
+      leader.parts.fromLearners.fetched(stored.snapshot());
+    }
+    return role;
+  }
+
+  // --- clients and operators
+
+  @Override
+  public Role onProposals(NodeCommand.Proposals proposals) {
+    role.onRequests(proposals.requests());
+    return role;
+  }
+
+  @Override
+  public Role onTransferLeadership(NodeCommand.TransferLeadership transfer) {
+    if (role instanceof Leader leader) {
+      leader.parts.transfer.asked(transfer);
+    } else {
+      transfer.replyTo().accept(new TransferOutcome.NotLeader(role.leader()));
+    }
+    return role;
+  }
+
+  @Override
+  public Role onGetStatus(NodeCommand.GetStatus get) {
+    get.replyTo().accept(new StatusReport(role, subsystems).status());
+    return role;
+  }
+
+  @Override
+  public Role onExplain(NodeCommand.Explain asked) {
+    asked.replyTo().accept(new StatusReport(role, subsystems).explain(asked.requests()));
+    return role;
+  }
+
+  private boolean hasFailed() {
+    return role instanceof Failed;
+  }
+}

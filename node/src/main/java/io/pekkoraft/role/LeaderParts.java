@@ -1,0 +1,117 @@
+package io.pekkoraft.role;
+
+import io.pekkoraft.layout.ConfigurationEntry;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.role.apply.Applying;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.identity.PeerCheck;
+import io.pekkoraft.role.leadership.LeadershipTransfer;
+import io.pekkoraft.role.leadership.PublishedLeadership;
+import io.pekkoraft.role.leadership.QuorumWatch;
+import io.pekkoraft.role.leadership.StateFromLearners;
+import io.pekkoraft.role.membership.EpochNaming;
+import io.pekkoraft.role.membership.MembershipChange;
+import io.pekkoraft.role.membership.PeerLiveness;
+import io.pekkoraft.role.membership.TrialWrite;
+import io.pekkoraft.role.membership.VersionUpgrade;
+import io.pekkoraft.role.read.LeaderReads;
+import io.pekkoraft.role.replication.CommandAdmission;
+import io.pekkoraft.role.replication.LeaderClock;
+import io.pekkoraft.role.replication.LogClock;
+import io.pekkoraft.role.replication.Replication;
+import io.pekkoraft.role.replication.TimedCommand;
+import io.pekkoraft.role.replication.TracedCommands;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Builds and connects the parts of a {@link Leader} that last for one term, as {@link Subsystems}
+ * does for those that outlive it.
+ */
+final class LeaderParts {
+  private static final byte[] NOTHING = {};
+
+  final QuorumWatch quorum;
+  final LeaderClock clock;
+  final Replication replication;
+  final CommandAdmission admission;
+  final LogClock logTime;
+  final TimedCommand timed;
+  final TracedCommands traced = new TracedCommands();
+
+  final PublishedLeadership leadership;
+  final LeadershipTransfer transfer;
+  final StateFromLearners fromLearners;
+  final LeaderReads reads;
+
+  final PeerLiveness liveness;
+  final VersionUpgrade version;
+  final EpochNaming epoch;
+  final MembershipChange membership;
+
+  /**
+   * @param byTransfer elected by a leadership transfer
+   * @param earlierLeasesNanos how long leases may last that rest on earlier leaders
+   * @param append appends an entry that no client has asked for
+   * @param resume takes the requests that have waited for the end of a leadership transfer
+   */
+  LeaderParts(
+      Subsystems subsystems,
+      boolean byTransfer,
+      long earlierLeasesNanos,
+      BiConsumer<LogEntry.Kind, byte[]> append,
+      Consumer<List<ClientRequest>> resume) {
+    NodeContext node = subsystems.node;
+    PeerCheck peers = subsystems.peers;
+    Applying applying = subsystems.applying;
+    long firstIndex = node.state().log().lastIndex() + 1;
+
+    quorum = new QuorumWatch(node);
+    clock = new LeaderClock(node);
+    replication =
+        new Replication(
+            node,
+            peers,
+            subsystems.requests.placements(),
+            subsystems.results.hashes(),
+            subsystems.compaction,
+            subsystems.stalls,
+            clock,
+            firstIndex);
+    admission = new CommandAdmission(node, applying, subsystems.compaction.budget(), replication);
+    logTime = new LogClock(node::monotonicNanos, firstIndex);
+    timed = new TimedCommand(node, applying, replication);
+
+    leadership =
+        new PublishedLeadership(
+            node, peers, applying, subsystems.stickiness, clock, byTransfer, earlierLeasesNanos);
+    transfer =
+        new LeadershipTransfer(
+            node,
+            subsystems.held,
+            applying,
+            subsystems.stalls,
+            quorum,
+            clock,
+            replication,
+            leadership,
+            resume);
+    fromLearners = new StateFromLearners(node, applying, subsystems.fetch, replication, leadership);
+    reads = new LeaderReads(node, subsystems.reads, replication, leadership);
+
+    liveness = new PeerLiveness(node, peers, replication, quorum);
+    version = new VersionUpgrade(node, replication, liveness);
+    epoch = new EpochNaming(node, applying, replication, liveness);
+    membership =
+        new MembershipChange(
+            node,
+            replication,
+            liveness,
+            transfer,
+            version,
+            new TrialWrite(node, replication, () -> append.accept(LogEntry.Kind.NO_OP, NOTHING)),
+            next -> append.accept(LogEntry.Kind.CONFIGURATION, ConfigurationEntry.toPayload(next)));
+  }
+}

@@ -1,0 +1,215 @@
+package io.pekkoraft.role;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.Header;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.AboutNamesakes;
+import io.pekkoraft.message.PeerMessage.AboutSnapshots;
+import io.pekkoraft.message.PeerMessage.Acknowledged;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.PeerMessage.ForwardProposal;
+import io.pekkoraft.message.PeerMessage.ForwardReply;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.PeerMessage.InstallSnapshot;
+import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.message.PeerMessage.Introduction;
+import io.pekkoraft.message.PeerMessage.OtherLife;
+import io.pekkoraft.message.PeerMessage.PreVoteReply;
+import io.pekkoraft.message.PeerMessage.PreVoteRequest;
+import io.pekkoraft.message.PeerMessage.ReadIndexReply;
+import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
+import io.pekkoraft.message.PeerMessage.Removed;
+import io.pekkoraft.message.PeerMessage.TimeoutNow;
+import io.pekkoraft.message.PeerMessage.VoteReply;
+import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.message.SnapshotWanted;
+import io.pekkoraft.role.identity.DuplicateProcesses;
+import io.pekkoraft.role.identity.OwnMembership;
+import io.pekkoraft.role.identity.StaleDiskCheck;
+import java.util.List;
+
+/**
+ * Hands a message that has passed the checks of {@link Role#onEnvelope} to its handler, together
+ * with its sender. A message for one role is ignored by the others; a message that all roles treat
+ * alike goes straight to its subsystem. Each method returns the role that takes the next message.
+ */
+record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Role> {
+
+  private NodeId from() {
+    return header.from();
+  }
+
+  // --- elections
+
+  @Override
+  public Role onVoteRequest(VoteRequest request) {
+    return role.onVoteRequest(from(), request);
+  }
+
+  @Override
+  public Role onVoteReply(VoteReply reply) {
+    return role instanceof Candidate candidate ? candidate.onVoteReply(from(), reply) : role;
+  }
+
+  @Override
+  public Role onPreVoteRequest(PreVoteRequest request) {
+    return role.onPreVoteRequest(from(), request);
+  }
+
+  @Override
+  public Role onPreVoteReply(PreVoteReply reply) {
+    return role instanceof PreCandidate asker ? asker.onPreVoteReply(from(), reply) : role;
+  }
+
+  @Override
+  public Role onTimeoutNow(TimeoutNow now) {
+    return role instanceof Follower follower ? follower.onTimeoutNow(from(), now) : role;
+  }
+
+  // --- replication
+
+  @Override
+  public Role onAppendEntries(AppendEntries append) {
+    return role.onAppendEntries(header, append);
+  }
+
+  @Override
+  public Role onAppendReply(AppendReply reply) {
+    return role instanceof Leader leader ? leader.onAppendReply(from(), reply) : role;
+  }
+
+  @Override
+  public Role onHeartbeat(Heartbeat heartbeat) {
+    return role.onHeartbeat(header, heartbeat);
+  }
+
+  @Override
+  public Role onHeartbeatReply(HeartbeatReply reply) {
+    return role instanceof Leader leader ? leader.onHeartbeatReply(from(), reply) : role;
+  }
+
+  // --- snapshots
+
+  @Override
+  public Role onInstallSnapshot(InstallSnapshot install) {
+    return role.onInstallSnapshot(header, install);
+  }
+
+  @Override
+  public Role onInstallSnapshotReply(InstallSnapshotReply reply) {
+    return role instanceof Leader leader ? leader.onInstallSnapshotReply(from(), reply) : role;
+  }
+
+  /** Members give each other snapshots in any role; only a follower is told to fetch one. */
+  @Override
+  public Role onSnapshots(AboutSnapshots message) {
+    if (message instanceof SnapshotWanted wanted) {
+      role.subsystems.served.wanted(from(), wanted);
+    } else if (message instanceof SnapshotPart part) {
+      role.subsystems.fetch.on(from(), part);
+    } else if (message instanceof FetchSnapshot order && role instanceof Follower) {
+      role.subsystems.receiver.onFetchSnapshot(from(), order);
+    }
+    return role;
+  }
+
+  // --- the clients of other members
+
+  /** If this node does not lead, the sender looks for the leader itself. */
+  @Override
+  public Role onForwardProposal(ForwardProposal forward) {
+    List<ClientRequest> requests = role.subsystems.forwarding.requestsOf(from(), forward);
+    if (role instanceof Leader leader) {
+      leader.onCommands(requests);
+    } else {
+      Role.refuse(requests, new Outcome.NotLeader(role.leader()));
+    }
+    return role;
+  }
+
+  @Override
+  public Role onForwardReply(ForwardReply reply) {
+    if (role instanceof Follower follower) {
+      follower.onForwardReply(reply);
+    } else {
+      role.proposeAgain(role.subsystems.forwarding.answered(reply, refusal -> false));
+    }
+    return role;
+  }
+
+  /** The index 0 tells the sender that this node cannot answer. */
+  @Override
+  public Role onReadIndexRequest(ReadIndexRequest request) {
+    if (!(role instanceof Leader leader && leader.takesReadIndexRequest(from(), request))) {
+      role.node.send(from(), new ReadIndexReply(role.state().term(), request.round(), 0));
+    }
+    return role;
+  }
+
+  @Override
+  public Role onReadIndexReply(ReadIndexReply reply) {
+    if (role instanceof Follower follower) {
+      follower.onReadIndexReply(from(), reply);
+    }
+    return role;
+  }
+
+  // --- identity
+
+  @Override
+  public Role onIntroduction(Introduction introduction) {
+    role.subsystems.peers.introduced(from(), introduction.members());
+    return role;
+  }
+
+  /** The sender judged by its own log; this node's log may show that it was admitted again. */
+  @Override
+  public Role onRemoved(Removed notice) {
+    OwnMembership membership = role.subsystems.ownMembership;
+    membership.removed(notice.committed());
+    return membership.isRemoved() && (role instanceof PreCandidate || role instanceof Candidate)
+        ? stepDown(from() + " says that this member was removed")
+        : role;
+  }
+
+  @Override
+  public Role onOtherLife(OtherLife notice) {
+    StaleDiskCheck staleDisk = role.subsystems.staleDisk;
+    staleDisk.remind(from());
+    staleDisk.greetUnanswered(from()); // it may not have run when this node started
+    if (from().equals(role.leader())) {
+      staleDisk.askedByLeader(from());
+    }
+    return role;
+  }
+
+  /** A member that learns that its disk is an older copy neither leads nor asks to. */
+  @Override
+  public Role onAcknowledged(Acknowledged reminder) {
+    StaleDiskCheck staleDisk = role.subsystems.staleDisk;
+    staleDisk.onAcknowledged(from(), reminder);
+    return staleDisk.isOlder() ? stepDown(staleDisk.reason()) : role;
+  }
+
+  /** Nobody counts a member that runs twice, so it neither leads nor asks to. */
+  @Override
+  public Role onNamesakes(AboutNamesakes message) {
+    DuplicateProcesses duplicates = role.subsystems.duplicates;
+    duplicates.on(from(), message);
+    if (duplicates.mustStop()) {
+      return role.become(
+          Dismissed.besideAnother(role.subsystems), "another process of this name stays");
+    }
+    return duplicates.isShared() ? stepDown(duplicates.reason()) : role;
+  }
+
+  private Role stepDown(String reason) {
+    return role instanceof Follower ? role : role.become(new Follower(role.subsystems), reason);
+  }
+}

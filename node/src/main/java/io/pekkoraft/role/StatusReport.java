@@ -1,0 +1,105 @@
+package io.pekkoraft.role;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.state.NodeState;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Describes a member to its application and its operators. */
+record StatusReport(Role role, Subsystems subsystems) {
+
+  RaftStatus status() {
+    NodeContext node = subsystems.node;
+    NodeState state = node.state();
+    return new RaftStatus(
+        node.identity().group(),
+        node.self(),
+        role.kind(),
+        state.term(),
+        role.leader(),
+        state.commitIndex(),
+        subsystems.applying.appliedIndex(),
+        node.durableIndex(),
+        state.log().lastIndex(),
+        state.log().firstIndex(),
+        state.snapshotIndex(),
+        state.configuration(),
+        reasons(),
+        subsystems.applying.stopped(),
+        role instanceof Leader leader ? leader.parts.membership.progress() : List.of(),
+        subsystems.autopilot.decision(),
+        subsystems.ownMembership.isRemoved(),
+        subsystems.reads.appliedAge(),
+        subsystems.applying.version());
+  }
+
+  /** All that keeps this member from its work. */
+  private String reasons() {
+    StoppedApplying stopped = subsystems.applying.stopped();
+    return Stream.of(
+            subsystems.duplicates.isShared() ? subsystems.duplicates.reason() : role.reason(),
+            subsystems.staleDisk.reason(),
+            subsystems.noMember(),
+            subsystems.stalls.trouble(),
+            stopped == null ? "" : stopped.toString(),
+            subsystems.results.hashes().trouble())
+        .filter(why -> !why.isEmpty())
+        .distinct() // a removed member without a leader gives the same reason twice
+        .collect(Collectors.joining("; "));
+  }
+
+  /** The status, what each of these requests waits for, and how full the queues are. */
+  NodeCommand.Explained explain(List<ClientRequest> requests) {
+    long uncommitted = role instanceof Leader leader ? leader.uncommittedBytes() : 0;
+    return new NodeCommand.Explained(
+        status(),
+        requests.stream().map(this::awaited).toList(),
+        List.of(
+            new Explanation.Queue(
+                "uncommitted", uncommitted, subsystems.node.settings().maxUncommittedBytes()),
+            new Explanation.Queue(
+                "log",
+                role.state().log().retainedBytes(),
+                subsystems.compaction.budget().mostBytes())));
+  }
+
+  private String awaited(ClientRequest request) {
+    return Stream.of(
+            role instanceof Leader leader ? awaitedAtLeader(leader.parts, request) : "",
+            role instanceof Follower follower && follower.asksLeaderFor(request)
+                ? "the leader to say what is committed"
+                : "",
+            subsystems.requests.forwards().awaited(request),
+            subsystems.held.awaited(request),
+            subsystems.reads.awaited(request))
+        .filter(what -> !what.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  private String awaitedAtLeader(LeaderParts parts, ClientRequest request) {
+    long index = subsystems.requests.indexOf(request);
+    if (index > 0) {
+      Configuration members = role.state().configuration();
+      List<NodeId> lack =
+          members.members().stream()
+              .map(Member::id)
+              .filter(id -> members.isVoter(id) && parts.replication.durableMatch(id) < index)
+              .toList();
+      return "a majority to have entry " + index + " on disk; not known to have it: " + lack;
+    }
+    if (parts.membership.isAsked(request)) {
+      return "the members to change";
+    }
+    return parts.reads.has(request) ? "a majority to confirm that this member leads" : "";
+  }
+}

@@ -1,0 +1,169 @@
+package io.pekkoraft.role;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.role.apply.Applying;
+import io.pekkoraft.role.apply.ResultCheck;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.NodeIdentity;
+import io.pekkoraft.role.context.NodePorts;
+import io.pekkoraft.role.identity.DuplicateProcesses;
+import io.pekkoraft.role.identity.OwnMembership;
+import io.pekkoraft.role.identity.PeerCheck;
+import io.pekkoraft.role.identity.StaleDiskCheck;
+import io.pekkoraft.role.leadership.LeaderStickiness;
+import io.pekkoraft.role.membership.Autopilot;
+import io.pekkoraft.role.read.Reads;
+import io.pekkoraft.role.request.ForwardReplies;
+import io.pekkoraft.role.request.Forwarding;
+import io.pekkoraft.role.request.HeldRequests;
+import io.pekkoraft.role.request.PendingRequests;
+import io.pekkoraft.role.snapshot.ArrivingParts;
+import io.pekkoraft.role.snapshot.LogCompaction;
+import io.pekkoraft.role.snapshot.ServedSnapshots;
+import io.pekkoraft.role.snapshot.SnapshotFetch;
+import io.pekkoraft.role.snapshot.SnapshotReceiver;
+import io.pekkoraft.role.snapshot.StallDetector;
+import io.pekkoraft.state.NodeState;
+import io.pekkoraft.state.RaftEvent;
+
+/**
+ * Builds and connects the parts of a member that outlive a role, and passes on the events that
+ * concern several of them. Only the roles hold this class: each part gets its collaborators by its
+ * constructor, from its own package or a lower one.
+ */
+public final class Subsystems {
+  private final NodePorts ports;
+  final NodeContext node;
+
+  final PeerCheck peers;
+  final DuplicateProcesses duplicates;
+  final StaleDiskCheck staleDisk;
+  final OwnMembership ownMembership;
+
+  final PendingRequests requests = new PendingRequests();
+  final HeldRequests held;
+  final ForwardReplies replies;
+  final Forwarding forwarding;
+
+  final Applying applying;
+  final ResultCheck results;
+
+  final LogCompaction compaction;
+  final StallDetector stalls;
+  final SnapshotFetch fetch;
+  final SnapshotReceiver receiver;
+  final ServedSnapshots served;
+
+  final LeaderStickiness stickiness;
+  final Reads reads;
+  final Autopilot autopilot;
+
+  public Subsystems(NodeIdentity identity, NodeSettings settings, NodePorts ports) {
+    this.ports = ports;
+    node = new NodeContext(identity, settings, ports);
+
+    peers = new PeerCheck(node, ports);
+    duplicates = peers.duplicates();
+    staleDisk = peers.staleDisk();
+    ownMembership = new OwnMembership(node, duplicates);
+
+    held = new HeldRequests(settings);
+    replies = new ForwardReplies(ports, settings.maxAppendBytes());
+    forwarding = new Forwarding(node, requests.forwards(), replies);
+
+    applying = new Applying(node, ports, requests);
+    results = new ResultCheck(node);
+
+    compaction = new LogCompaction(node, ports, applying);
+    applying.listen(compaction);
+    stalls = new StallDetector(node, applying, compaction);
+    ArrivingParts arriving = new ArrivingParts(ports);
+    fetch = new SnapshotFetch(node, peers, applying, arriving);
+    receiver =
+        new SnapshotReceiver(
+            node, ports, requests.forwards(), applying, compaction, fetch, arriving);
+    served = new ServedSnapshots(node, compaction, stalls);
+
+    stickiness = new LeaderStickiness(node, settings.electionTimeoutNanos());
+    reads = new Reads(node, ports, applying);
+    autopilot = new Autopilot(node);
+  }
+
+  public NodeContext node() {
+    return node;
+  }
+
+  public Applying applying() {
+    return applying;
+  }
+
+  /** Why this node is no member; empty if it is one. */
+  public String noMember() {
+    return ownMembership.reason(fetch.isUnderWay());
+  }
+
+  /**
+   * Takes over what the journal holds; all of it is durable.
+   *
+   * @param fresh true if the journal has never held anything
+   */
+  void recovered(NodeState recovered, boolean fresh) {
+    node.recovered(recovered);
+    staleDisk.recovered(fresh);
+    compaction.retention().startsAt(recovered.log().firstIndex());
+    applying.restored(recovered.snapshotIndex());
+    node.observer().membersChanged(recovered.configuration());
+    stickiness.recovered();
+    SnapshotDescriptor snapshot = recovered.snapshot();
+    if (snapshot != null) {
+      ports.restore(snapshot);
+    }
+  }
+
+  /** Records a newer term. */
+  void advanceTerm(long term) {
+    node.record(new RaftEvent.TermAdvanced(term));
+    requests.forwards().termOver(node.contact().matchedIndex());
+  }
+
+  /** The write in flight is durable. */
+  void persisted(long ticket) {
+    node.persisted(ticket);
+    stalls.writeEnds();
+    staleDisk.persisted();
+    compaction.journalAdvanced();
+  }
+
+  /** Called after each message: all that its handler has asked for happens now. */
+  void handlerReturned() {
+    replies.leave();
+    if (!node.hasFailed()) {
+      duplicates.look();
+      fetch.look();
+      applying.look();
+      reads.proceed();
+      if (node.flush()) {
+        stalls.writeBegins();
+      }
+    }
+    ports.handlerReturned();
+  }
+
+  /** The member has failed: all that waits is answered, and nothing is sent or written any more. */
+  void failed(String reason) {
+    node.fail();
+    held.failed(reason, new Outcome.MemberFailed(reason));
+    requests.failAll(new Outcome.Indeterminate("this node failed: " + reason));
+    reads.refuseAll(new Outcome.MemberFailed(reason));
+    compaction.refuse(reason);
+    replies.leave();
+  }
+
+  /** The member's actor has stopped. */
+  void stopped() {
+    String reason = "this member has stopped";
+    held.failed(reason, new Outcome.NoLeader(reason));
+    replies.stopWaiting();
+  }
+}

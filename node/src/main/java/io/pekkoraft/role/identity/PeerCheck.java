@@ -1,0 +1,162 @@
+package io.pekkoraft.role.identity;
+
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Header;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.AboutNamesakes;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.NodePorts;
+import io.pekkoraft.role.context.PeerBootIds;
+import io.pekkoraft.rules.IdentityRule;
+import io.pekkoraft.rules.LossRule;
+import io.pekkoraft.state.NodeState;
+import java.util.function.Consumer;
+
+/**
+ * The first check of every message: whether it comes from a member of this group that runs only
+ * once, and is meant for this process. {@link IdentityRule} decides; this class keeps what the rule
+ * needs to know.
+ */
+public final class PeerCheck {
+  private final NodeContext node;
+  private final NodePorts ports;
+  private final PeerBootIds bootIds;
+  private final DuplicateProcesses duplicates;
+  private final StaleDiskCheck staleDisk;
+
+  public PeerCheck(NodeContext node, NodePorts ports) {
+    this.node = node;
+    this.ports = ports;
+    this.bootIds = node.bootIds();
+    this.duplicates = new DuplicateProcesses(node, bootIds, peer -> staleDisk().outlives(peer));
+    this.staleDisk = new StaleDiskCheck(node, bootIds, duplicates);
+  }
+
+  public DuplicateProcesses duplicates() {
+    return duplicates;
+  }
+
+  public StaleDiskCheck staleDisk() {
+    return staleDisk;
+  }
+
+  /**
+   * Returns whether a message is to be handled. A member on a {@linkplain StaleDiskCheck stale
+   * disk} handles only the messages that detect duplicate processes.
+   *
+   * @param onRestart called first if the sender has another boot id than in its last message
+   */
+  public boolean admit(Envelope envelope, Consumer<NodeId> onRestart) {
+    Header header = envelope.header();
+    NodeId from = header.from();
+    PeerMessage message = envelope.message();
+    IdentityRule.Verdict verdict = decide(header, message);
+    boolean accepted = verdict == IdentityRule.Verdict.ACCEPT;
+    ports.heard(envelope, accepted, node.state().commitIndex());
+    boolean forEarlierRun = verdict == IdentityRule.Verdict.OTHER_LIFE;
+    boolean restarted = false;
+    if (accepted || forEarlierRun || verdict == IdentityRule.Verdict.TWO_PROCESSES) {
+      long now = node.monotonicNanos();
+      restarted =
+          bootIds.heard(from, header.fromIncarnation(), header.fromLife(), header.features(), now);
+      duplicates.heard(from, header.fromLife(), restarted, now);
+    }
+    if (!accepted) {
+      node.observer().dropped(header, message, verdict);
+      if (forEarlierRun && !message.answers()) {
+        bootIds.spoke(from);
+        node.send(from, new PeerMessage.OtherLife(node.state().term()));
+      }
+      return false;
+    }
+    bootIds.spoke(from);
+    LogPosition promised = LossRule.promisedBy(message);
+    if (!promised.equals(LogPosition.ZERO)) {
+      bootIds.promised(from, promised);
+    }
+    if (restarted) {
+      onRestart.accept(from);
+    }
+    return !staleDisk.isOlder() || message instanceof AboutNamesakes;
+  }
+
+  private IdentityRule.Verdict decide(Header header, PeerMessage message) {
+    NodeState state = node.state();
+    boolean doubted = duplicates.doubts(header.from());
+    boolean introduced =
+        bootIds.isIntroduced(
+            header.from(), header.fromIncarnation(), state.configurationPosition());
+    return IdentityRule.decide(
+        header, message, node.ownHeader(), state.configuration(), introduced, doubted);
+  }
+
+  /** Whether the sender of an admitted message knew this process's boot id. */
+  public static boolean namesBootId(Header header) {
+    return header.toLife() != Header.UNKNOWN_LIFE;
+  }
+
+  /** A process at another address than the known one speaks as a member. It is not counted. */
+  public void saidElsewhere(NodeCommand.SaidElsewhere said) {
+    Header header = said.header();
+    NodeId member = header.from();
+    if (header.group().equals(node.identity().group())
+        && header.to().equals(node.self())
+        && !member.equals(node.self())
+        && node.state().configuration().has(member, header.fromIncarnation())) {
+      PeerMessage answer = duplicates.heardElsewhere(member, header.fromLife());
+      if (answer != null) {
+        said.back().accept(new Envelope(node.headerTo(member, Header.UNKNOWN_LIFE), answer));
+      }
+    }
+  }
+
+  // --- whose acknowledgements count
+
+  /** Whether two processes have this peer's name, so that neither is counted. */
+  public boolean doubts(NodeId peer) {
+    return duplicates.doubts(peer);
+  }
+
+  /**
+   * Whether the number of a peer's present start is recorded here, so that an older copy of its
+   * disk would be detected. Its acknowledgements count only then.
+   */
+  public boolean knowsStartOf(NodeId peer) {
+    return bootIds.isNumbered(peer);
+  }
+
+  // --- members by a configuration that the other side lacks
+
+  /** Tells a peer that this node is a member, if the peer may have missed how it became one. */
+  public void introduceTo(NodeId peer) {
+    NodeState state = node.state();
+    if (!state.configurationPosition().equals(LogPosition.ZERO)) {
+      node.send(peer, new PeerMessage.Introduction(state.term(), state.configurationPosition()));
+    }
+  }
+
+  /** A peer says that it is a member by the configuration at this position. */
+  public void introduced(NodeId peer, LogPosition members) {
+    bootIds.introduced(peer, bootIds.incarnationOf(peer), members);
+  }
+
+  /** The leader says that this is a member; its own introduction may not have arrived. */
+  public void vouchedFor(NodeId member, long incarnation) {
+    NodeState state = node.state();
+    if (!state.configuration().has(member, incarnation)
+        && !bootIds.isIntroduced(member, incarnation, state.configurationPosition())) {
+      bootIds.introduced(member, incarnation, state.configurationPosition());
+    }
+  }
+
+  /** Tells a peer if the committed configuration does not have it. */
+  public void tellIfRemoved(NodeId peer) {
+    NodeState state = node.state();
+    if (!state.committedConfiguration().has(peer, bootIds.incarnationOf(peer))) {
+      node.send(peer, new PeerMessage.Removed(state.term(), state.committed()));
+    }
+  }
+}

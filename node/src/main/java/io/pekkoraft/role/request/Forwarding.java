@@ -1,0 +1,134 @@
+package io.pekkoraft.role.request;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Bundles;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.ForwardedOnce;
+import io.pekkoraft.message.Header;
+import io.pekkoraft.message.PeerMessage.Answered;
+import io.pekkoraft.message.PeerMessage.ForwardProposal;
+import io.pekkoraft.message.PeerMessage.ForwardReply;
+import io.pekkoraft.message.PeerMessage.Forwarded;
+import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.role.context.NodeContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Both ends of forwarding: a follower sends its clients' commands to the leader, and the leader
+ * turns them into requests whose outcomes go back. {@link Forwards} tracks them meanwhile.
+ */
+public final class Forwarding {
+  private final NodeContext node;
+  private final Forwards forwards;
+  private final ForwardReplies replies;
+  private final ForwardedOnce forwardedOnce = new ForwardedOnce();
+
+  public Forwarding(NodeContext node, Forwards forwards, ForwardReplies replies) {
+    this.node = node;
+    this.forwards = forwards;
+    this.replies = replies;
+  }
+
+  // --- at the follower
+
+  /** The leader decides; each request keeps its deadline here. */
+  public void forward(List<ClientRequest> requests, NodeId leader) {
+    List<Forwarded> forwarded = new ArrayList<>(requests.size());
+    for (ClientRequest request : requests) {
+      if (request.onlyInTerm() != 0) {
+        request.complete(new Outcome.NotLeader(leader));
+      } else if (request.command().length > node.settings().maxCommandBytes()) {
+        request.complete(new Outcome.TooLarge(node.settings().maxCommandBytes()));
+      } else if (request.mayTakeEffect()) {
+        request.trace().forwarded(leader);
+        forwarded.add(
+            forwards.add(
+                request,
+                node.state().term(),
+                node.monotonicNanos(),
+                node.settings().electionTimeoutNanos()));
+      }
+    }
+    send(leader, forwarded);
+  }
+
+  /** Sends again what the leader has not mentioned for too long. */
+  public void repeatLost(NodeId leader) {
+    send(leader, forwards.seemingLost(node.state().term(), node.monotonicNanos()));
+  }
+
+  private void send(NodeId leader, List<Forwarded> requests) {
+    Bundles.send(
+        requests,
+        request -> request.command().length(),
+        node.settings().maxAppendBytes(),
+        some -> node.send(leader, new ForwardProposal(node.state().term(), some)));
+  }
+
+  /**
+   * Passes the leader's outcomes on to the clients.
+   *
+   * @param isFinal whether a refusal for lack of a leader is passed on too
+   * @return the other refused requests, which another leader may take
+   */
+  public List<ClientRequest> answered(ForwardReply reply, Predicate<Outcome> isFinal) {
+    List<ClientRequest> refused = new ArrayList<>();
+    for (Answered answered : reply.outcomes()) {
+      ClientRequest request = forwards.answered(answered);
+      if (request != null && !isFinal.test(answered.outcome())) {
+        refused.add(request);
+      } else if (request != null) {
+        request.complete(answered.outcome());
+      }
+    }
+    return refused;
+  }
+
+  /**
+   * A witness has neither commands nor results, so it could not tell what became of a command when
+   * the leader is lost. It can tell that of a membership change.
+   *
+   * @return the requests that it takes
+   */
+  public static List<ClientRequest> refuseAsWitness(
+      List<ClientRequest> requests, @Nullable NodeId leader) {
+    String why =
+        "this member is a witness: it takes no requests, and has no state to answer from; ask "
+            + (leader == null ? "another member" : leader + ", which leads");
+    List<ClientRequest> left = new ArrayList<>();
+    for (ClientRequest request : requests) {
+      if (request.kind() == LogEntry.Kind.CONFIGURATION) {
+        left.add(request);
+      } else {
+        request.complete(new Outcome.MemberFailed(why));
+      }
+    }
+    return left;
+  }
+
+  // --- at the leader
+
+  /** The requests that a member has forwarded, without those that have arrived before. */
+  public List<ClientRequest> requestsOf(NodeId sender, ForwardProposal forward) {
+    Header back = node.headerTo(sender, node.bootIdOf(sender));
+    List<ClientRequest> requests = new ArrayList<>(forward.requests().size());
+    for (Forwarded forwarded : forward.requests()) {
+      if (forwardedOnce.isFirst(sender, back.toLife(), forwarded.requestId())) {
+        requests.add(
+            new ForwardedRequest(
+                replies,
+                back,
+                forward.term(),
+                forwarded,
+                node.settings().maxAppendBytes(),
+                node.tracer().heard(RequestTracer.Part.COMMIT, forwarded.trace())));
+      }
+    }
+    return requests;
+  }
+}

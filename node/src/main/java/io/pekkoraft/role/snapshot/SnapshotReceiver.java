@@ -1,0 +1,139 @@
+package io.pekkoraft.role.snapshot;
+
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.NodeCommand.SnapshotPartStored;
+import io.pekkoraft.message.PeerMessage.InstallSnapshot;
+import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.role.apply.Applying;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.NodePorts;
+import io.pekkoraft.role.request.Forwards;
+import io.pekkoraft.state.NodeState;
+import io.pekkoraft.state.RaftEvent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A follower's side of InstallSnapshot (Raft, Figure 13). The parts are sent by the leader or
+ * {@linkplain SnapshotFetch fetched} from any member. Once all are on disk, the snapshot replaces
+ * the log and the state, unless the log has its last entry by then.
+ */
+public final class SnapshotReceiver {
+  private final NodeContext node;
+  private final NodePorts ports;
+  private final Forwards forwards;
+  private final Applying applying;
+  private final LogCompaction compaction;
+  private final SnapshotFetch fetch;
+  private final ArrivingParts arriving;
+
+  public SnapshotReceiver(
+      NodeContext node,
+      NodePorts ports,
+      Forwards forwards,
+      Applying applying,
+      LogCompaction compaction,
+      SnapshotFetch fetch,
+      ArrivingParts arriving) {
+    this.node = node;
+    this.ports = ports;
+    this.forwards = forwards;
+    this.applying = applying;
+    this.compaction = compaction;
+    this.fetch = fetch;
+    this.arriving = arriving;
+  }
+
+  /** The leader sends a part itself. */
+  public void onInstallSnapshot(NodeId leader, InstallSnapshot install) {
+    SnapshotDescriptor snapshot = install.snapshot();
+    if (commitIfCovered(snapshot.position()) && !applying.wants(snapshot)) {
+      answer(leader, install.sentNanos(), snapshot.index(), snapshot.length(), true);
+    } else if (node.isWitness()) {
+      install(snapshot.withoutState());
+      answer(leader, install.sentNanos(), snapshot.index(), snapshot.length(), true);
+    } else {
+      fetch.end();
+      arriving.store(install);
+    }
+  }
+
+  /** The leader tells this follower to fetch a snapshot. */
+  public void onFetchSnapshot(NodeId from, FetchSnapshot order) {
+    NodeId heard = node.contact().leaderOf(state().term());
+    if (heard != null && !heard.equals(from)) {
+      return;
+    }
+    if (commitIfCovered(order.last()) && applying.awaitsStateAt() == 0) {
+      SnapshotDescriptor own = state().snapshot();
+      long length = own == null ? 0 : own.length();
+      long committed = state().commitIndex();
+      node.contact().matched(committed);
+      answer(from, node.contact().sentNanos(), committed, length, true);
+    } else {
+      fetch.ordered(order);
+    }
+  }
+
+  /**
+   * A part is on disk.
+   *
+   * @param leader null if this member follows none: then nothing is installed, and the next leader
+   *     starts the transfer again
+   */
+  public void onPartStored(SnapshotPartStored stored, @Nullable NodeId leader) {
+    ArrivingParts.Sent part = arriving.stored();
+    fetch.stored(stored);
+    if (leader == null) {
+      return;
+    }
+    SnapshotDescriptor snapshot = stored.snapshot();
+    if (stored.complete() && !commitIfCovered(snapshot.position())) {
+      install(snapshot);
+    } else if (stored.complete() && applying.wants(snapshot)) {
+      applying.take(snapshot);
+    }
+    if (part != null && part.term() == state().term()) { // an earlier leader had another clock
+      answer(leader, part.sentNanos(), snapshot.index(), stored.nextOffset(), stored.complete());
+    }
+  }
+
+  /** Puts a snapshot, whose file is durable, in the place of the log and of the state. */
+  private void install(SnapshotDescriptor snapshot) {
+    node.record(new RaftEvent.SnapshotInstalled(snapshot));
+    forwards.installed(snapshot.position());
+    applying.restored(snapshot.index());
+    ports.restore(snapshot);
+    compaction.installed(snapshot);
+    node.contact().matched(snapshot.index());
+  }
+
+  /** Returns whether the log makes a snapshot unnecessary; then it is committed up to there. */
+  private boolean commitIfCovered(LogPosition last) {
+    boolean covered = covers(last);
+    if (covered) {
+      node.contact().matched(last.index());
+      applying.commitTo(last.index());
+    }
+    return covered;
+  }
+
+  /** True if the snapshot's last entry is committed here, or in the log. */
+  private boolean covers(LogPosition last) {
+    return last.index() <= state().commitIndex()
+        || (state().log().reaches(last.index())
+            && state().log().termAt(last.index()) == last.term());
+  }
+
+  private void answer(
+      NodeId to, long sentNanos, long snapshotIndex, long nextOffset, boolean done) {
+    node.send(
+        to, new InstallSnapshotReply(state().term(), sentNanos, snapshotIndex, nextOffset, done));
+  }
+
+  private NodeState state() {
+    return node.state();
+  }
+}
