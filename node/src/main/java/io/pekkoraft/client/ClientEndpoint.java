@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where clients in other processes ask this one's members. A request is taken in like one of this
- * process; answers leave together. Used by one actor, but for what says otherwise.
+ * Serves the remote clients of this process's members. Their requests enter the member's queue like
+ * local ones, and the answers are sent back in batches. Used by one actor, except for the methods
+ * that say otherwise.
  */
 final class ClientEndpoint {
   /** Tells the actor to call {@link #leave}. */
@@ -54,18 +55,18 @@ final class ClientEndpoint {
 
   private record Name(String process, long client) {}
 
-  private static final class Visitor {
+  private static final class Caller {
     final Name name;
     final Transport.Recipient back;
     final Set<Long> waiting = new HashSet<>();
 
-    Visitor(Name name, Transport.Recipient back) {
+    Caller(Name name, Transport.Recipient back) {
       this.name = name;
       this.back = back;
     }
   }
 
-  private record Leaving(Visitor to, Answered answered) {}
+  private record Leaving(Caller to, Answered answered) {}
 
   private final Clients clients;
   private final Runnable signal;
@@ -73,12 +74,12 @@ final class ClientEndpoint {
   private final Queue<Leaving> leaving = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean signalled = new AtomicBoolean();
 
-  private final Map<Name, Visitor> visitors =
+  private final Map<Name, Caller> callers =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Name, Visitor> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Name, Caller> eldest) {
           return size() > MOST_KNOWN && eldest.getValue().waiting.isEmpty();
         }
       };
@@ -92,25 +93,25 @@ final class ClientEndpoint {
   }
 
   void hear(ClientEnvelope envelope) {
-    Visitor visitor;
+    Caller caller;
     try {
-      visitor =
-          visitors.computeIfAbsent(
+      caller =
+          callers.computeIfAbsent(
               new Name(envelope.process(), envelope.client()),
-              name -> new Visitor(name, clients.at(name.process())));
+              name -> new Caller(name, clients.at(name.process())));
     } catch (IllegalArgumentException noAddress) {
       LOG.debug("{} cannot be answered: {}", envelope.process(), noAddress.toString());
       return;
     }
     ClientMessage message = envelope.message();
     if (message instanceof Requests requests) {
-      onRequests(visitor, requests);
+      onRequests(caller, requests);
     } else if (message instanceof Look look) {
-      onLook(visitor, look);
+      onLook(caller, look);
     } else { // it speaks another version: that of this one is all it is told
-      visitor.back.tell(
+      caller.back.tell(
           new ClientEnvelope(
-              clients.own(), visitor.name.client(), false, ClientEnvelope.VERSION, null));
+              clients.own(), caller.name.client(), false, ClientEnvelope.VERSION, null));
     }
   }
 
@@ -118,30 +119,30 @@ final class ClientEndpoint {
    * Requests for another epoch never reach the member. The client is told which epoch this is: it
    * knows which of them may be sent again, and which are bound to the other one.
    */
-  private void onRequests(Visitor visitor, Requests requests) {
+  private void onRequests(Caller caller, Requests requests) {
     String group = requests.group();
     ServedMember member = clients.member(group);
     if (member == null) {
-      refuse(visitor, requests, nobody(group));
+      refuse(caller, requests, nobody(group));
     } else if (requests.epoch() != 0 && requests.epoch() != member.epoch()) {
-      refuse(visitor, requests, "the member at " + clients.own() + " belongs to another epoch");
-      onLook(visitor, new Look(group, List.of()));
+      refuse(caller, requests, "the member at " + clients.own() + " belongs to another epoch");
+      onLook(caller, new Look(group, List.of()));
     } else {
-      requests.all().forEach(request -> take(visitor, request, member::submit));
+      requests.all().forEach(request -> take(caller, request, member::submit));
     }
   }
 
-  private void refuse(Visitor visitor, Requests requests, String why) {
+  private void refuse(Caller caller, Requests requests, String why) {
     CompletionStage<Outcome> refusal = CompletableFuture.completedFuture(new Outcome.NoLeader(why));
-    requests.all().forEach(request -> take(visitor, request, any -> refusal));
+    requests.all().forEach(request -> take(caller, request, any -> refusal));
   }
 
   private void take(
-      Visitor visitor, Request request, Function<Request, CompletionStage<Outcome>> serve) {
-    if (once.isFirst(visitor.name, visitor.name.client(), request.id())) {
-      visitor.waiting.add(request.id());
+      Caller caller, Request request, Function<Request, CompletionStage<Outcome>> serve) {
+    if (once.isFirst(caller.name, caller.name.client(), request.id())) {
+      caller.waiting.add(request.id());
       var unused =
-          serve.apply(request).thenAccept(outcome -> answered(visitor, request.id(), outcome));
+          serve.apply(request).thenAccept(outcome -> answered(caller, request.id(), outcome));
     }
   }
 
@@ -149,21 +150,21 @@ final class ClientEndpoint {
     return "no member of the group '" + group + "' runs at " + clients.own();
   }
 
-  private void onLook(Visitor visitor, Look look) {
+  private void onLook(Caller caller, Look look) {
     List<Long> unknown =
-        look.waiting().stream().filter(id -> !visitor.waiting.contains(id)).toList();
+        look.waiting().stream().filter(id -> !caller.waiting.contains(id)).toList();
     ServedMember member = clients.member(look.group());
     ServedMember withheld = clients.withheldMember(look.group());
     if (withheld != null) { // it takes no requests, but a MemberLookup needs the addresses
       withheld.look(
-          view -> say(visitor, new View(0, 0, "", nobody(look.group()), addresses(view), unknown)));
+          view -> say(caller, new View(0, 0, "", nobody(look.group()), addresses(view), unknown)));
     } else if (member == null) {
-      say(visitor, new View(0, 0, "", nobody(look.group()), List.of(), unknown));
+      say(caller, new View(0, 0, "", nobody(look.group()), List.of(), unknown));
     } else {
       member.look(
           view ->
               say(
-                  visitor,
+                  caller,
                   new View(
                       view.term(),
                       view.commitIndex(),
@@ -184,15 +185,15 @@ final class ClientEndpoint {
   }
 
   /** On any thread. */
-  private void say(Visitor visitor, ClientMessage message) {
-    visitor.back.tell(new ClientEnvelope(clients.own(), visitor.name.client(), false, message));
+  private void say(Caller caller, ClientMessage message) {
+    caller.back.tell(new ClientEnvelope(clients.own(), caller.name.client(), false, message));
   }
 
   // --- answers
 
   /** On any thread. */
-  private void answered(Visitor visitor, long request, Outcome outcome) {
-    leaving.add(new Leaving(visitor, new Answered(request, outcome)));
+  private void answered(Caller caller, long request, Outcome outcome) {
+    leaving.add(new Leaving(caller, new Answered(request, outcome)));
     if (signalled.compareAndSet(false, true)) {
       signal.run();
     }
@@ -200,7 +201,7 @@ final class ClientEndpoint {
 
   void leave() {
     signalled.set(false);
-    Map<Visitor, List<Answered>> all = new LinkedHashMap<>();
+    Map<Caller, List<Answered>> all = new LinkedHashMap<>();
     for (Leaving next = leaving.poll(); next != null; next = leaving.poll()) {
       Answered answered = next.answered();
       next.to().waiting.remove(answered.requestId());
@@ -213,19 +214,19 @@ final class ClientEndpoint {
       }
     }
     all.forEach(
-        (visitor, some) ->
+        (caller, some) ->
             Bundles.send(
                 some,
                 Answered::carriedBytes,
                 MAX_BYTES,
-                together -> say(visitor, new Outcomes(together))));
+                together -> say(caller, new Outcomes(together))));
   }
 
-  private void sendInParts(Visitor visitor, long request, Outcome.Committed answer) {
+  private void sendInParts(Caller caller, long request, Outcome.Committed answer) {
     byte[] result = answer.result();
     for (int from = 0; from < result.length; from += PART_BYTES) {
       byte[] part = Arrays.copyOfRange(result, from, Math.min(result.length, from + PART_BYTES));
-      say(visitor, new Part(request, answer.index(), result.length, from, new Bytes(part)));
+      say(caller, new Part(request, answer.index(), result.length, from, new Bytes(part)));
     }
   }
 

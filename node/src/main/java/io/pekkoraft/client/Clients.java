@@ -18,8 +18,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this process hears of clients in other processes, and its own clients of members there. One
- * in each actor system. Safe to use from any thread.
+ * Routes the {@link ClientEnvelope}s that reach this process: requests to its {@link
+ * ClientEndpoint}, and answers to its own remote clients. One for each actor system. Thread-safe.
  */
 public final class Clients implements Extension {
   /** Below {@code /system}; no group's member has it, whatever the group is called. */
@@ -49,12 +49,12 @@ public final class Clients implements Extension {
             .start(
                 Behaviors.setup(
                     context -> {
-                      ClientEndpoint desk =
+                      ClientEndpoint endpoint =
                           new ClientEndpoint(
                               this, () -> context.getSelf().tell(ClientEndpoint.LEAVE));
                       return Behaviors.receiveMessage(
                           message -> {
-                            hear(desk, message);
+                            hear(endpoint, message);
                             return Behaviors.same();
                           });
                     }),
@@ -68,11 +68,11 @@ public final class Clients implements Extension {
     return ID.apply(system);
   }
 
-  private void hear(ClientEndpoint desk, Object message) {
+  private void hear(ClientEndpoint endpoint, Object message) {
     if (!(message instanceof ClientEnvelope envelope)) {
-      desk.leave();
+      endpoint.leave();
     } else if (envelope.fromClient()) {
-      desk.hear(envelope);
+      endpoint.hear(envelope);
     } else {
       ActorRef<? super ClientEnvelope> client = clients.get(envelope.client());
       if (client != null) {

@@ -5,13 +5,10 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
-import io.pekkoraft.callback.Completions;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.NameRules;
-import io.pekkoraft.message.ReadAnswer;
 import io.pekkoraft.observe.RequestTracers;
 import io.pekkoraft.time.Deadlines;
-import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,33 +20,35 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a group whose members run in other processes. Its commands go by sessions of its own,
- * as many as it takes: each holds but so many commands that wait.
+ * A client of a group whose members run in other processes. It sends each command through one of
+ * its own sessions. A session holds a limited number of unanswered commands, so it opens as many as
+ * it needs.
  */
 public final class RemoteClient implements RaftClient, AutoCloseable {
   private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(10);
 
-  /** For what its sessions say beside commands. */
+  /** Room in the queue for opening, keeping alive and closing sessions. */
   private static final int SPARE_REQUESTS = 64;
 
   private static final AtomicLong STARTED = new AtomicLong();
 
-  private final ActorSystem<?> system;
-  private final TimeAndChance time;
+  private final ClientScheduler scheduler;
+  private final RetryingClient retries;
   private final Duration timeToLive;
-  private final Completions completions;
-  private final RequestQueue gate;
+  private final RequestQueue queue;
   private final Runnable end;
   private final int maxRequests;
   private final AtomicInteger waiting = new AtomicInteger();
-  private final List<LocalRaftSession> sessions = new ArrayList<>();
+  private final List<ClientSession> sessions = new ArrayList<>();
   private final RaftClient unbound = new Access(true, EpochBinding.NONE);
-  private volatile String trouble = "no member has answered yet";
+  private volatile @Nullable String whyNoLeader = "no member has answered yet";
   private volatile boolean closed;
 
   /**
@@ -64,38 +63,37 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
       Supplier<? extends CompletionStage<Set<String>>> candidates,
       Duration timeToLive) {
     NameRules.check("a group's name", group);
-    this.system = system;
-    this.time = TimeAndChance.of(system);
-    this.completions = Completions.of(system);
+    this.scheduler = ClientScheduler.of(system);
     this.timeToLive = timeToLive;
     maxRequests = system.settings().config().getInt("pekko-raft.max-requests");
-    gate =
+    queue =
         new RequestQueue(
             maxRequests + SPARE_REQUESTS,
-            time::monotonicNanos,
+            scheduler::monotonicNanos,
             system.settings().config().getDuration("pekko-raft.heartbeat-interval"),
             true);
-    gate.traceBy(RequestTracers.of(system, group, ""));
+    queue.traceBy(RequestTracers.of(system, group, ""));
+    retries = new RetryingClient(scheduler, queue);
     Cancellable expiry =
         system
             .scheduler()
             .scheduleAtFixedRate(
                 EXPIRY_INTERVAL,
                 EXPIRY_INTERVAL,
-                gate::expire,
+                queue::expire,
                 system.dispatchers().lookup(DispatcherSelector.fromConfig(Deadlines.DISPATCHER)));
     end =
         RemoteClientActor.start(
             system,
             "pekko-raft.client-" + STARTED.incrementAndGet(),
             group,
-            gate,
+            queue,
             maxRequests,
             candidates,
             new RemoteClientActor.Listener() {
               @Override
-              public void troubled(String reason) {
-                trouble = reason;
+              public void polled(@Nullable String reason) {
+                whyNoLeader = reason;
               }
 
               @Override
@@ -110,35 +108,39 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
     return unbound.propose(command, timeout);
   }
 
-  /** What waits here waits in no gate all the time, so it is counted. */
-  private CompletionStage<Outcome> admitted(Supplier<CompletionStage<Outcome>> request) {
+  /** Limits the unanswered requests. The queue cannot: it does not see those between attempts. */
+  private <R> CompletionStage<R> admitted(
+      ResultType<R> type, Supplier<CompletionStage<R>> request) {
     if (closed) {
-      return CompletableFuture.completedFuture(new Outcome.Rejected("this client was closed"));
+      return CompletableFuture.completedFuture(
+          type.failed(new Outcome.Rejected("this client was closed")));
     }
     if (waiting.incrementAndGet() > maxRequests) {
       waiting.decrementAndGet();
-      return CompletableFuture.completedFuture(new Outcome.Overloaded(gate.retryAfter()));
+      return CompletableFuture.completedFuture(
+          type.failed(new Outcome.Overloaded(queue.retryAfter())));
     }
-    return completions.handOver(
+    return scheduler.handOver(
         request
             .get()
-            .whenComplete((outcome, failure) -> waiting.decrementAndGet())
-            .thenApply(this::explained));
+            .whenComplete((result, failure) -> waiting.decrementAndGet())
+            .thenApply(result -> type.mapFailure(result, this::explained)));
   }
 
   /** A command that is rejected because its session is over goes by another session. */
   private CompletionStage<Outcome> proposed(byte[] command, Duration timeout, EpochBinding epoch) {
-    long askedNanos = time.monotonicNanos();
+    long askedNanos = scheduler.monotonicNanos();
     Supplier<Duration> left =
-        () -> RequestQueue.bounded(timeout).minusNanos(time.monotonicNanos() - askedNanos);
-    LocalRaftSession session;
+        () -> RequestQueue.bounded(timeout).minusNanos(scheduler.monotonicNanos() - askedNanos);
+    ClientSession session;
     CompletionStage<Outcome> proposed;
     synchronized (sessions) { // or others take the room meanwhile
       session = withRoom();
       proposed = session.propose(command, timeout, epoch);
     }
     Function<Boolean, CompletionStage<Outcome>> again =
-        gate.tracer()
+        queue
+            .tracer()
             .carried(
                 isOver -> {
                   if (!isOver) {
@@ -156,23 +158,21 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
                 : proposed);
   }
 
-  private LocalRaftSession withRoom() {
-    for (LocalRaftSession session : sessions) {
+  private ClientSession withRoom() {
+    for (ClientSession session : sessions) {
       if (session.hasRoom()) {
         return session;
       }
     }
-    LocalRaftSession another = new LocalRaftSession(system, gate, timeToLive, EpochBinding.NONE);
+    ClientSession another = retries.session(timeToLive, EpochBinding.NONE);
     sessions.add(another);
     return another;
   }
 
   /** A request that has waited for a leader all the time is told why there was none. */
   private Outcome explained(Outcome outcome) {
-    String why = trouble;
-    return outcome instanceof Outcome.TimedOut && !why.isEmpty()
-        ? new Outcome.NoLeader(why)
-        : outcome;
+    String why = whyNoLeader;
+    return outcome instanceof Outcome.TimedOut && why != null ? new Outcome.NoLeader(why) : outcome;
   }
 
   /**
@@ -181,15 +181,6 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
    */
   public RaftClient withoutSession() {
     return new Access(false, EpochBinding.NONE);
-  }
-
-  private CompletionStage<Outcome> asked(
-      Duration timeout, boolean actsOnce, Function<Duration, CompletionStage<Outcome>> attempt) {
-    return admitted(
-        () ->
-            actsOnce
-                ? RetriedRequest.until(system, gate, timeout, attempt)
-                : RetriedRequest.untilItMayAct(system, gate, timeout, attempt));
   }
 
   @Override
@@ -224,7 +215,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   public void close() {
     closed = true;
     synchronized (sessions) {
-      sessions.forEach(LocalRaftSession::close);
+      sessions.forEach(ClientSession::close);
     }
     end.run();
   }
@@ -241,7 +232,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
 
     @Override
     public long epoch() {
-      return epoch == EpochBinding.NONE ? gate.epoch() : epoch.epoch();
+      return epoch == EpochBinding.NONE ? queue.epoch() : epoch.epoch();
     }
 
     @Override
@@ -254,9 +245,11 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
       Objects.requireNonNull(command, "command");
       Objects.requireNonNull(timeout, "timeout");
       if (bySession) {
-        return admitted(() -> proposed(command, timeout, epoch));
+        return admitted(ResultType.COMMAND, () -> proposed(command, timeout, epoch));
       }
-      return asked(timeout, false, left -> gate.submit(command, left, epoch::admits));
+      Function<Duration, CompletionStage<Outcome>> attempt =
+          left -> queue.submit(command, left, epoch::admits);
+      return admitted(ResultType.COMMAND, () -> retries.retryWhileNotDone(timeout, attempt));
     }
 
     @Override
@@ -264,18 +257,20 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
         byte[] query, ReadConsistency consistency, Duration timeout) {
       Objects.requireNonNull(query, "query");
       Objects.requireNonNull(consistency, "consistency");
-      return asked(timeout, true, left -> gate.submitRead(query, consistency, left, epoch::admits))
-          .thenApply(
-              outcome ->
-                  ReadAnswer.read(
-                      outcome instanceof Outcome.Indeterminate // a read has no effect
-                          ? new Outcome.TimedOut(timeout)
-                          : outcome));
+      Function<Duration, CompletionStage<ReadOutcome>> attempt =
+          left -> queue.submitRead(query, consistency, left, epoch::admits);
+      // A read has no effect, so nothing about it is indeterminate.
+      UnaryOperator<Outcome> definite =
+          failure ->
+              failure instanceof Outcome.Indeterminate ? new Outcome.TimedOut(timeout) : failure;
+      return admitted(
+              ResultType.READ, () -> retries.retryIdempotent(ResultType.READ, timeout, attempt))
+          .thenApply(result -> ResultType.READ.mapFailure(result, definite));
     }
 
     @Override
     public RaftSession session(Duration ofTimeToLive) {
-      LocalRaftSession session = new LocalRaftSession(system, gate, ofTimeToLive, epoch);
+      ClientSession session = retries.session(ofTimeToLive, epoch);
       return new RaftSession() {
         @Override
         public long id() {
@@ -304,7 +299,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
         String key, Duration remembered, byte[] command, Duration timeout) {
       SessionRequest request =
           SessionRequest.Keyed.of(key, RequestQueue.bounded(remembered), command);
-      return asked(timeout, true, left -> gate.submitOnce(request, left, epoch::admits));
+      return admitted(ResultType.COMMAND, () -> retries.submitOnce(request, timeout, epoch));
     }
   }
 }

@@ -1,7 +1,9 @@
 package io.pekkoraft.client;
 
+import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.layout.WantedMembers;
@@ -9,8 +11,10 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.OutcomeEncoding;
 import io.pekkoraft.message.RequestTrace;
 import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.message.RequestTracer.Part;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,8 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -31,111 +33,119 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where clients' requests wait, so that the node's mailbox holds peers, timers and little else. A
- * request takes one of a fixed number of credits until it is answered; without one left it is
- * refused at once. Safe for use by any thread.
+ * Holds the requests of clients until an actor draws them: the actor of a member, or a {@link
+ * RemoteClientActor}. This keeps them out of the mailbox, where they would delay peers and timers.
+ * Only a fixed number of requests may be unanswered; any more are refused at once. Thread-safe.
  *
- * <p>The node is signalled once and then draws as many as there are: requests batch by themselves
- * while it is busy.
+ * <p>The actor is signalled once and then draws all that wait, so requests form batches while it is
+ * busy.
  */
-public final class RequestQueue {
+public final class RequestQueue implements RequestChannel {
   private static final int MAX_DRAWN = 4096;
   private static final long MAX_DRAWN_BYTES = 512 * 1024;
 
   /** As good as forever, and far from overflowing. */
   private static final Duration LONGEST = Duration.ofDays(365);
 
-  private final AtomicReferenceArray<@Nullable Request> slots;
-  private final Queue<Integer> credits = new ConcurrentLinkedQueue<>();
-  private final Queue<Request> waiting = new ConcurrentLinkedQueue<>();
+  private static final LongPredicate ANY_EPOCH = EpochBinding.NONE::admits;
+
+  private final RequestSlots slots;
+  private final RequestStatistics statistics = new RequestStatistics();
+  private final Queue<ClientRequest> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean signalled = new AtomicBoolean();
+  private final CompletableFuture<Done> drained = new CompletableFuture<>();
   private final LongSupplier monotonicNanos;
-
-  /** No unanswered request has a deadline before this; how long after the gate was made. */
-  private final AtomicLong earliestDeadline = new AtomicLong(Long.MAX_VALUE);
-
-  private final long madeNanos;
-  private volatile Runnable signal = () -> {};
-  private volatile Consumer<Outcome> failures = failure -> {};
-  private volatile LongConsumer times = nanos -> {};
-
-  /** The command that is timed; one at a time costs the same however many there are. */
-  private volatile @Nullable Request followed;
-
+  private final long createdNanos;
   private final Duration retryAfter;
-  private volatile boolean saysTime;
-  private volatile long epoch;
+  private final boolean isRemote;
+  private volatile Runnable signal = () -> {};
   private volatile RequestTracer tracer = RequestTracer.NONE;
-  private final boolean isDistant;
+  private volatile boolean stampsCommands;
+  private volatile long epoch;
   private volatile @Nullable Outcome closed;
   private volatile @Nullable Outcome draining;
-  private final CompletableFuture<Done> drained = new CompletableFuture<>();
 
   /**
+   * The queue of a member in this process.
+   *
    * @param maxRequests how many may be unanswered
-   * @param retryAfter what a refused client is told
+   * @param retryAfter how long a refused client is told to wait
    */
   public RequestQueue(int maxRequests, LongSupplier monotonicNanos, Duration retryAfter) {
     this(maxRequests, monotonicNanos, retryAfter, false);
   }
 
-  /**
-   * @param isDistant true if any member may be asked; else all requests go by that of this process
-   */
-  public RequestQueue(
-      int maxRequests, LongSupplier monotonicNanos, Duration retryAfter, boolean isDistant) {
-    this.isDistant = isDistant;
-    this.slots = new AtomicReferenceArray<>(maxRequests);
-    for (int slot = 0; slot < maxRequests; slot++) {
-      credits.add(slot);
-    }
+  RequestQueue(
+      int maxRequests, LongSupplier monotonicNanos, Duration retryAfter, boolean isRemote) {
+    this.slots = new RequestSlots(maxRequests);
     this.monotonicNanos = monotonicNanos;
-    this.madeNanos = monotonicNanos.getAsLong();
+    this.createdNanos = monotonicNanos.getAsLong();
     this.retryAfter = retryAfter;
+    this.isRemote = isRemote;
   }
+
+  /** Limits a duration to between zero and a year, so that its nanoseconds can be added. */
+  public static Duration bounded(Duration time) {
+    return time.isNegative() ? Duration.ZERO : time.compareTo(LONGEST) < 0 ? time : LONGEST;
+  }
+
+  // --- setting up
 
   /**
-   * Lets requests through from now on.
+   * Connects the queue to its actor.
    *
-   * @param tellNode tells the node to {@link #draw}
+   * @param tellActor tells the actor to {@link #draw}
    */
-  public void open(Runnable tellNode) {
-    signal = tellNode;
+  public void open(Runnable tellActor) {
+    signal = tellActor;
   }
 
-  /** Has somebody told, by any thread, of each request that is not done, or may not be. */
+  /** The listener is told, by any thread, of each request that failed or may have failed. */
   public void tellFailures(Consumer<Outcome> listener) {
-    failures = listener;
+    statistics.reportFailuresTo(listener);
   }
 
-  /** Has somebody told, by any thread, how many nanoseconds some committed commands have taken. */
+  /** The listener is told, by any thread, the latency in nanoseconds of some committed commands. */
   public void tellTimes(LongConsumer listener) {
-    times = listener;
+    statistics.reportLatenciesTo(listener);
   }
 
-  /** To be called before it is opened. */
+  /** To be called before {@link #open}. */
   public void traceBy(RequestTracer by) {
     tracer = by;
   }
 
-  public RequestTracer tracer() {
-    return tracer;
-  }
-
-  /** The epoch of the members that serve the requests; 0 while it is unknown. */
-  public long epoch() {
-    return epoch;
-  }
-
-  /** Called once for a member's own gate, and at each change for that of a distant client. */
+  /** Called once for the queue of a member, and at each change for that of a remote client. */
   public void enterEpoch(long present) {
     epoch = present;
   }
 
-  /** From now on the leader says with each command how late it is. */
+  /** From now on the leader stamps each command with the log time. */
   public void sayTime() {
-    saysTime = true;
+    stampsCommands = true;
   }
+
+  @Override
+  public RequestTracer tracer() {
+    return tracer;
+  }
+
+  @Override
+  public long epoch() {
+    return epoch;
+  }
+
+  @Override
+  public boolean isRemote() {
+    return isRemote;
+  }
+
+  @Override
+  public Duration retryAfter() {
+    return retryAfter;
+  }
+
+  // --- submitting
 
   public CompletionStage<Outcome> submit(byte[] command, Duration timeout) {
     return submit(command, timeout, 0);
@@ -145,185 +155,129 @@ public final class RequestQueue {
    * @param onlyInTerm {@link ClientRequest#onlyInTerm}
    */
   public CompletionStage<Outcome> submit(byte[] command, Duration timeout, long onlyInTerm) {
-    return submit(command, timeout, onlyInTerm, LogEntry.Kind.COMMAND);
+    return submitCommand(LogEntry.Kind.COMMAND, command, onlyInTerm, timeout, ANY_EPOCH);
   }
 
-  /**
-   * @param inEpoch {@link ClientRequest#admitsEpoch}
-   */
-  public CompletionStage<Outcome> submit(byte[] command, Duration timeout, LongPredicate inEpoch) {
-    return submit(command, timeout, 0, LogEntry.Kind.COMMAND, null, inEpoch);
+  CompletionStage<Outcome> submit(byte[] command, Duration timeout, LongPredicate inEpoch) {
+    return submitCommand(LogEntry.Kind.COMMAND, command, 0, timeout, inEpoch);
   }
 
-  public CompletionStage<Outcome> submitRead(
-      byte[] query, ReadConsistency consistency, Duration timeout) {
-    return submitRead(query, consistency, timeout, EpochBinding.NONE::admits);
+  /** Submits what a client in another process has sent, and encodes the result for the wire. */
+  public CompletionStage<Outcome> submit(ClientMessage.Request sent) {
+    byte[] bytes = sent.command().array();
+    Duration timeout = Duration.ofNanos(sent.timeoutNanos());
+    ReadConsistency consistency = sent.consistency();
+    if (consistency == null) {
+      RequestTrace trace = tracer.heard(Part.PROPOSE, sent.trace());
+      return admit(command(sent.kind(), bytes, 0, timeout, ANY_EPOCH, trace));
+    }
+    RequestTrace trace = tracer.heard(Part.READ, sent.trace());
+    return admit(
+            new QueuedRequest.OfRead(this, bytes, consistency, false, timeout, ANY_EPOCH, trace))
+        .thenApply(OutcomeEncoding::encode);
   }
 
-  /**
-   * @param inEpoch {@link ClientRequest#admitsEpoch}
-   */
-  public CompletionStage<Outcome> submitRead(
-      byte[] query, ReadConsistency consistency, Duration timeout, LongPredicate inEpoch) {
-    Objects.requireNonNull(consistency, "consistency");
-    return submit(query, timeout, 0, LogEntry.Kind.COMMAND, consistency, inEpoch);
-  }
-
-  /**
-   * A linearizable read that asks the state machine nothing. It ends once the state machine has
-   * been given all that was committed.
-   */
-  public CompletionStage<Outcome> submitReadBarrier(Duration timeout) {
-    return submit(
-        new byte[0],
-        timeout,
-        0,
-        LogEntry.Kind.NO_OP,
-        ReadConsistency.linearizable(),
-        EpochBinding.NONE::admits);
+  @Override
+  public CompletionStage<Outcome> submitOnce(
+      SessionRequest request, Duration timeout, LongPredicate inEpoch) {
+    return submitCommand(LogEntry.Kind.SESSION, request.toBytes(), 0, timeout, inEpoch);
   }
 
   /** Asks for a committed command to be skipped. */
   public CompletionStage<Outcome> submitSkip(SkippedEntry skip, Duration timeout) {
-    return submit(skip.toPayload(), timeout, 0, LogEntry.Kind.SKIP);
+    return submitCommand(LogEntry.Kind.SKIP, skip.toPayload(), 0, timeout, ANY_EPOCH);
   }
 
-  /** Asks for what takes effect once, however often it is asked. */
-  public CompletionStage<Outcome> submitOnce(SessionRequest request, Duration timeout) {
-    return submitOnce(request, timeout, EpochBinding.NONE::admits);
+  public CompletionStage<ReadOutcome> submitRead(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    return submitRead(query, consistency, timeout, ANY_EPOCH);
+  }
+
+  CompletionStage<ReadOutcome> submitRead(
+      byte[] query, ReadConsistency consistency, Duration timeout, LongPredicate inEpoch) {
+    Objects.requireNonNull(consistency, "consistency");
+    Objects.requireNonNull(query, "query");
+    RequestTrace trace = tracer.asked(Part.READ);
+    return admit(
+        new QueuedRequest.OfRead(this, query, consistency, false, timeout, inEpoch, trace));
   }
 
   /**
-   * @param inEpoch {@link ClientRequest#admitsEpoch}
+   * A linearizable read without a query. It ends once the state machine has been given all that was
+   * committed before it.
    */
-  public CompletionStage<Outcome> submitOnce(
-      SessionRequest request, Duration timeout, LongPredicate inEpoch) {
-    return submit(request.toBytes(), timeout, 0, LogEntry.Kind.SESSION, null, inEpoch);
+  public CompletionStage<ReadOutcome> submitReadBarrier(Duration timeout) {
+    ReadConsistency consistency = ReadConsistency.linearizable();
+    RequestTrace trace = tracer.asked(Part.READ);
+    return admit(
+        new QueuedRequest.OfRead(this, new byte[0], consistency, true, timeout, ANY_EPOCH, trace));
   }
 
-  /** Lets in what a client of another process asks. */
-  public CompletionStage<Outcome> submit(ClientMessage.Request asked) {
-    return submit(
-        asked.command().array(),
-        Duration.ofNanos(asked.timeoutNanos()),
-        0,
-        asked.kind(),
-        asked.consistency(),
-        EpochBinding.NONE::admits,
-        tracer.heard(part(asked.consistency()), asked.trace()));
-  }
-
-  /** Whether another member may do what the one that was asked cannot. */
-  boolean isDistant() {
-    return isDistant;
-  }
-
-  /** What a refused client is told. */
-  public Duration retryAfter() {
-    return retryAfter;
-  }
-
-  /** True if no request is let in any more. */
-  public boolean isClosed() {
-    return closed != null || draining != null;
-  }
-
-  /** At least zero, and at most what is as good as forever: so its nanoseconds can be added. */
-  public static Duration bounded(Duration time) {
-    return time.isNegative() ? Duration.ZERO : time.compareTo(LONGEST) < 0 ? time : LONGEST;
-  }
-
-  /** Asks for other members; the leader says why not before the time is over, if it can. */
-  public CompletionStage<Outcome> submitMembers(
+  /** Asks for other members. The leader gives up a little earlier, so that it can say why. */
+  public CompletionStage<MembershipOutcome> submitMembers(
       Configuration expected, Configuration wanted, Duration timeout) {
     long patienceNanos = bounded(timeout).multipliedBy(9).dividedBy(10).toNanos();
-    byte[] asked = new WantedMembers(expected, wanted, patienceNanos).toBytes();
-    return submit(asked, timeout, 0, LogEntry.Kind.CONFIGURATION);
+    WantedMembers members = new WantedMembers(expected, wanted, patienceNanos);
+    return admit(
+        new QueuedRequest.OfMembership(this, members, timeout, tracer.asked(Part.PROPOSE)));
   }
 
-  private CompletionStage<Outcome> submit(
-      byte[] command, Duration timeout, long onlyInTerm, LogEntry.Kind kind) {
-    return submit(command, timeout, onlyInTerm, kind, null, EpochBinding.NONE::admits);
-  }
-
-  private CompletionStage<Outcome> submit(
-      byte[] command,
-      Duration timeout,
-      long onlyInTerm,
+  private CompletionStage<Outcome> submitCommand(
       LogEntry.Kind kind,
-      @Nullable ReadConsistency consistency,
+      byte[] command,
+      long onlyInTerm,
+      Duration timeout,
       LongPredicate inEpoch) {
     Objects.requireNonNull(command, "command");
-    RequestTrace trace = tracer.asked(part(consistency));
-    return submit(command, timeout, onlyInTerm, kind, consistency, inEpoch, trace);
+    return admit(command(kind, command, onlyInTerm, timeout, inEpoch, tracer.asked(Part.PROPOSE)));
   }
 
-  private static RequestTracer.Part part(@Nullable ReadConsistency consistency) {
-    return consistency == null ? RequestTracer.Part.PROPOSE : RequestTracer.Part.READ;
-  }
-
-  private CompletionStage<Outcome> submit(
-      byte[] command,
-      Duration timeout,
-      long onlyInTerm,
+  private QueuedRequest<Outcome> command(
       LogEntry.Kind kind,
-      @Nullable ReadConsistency consistency,
+      byte[] command,
+      long onlyInTerm,
+      Duration timeout,
       LongPredicate inEpoch,
       RequestTrace trace) {
-    if (timeout.isZero() || timeout.isNegative()) {
-      return refused(new Outcome.TimedOut(timeout), trace);
-    }
-    Outcome refusal = closed != null ? closed : draining;
+    boolean isStamped = stampsCommands && kind == LogEntry.Kind.COMMAND;
+    return new QueuedRequest.OfCommand(
+        this,
+        isStamped ? LogEntry.Kind.SESSION : kind,
+        isStamped ? new SessionRequest.Timed(command).toBytes() : command,
+        onlyInTerm,
+        timeout,
+        inEpoch,
+        trace);
+  }
+
+  private <R> CompletionStage<R> admit(QueuedRequest<R> request) {
+    Outcome refusal = reserveSlot(request);
     if (refusal != null) {
-      return refused(refusal, trace);
+      request.complete(refusal);
+      return request.answer;
     }
-    Integer slot = credits.poll();
-    if (slot == null) {
-      return refused(new Outcome.Overloaded(retryAfter), trace);
-    }
-    boolean timed = saysTime && kind == LogEntry.Kind.COMMAND && consistency == null;
-    Request request =
-        new Request(
-            slot,
-            timed ? new SessionRequest.Timed(command).toBytes() : command,
-            timeout,
-            deadline(timeout),
-            onlyInTerm,
-            timed ? LogEntry.Kind.SESSION : kind,
-            consistency,
-            inEpoch,
-            trace);
-    if (followed == null && consistency == null && kind != LogEntry.Kind.CONFIGURATION) {
-      followed = request;
-    }
-    slots.set(slot, request);
-    noteDeadline(request.deadline);
+    statistics.admitted(request);
+    slots.put(request.slot, request);
     waiting.add(request);
     signalOnce();
-    if (closed != null) {
-      answerAll();
+    Outcome closedMeanwhile = closed;
+    if (closedMeanwhile != null) {
+      abandonAll(closedMeanwhile);
     }
     return request.answer;
   }
 
-  private CompletionStage<Outcome> refused(Outcome refusal, RequestTrace trace) {
-    failures.accept(refusal);
-    trace.ended(refusal);
-    return CompletableFuture.completedFuture(refusal);
-  }
-
-  private long now() {
-    return monotonicNanos.getAsLong() - madeNanos;
-  }
-
-  private long deadline(Duration timeout) {
-    return now() + bounded(timeout).toNanos();
-  }
-
-  private void noteDeadline(long deadline) {
-    if (deadline < earliestDeadline.get()) {
-      earliestDeadline.accumulateAndGet(deadline, Math::min);
+  /** Returns why the request is refused, or null if it has a slot now. */
+  private @Nullable Outcome reserveSlot(QueuedRequest<?> request) {
+    if (request.timeout.isZero() || request.timeout.isNegative()) {
+      return new Outcome.TimedOut(request.timeout);
     }
+    Outcome refusal = closed != null ? closed : draining;
+    if (refusal != null) {
+      return refusal;
+    }
+    request.slot = slots.reserve();
+    return request.slot == RequestSlots.NONE ? new Outcome.Overloaded(retryAfter) : null;
   }
 
   private void signalOnce() {
@@ -332,13 +286,15 @@ public final class RequestQueue {
     }
   }
 
-  /** Called by the node when it handles the signal; signals again if something is left. */
+  // --- drawing and ending
+
+  /** Called by the actor when it handles the signal; signals again if something is left. */
   public List<ClientRequest> draw() {
     signalled.set(false);
     List<ClientRequest> drawn = new ArrayList<>();
     long bytes = 0;
     while (drawn.size() < MAX_DRAWN && bytes < MAX_DRAWN_BYTES) {
-      Request request = waiting.poll();
+      ClientRequest request = waiting.poll();
       if (request == null) {
         return drawn;
       }
@@ -351,243 +307,80 @@ public final class RequestQueue {
     return drawn;
   }
 
+  /** Called once by each request, before its caller is answered. */
+  void ended(QueuedRequest<?> request, Outcome outcome) {
+    if (request.slot != RequestSlots.NONE) {
+      slots.release(request.slot);
+    }
+    statistics.ended(request, outcome);
+  }
+
+  /** Nanoseconds since the queue was created. */
+  long now() {
+    return monotonicNanos.getAsLong() - createdNanos;
+  }
+
   /**
-   * Lets no more requests in; those inside go on.
+   * Answers every request whose deadline has passed. A scheduler calls it regularly, so deadlines
+   * hold even while the actor is blocked.
+   */
+  public void expire() {
+    if (draining != null && isEmpty()) {
+      drained.complete(Done.done());
+    }
+    if (slots.expire(now())) {
+      waiting.removeIf(ClientRequest::isDone); // they must not pile up if the actor draws no more
+    }
+  }
+
+  /**
+   * Admits no more requests; those that were admitted go on.
    *
-   * @param refusal what later requests are answered with
-   * @return completed when nobody waits any more, as far as {@link #expire} goes on being called
+   * @param refusal the answer to later requests
+   * @return completed by {@link #expire} once all requests are answered
    */
   public CompletableFuture<Done> drain(Outcome refusal) {
     draining = refusal;
     return drained;
   }
 
-  /** How many requests may be unanswered. */
-  public int limit() {
-    return slots.length();
+  /** The actor is gone: all requests, also later ones, are answered at once. */
+  public void close(Outcome refusal) {
+    closed = refusal;
+    abandonAll(refusal);
   }
 
-  /** Those that are unanswered; the one that came first is the first. */
-  public List<ClientRequest> unanswered() {
-    List<Request> all = new ArrayList<>();
-    for (int slot = 0; slot < slots.length(); slot++) {
-      Request request = slots.get(slot);
-      if (request != null) {
-        all.add(request);
-      }
-    }
-    all.sort(Comparator.comparingLong(Request::sinceNanos));
-    return List.copyOf(all);
-  }
-
-  /** Whether the node has not drawn the request yet. */
-  public boolean isWaiting(ClientRequest request) {
-    return waiting.contains(request);
-  }
-
-  /** True if nobody waits for an answer. */
-  public boolean isEmpty() {
-    for (int slot = 0; slot < slots.length(); slot++) {
-      if (slots.get(slot) != null) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /**
-   * Answers every request whose deadline is over; called now and then by a scheduler, whatever the
-   * node does. Looks at the requests only if one may be over: most have long been answered by then.
-   */
-  public void expire() {
-    if (draining != null && isEmpty()) {
-      drained.complete(Done.done());
-    }
-    long now = now();
-    if (now < earliestDeadline.get()) {
-      return;
-    }
-    // A request that comes from here on states its deadline again, or is seen in its slot.
-    earliestDeadline.set(Long.MAX_VALUE);
-    boolean expired = false;
-    for (int slot = 0; slot < slots.length(); slot++) {
-      Request request = slots.get(slot);
-      if (request != null) {
-        if (now >= request.deadline) {
-          request.expire();
-          expired = true;
-        } else {
-          noteDeadline(request.deadline);
-        }
-      }
-    }
-    if (expired) {
-      waiting.removeIf(Request::isDone); // a node that draws no more must not make them pile up
-    }
-  }
-
-  /** The node is gone: all requests, also later ones, are answered with this at once. */
-  public void close(Outcome outcome) {
-    closed = outcome;
-    answerAll();
-  }
-
-  private void answerAll() {
-    for (int slot = 0; slot < slots.length(); slot++) {
-      Request request = slots.get(slot);
-      if (request != null) {
-        request.abandon();
-      }
-    }
+  private void abandonAll(Outcome refusal) {
+    slots.all().forEach(request -> request.abandon(refusal));
     waiting.clear();
   }
 
-  private final class Request implements ClientRequest {
-    private static final byte[] NOTHING = {};
+  // --- inspecting
 
-    final CompletableFuture<Outcome> answer = new CompletableFuture<>();
-    final Duration timeout;
+  @Override
+  public boolean isClosed() {
+    return closed != null || draining != null;
+  }
 
-    /** In nanoseconds after the gate was made. */
-    final long deadline;
+  /** How many requests may be unanswered. */
+  public int limit() {
+    return slots.capacity();
+  }
 
-    private final int slot;
-    private final long onlyInTerm;
-    private final LogEntry.Kind kind;
-    private final @Nullable ReadConsistency consistency;
-    private final LongPredicate inEpoch;
-    private final RequestTrace trace;
-    private final AtomicBoolean done = new AtomicBoolean();
-    private final AtomicBoolean taken = new AtomicBoolean();
-    private volatile byte[] command;
+  /** Whether all requests are answered. */
+  public boolean isEmpty() {
+    return slots.isEmpty();
+  }
 
-    Request(
-        int slot,
-        byte[] command,
-        Duration timeout,
-        long deadline,
-        long onlyInTerm,
-        LogEntry.Kind kind,
-        @Nullable ReadConsistency consistency,
-        LongPredicate inEpoch,
-        RequestTrace trace) {
-      this.inEpoch = inEpoch;
-      this.trace = trace;
-      this.slot = slot;
-      this.consistency = consistency;
-      this.kind = kind;
-      this.onlyInTerm = onlyInTerm;
-      this.command = command;
-      this.timeout = timeout;
-      this.deadline = deadline;
-    }
+  /** The unanswered requests, oldest first. */
+  public List<ClientRequest> unanswered() {
+    List<QueuedRequest<?>> all = slots.all();
+    all.sort(Comparator.comparingLong(QueuedRequest::submittedNanos));
+    return List.copyOf(all);
+  }
 
-    @Override
-    public byte[] command() {
-      return command;
-    }
-
-    @Override
-    public LogEntry.Kind kind() {
-      return kind;
-    }
-
-    @Override
-    public @Nullable ReadConsistency consistency() {
-      return consistency;
-    }
-
-    @Override
-    public RequestTrace trace() {
-      return trace;
-    }
-
-    @Override
-    public long onlyInTerm() {
-      return onlyInTerm;
-    }
-
-    @Override
-    public boolean admitsEpoch(long present) {
-      return inEpoch.test(present);
-    }
-
-    /**
-     * {@code taken} before {@code done} is read, and the other way round where a request ends: one
-     * of the two sees the other.
-     */
-    @Override
-    public boolean mayTakeEffect() {
-      taken.set(true);
-      return !done.get();
-    }
-
-    @Override
-    public long leftNanos() {
-      return deadline - now();
-    }
-
-    @Override
-    public long waitedNanos() {
-      return now() - sinceNanos();
-    }
-
-    /** After the gate was made. */
-    long sinceNanos() {
-      return deadline - bounded(timeout).toNanos();
-    }
-
-    @Override
-    public boolean isDone() {
-      return done.get();
-    }
-
-    @Override
-    public void complete(Outcome outcome) {
-      if (done.compareAndSet(false, true)) {
-        finish(outcome);
-      }
-    }
-
-    void expire() {
-      if (done.compareAndSet(false, true)) {
-        finish(
-            taken.get()
-                ? new Outcome.Indeterminate(
-                    "no answer within " + bounded(timeout).toMillis() + " ms")
-                : new Outcome.TimedOut(timeout));
-      }
-    }
-
-    void abandon() {
-      if (done.compareAndSet(false, true)) {
-        Outcome refusal = closed;
-        finish(
-            taken.get() || refusal == null
-                ? new Outcome.Indeterminate("this node stopped before there was an answer")
-                : refusal);
-      }
-    }
-
-    private void finish(Outcome outcome) {
-      // A leader parses these before it takes them, while another thread may end them.
-      boolean isParsed = kind == LogEntry.Kind.CONFIGURATION || kind == LogEntry.Kind.SKIP;
-      if (!taken.get() && !isParsed) {
-        command = NOTHING; // The node may not look at it again for long; one that took it will.
-      }
-      slots.set(slot, null);
-      credits.add(slot);
-      if (!(outcome instanceof Outcome.Committed)) {
-        failures.accept(outcome);
-      }
-      if (followed == this) {
-        followed = null;
-        if (outcome instanceof Outcome.Committed) {
-          times.accept(waitedNanos());
-        }
-      }
-      trace.ended(outcome);
-      answer.complete(outcome);
-    }
+  /** Whether the actor has not drawn the request yet. */
+  public boolean isWaiting(ClientRequest request) {
+    return waiting.contains(request);
   }
 }

@@ -1,8 +1,13 @@
 /**
- * Clients of groups whose members run in other processes. {@link io.pekkoraft.client.RemoteClient}
- * is such a client, its {@link io.pekkoraft.client.RemoteClientActor} takes its requests to the
- * members; in their processes the {@link io.pekkoraft.client.ClientEndpoint} takes them in. {@link
- * io.pekkoraft.client.Clients} is where both hear each other.
+ * The way of a request from the caller to a member, and of its result back.
+ *
+ * <p>Every request waits in a {@link io.pekkoraft.client.RequestQueue}, which keeps its deadline.
+ * {@link io.pekkoraft.client.RetryingClient} adds retries and sessions.
+ *
+ * <p>A {@link io.pekkoraft.client.RemoteClient} serves a process without a member: its {@link
+ * io.pekkoraft.client.RemoteClientActor} sends the requests to the {@link
+ * io.pekkoraft.client.ClientEndpoint} of another process. {@link io.pekkoraft.client.Clients}
+ * routes the messages of both.
  */
 @InternalApi
 @NullMarked

@@ -1,6 +1,7 @@
 package io.pekkoraft.host;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.snapshot.BackupFile;
@@ -57,16 +58,17 @@ final class Backups {
    *
    * @param barrier a linearizable read that has just begun
    */
-  CompletionStage<InputStream> open(CompletionStage<Outcome> barrier, Snapshots snapshots) {
+  CompletionStage<InputStream> open(CompletionStage<ReadOutcome> barrier, Snapshots snapshots) {
     Instant now =
         Instant.EPOCH
             .plus(TimeAndChance.of(system).timeOfDayMicros(), ChronoUnit.MICROS)
             .truncatedTo(ChronoUnit.SECONDS);
     return barrier.thenCompose(
         read ->
-            read instanceof Outcome.Committed done
+            read instanceof ReadOutcome.Answered done
                 ? open(snapshots, done.index(), now, null, ATTEMPTS)
-                : CompletableFuture.failedFuture(new IOException(whyNotCurrent(read))));
+                : CompletableFuture.failedFuture(
+                    new IOException(whyNotCurrent(((ReadOutcome.Refused) read).why()))));
   }
 
   private static String whyNotCurrent(Outcome read) {

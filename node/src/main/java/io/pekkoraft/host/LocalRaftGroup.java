@@ -13,19 +13,19 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.callback.Completions;
+import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.EpochBinding;
-import io.pekkoraft.client.LocalRaftSession;
 import io.pekkoraft.client.RequestQueue;
-import io.pekkoraft.client.RetriedRequest;
+import io.pekkoraft.client.ResultType;
+import io.pekkoraft.client.RetryingClient;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.MembershipAnswer;
 import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.ReadAnswer;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.observe.DecisionHistory;
 import io.pekkoraft.observe.FlightRecorder;
 import io.pekkoraft.observe.StatusTexts;
@@ -66,6 +66,7 @@ final class LocalRaftGroup implements RaftGroup {
   private final TimeAndChance time;
   private final Completions completions;
   private final RequestQueue gate;
+  private final RetryingClient retries;
   private final ActorRef<NodeCommand> node;
   private final DecisionHistory history;
   private final FlightRecorder recorder;
@@ -101,6 +102,7 @@ final class LocalRaftGroup implements RaftGroup {
     this.listeners = listeners;
     this.stop = stop;
     this.gate = gate;
+    this.retries = new RetryingClient(ClientScheduler.of(system), gate);
     this.node = node;
     this.history = history;
     this.recorder = recorder;
@@ -120,8 +122,7 @@ final class LocalRaftGroup implements RaftGroup {
   @Override
   public CompletionStage<ReadOutcome> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
-    return completions.handOver(
-        gate.submitRead(query, consistency, timeout).thenApply(ReadAnswer::read));
+    return completions.handOver(gate.submitRead(query, consistency, timeout));
   }
 
   @Override
@@ -131,7 +132,7 @@ final class LocalRaftGroup implements RaftGroup {
 
   @Override
   public RaftSession session(Duration timeToLive) {
-    return new LocalRaftSession(system, gate, timeToLive, EpochBinding.NONE);
+    return retries.session(timeToLive, EpochBinding.NONE);
   }
 
   @Override
@@ -139,8 +140,7 @@ final class LocalRaftGroup implements RaftGroup {
       String key, Duration remembered, byte[] command, Duration timeout) {
     SessionRequest request =
         SessionRequest.Keyed.of(key, RequestQueue.bounded(remembered), command);
-    return completions.handOver(
-        RetriedRequest.until(system, gate, timeout, left -> gate.submitOnce(request, left)));
+    return completions.handOver(retries.submitOnce(request, timeout, EpochBinding.NONE));
   }
 
   @Override
@@ -151,9 +151,7 @@ final class LocalRaftGroup implements RaftGroup {
   @Override
   public CompletionStage<MembershipOutcome> changeMembers(
       Configuration expected, Configuration wanted, Duration timeout) {
-    return completions.handOver(
-        gate.submitMembers(expected, book.completed(wanted), timeout)
-            .thenApply(MembershipAnswer::read));
+    return completions.handOver(gate.submitMembers(expected, book.completed(wanted), timeout));
   }
 
   @Override
@@ -188,7 +186,8 @@ final class LocalRaftGroup implements RaftGroup {
   public CompletionStage<InputStream> backup(Duration timeout) {
     return completions.handOver(
         backups.open(
-            RetriedRequest.until(system, gate, timeout, gate::submitReadBarrier), within(timeout)));
+            retries.retryIdempotent(ResultType.READ, timeout, gate::submitReadBarrier),
+            within(timeout)));
   }
 
   @Override
@@ -300,7 +299,7 @@ final class LocalRaftGroup implements RaftGroup {
     }
     return "a %s has waited %s for %s"
         .formatted(
-            request.consistency() == null ? "command" : "read",
+            request instanceof ReadRequest ? "read" : "command",
             StatusTexts.duration(Duration.ofNanos(request.waitedNanos())),
             what);
   }

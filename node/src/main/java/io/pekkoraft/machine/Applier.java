@@ -14,8 +14,6 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
-import io.pekkoraft.role.apply.Applying;
-import io.pekkoraft.role.context.NodePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,10 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state machine's side of {@link NodePorts}: applies what it is handed, in order, and answers
- * whoever waits for it. Once the state machine has thrown, nothing more is applied to its state,
- * which may hold a half of a command, until another one is restored. Belongs to whoever runs the
- * state machine; each method returns what the node is to be told.
+ * Applies committed entries to the state machine, in order, and answers the requests that wait for
+ * them. Once the state machine has thrown, nothing more is applied to its state, which may hold a
+ * half of a command, until another one is restored. Belongs to whoever runs the state machine; each
+ * method returns what the node is to be told.
  */
 public final class Applier {
   private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
@@ -325,7 +323,7 @@ public final class Applier {
     appliedHash = entry.hash();
     machine.held(entry);
     if (request != null) {
-      request.complete(Applying.unapplied(entry, "its answer was lost with an earlier start"));
+      request.complete(unapplied(entry, "its answer was lost with an earlier start"));
     }
   }
 
@@ -459,7 +457,14 @@ public final class Applier {
   private Outcome outcome(LogEntry entry, byte[] result) {
     return stopped == null
         ? new Outcome.Committed(entry.index(), result)
-        : Applying.unapplied(entry, stopped);
+        : unapplied(entry, stopped);
+  }
+
+  /** The outcome of a committed entry that this member does not apply. */
+  public static Outcome unapplied(LogEntry entry, String why) {
+    return entry.kind().mayHoldCommand()
+        ? new Outcome.Indeterminate("committed, and not applied here: " + why)
+        : new Outcome.Committed(entry.index(), NOTHING);
   }
 
   private static Set<Long> skippedBy(List<LogEntry> entries) {

@@ -3,7 +3,7 @@ package io.pekkoraft.machine;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.role.request.InternalRequest;
+import io.pekkoraft.message.InternalRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.pekkoraft.message;
 
-import io.pekkoraft.role.context.PeerBootIds;
 import java.util.Map;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -38,7 +37,7 @@ public final class ForwardedOnce {
    * @param lives that are remembered, of all peers together
    */
   public ForwardedOnce(int lives) {
-    this.lives = PeerBootIds.leastRecentlyUsed(lives);
+    this.lives = LeastRecentlyUsed.map(lives);
   }
 
   /**

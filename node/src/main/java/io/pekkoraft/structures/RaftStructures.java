@@ -8,7 +8,9 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.client.LeaderWait;
 import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.client.ResultType;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
@@ -33,12 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 @DoNotInherit
 public final class RaftStructures implements AutoCloseable {
-  /** Before it is asked again where there was no leader. */
-  private static final Duration PAUSE = Duration.ofMillis(50);
-
   private static final Duration LONGEST = Duration.ofDays(30);
-
-  private static final Outcome DONE = new Outcome.Committed(0, new byte[0]);
 
   private final ActorSystem<?> system;
   private final TimeAndChance time;
@@ -46,6 +43,7 @@ public final class RaftStructures implements AutoCloseable {
   private final Duration timeToLive;
   private final ChangeFeed feed;
   private final Executor callbacks;
+  private final LeaderWait untilLed;
   private final String owner;
   private final AtomicLong owners = new AtomicLong();
   private @Nullable SessionLease life;
@@ -63,6 +61,7 @@ public final class RaftStructures implements AutoCloseable {
     this.timeToLive = RequestQueue.bounded(timeToLive);
     this.feed = new ChangeFeed(this, system, client, here);
     this.callbacks = Completions.of(system).executor();
+    this.untilLed = new LeaderWait(time::monotonicNanos, this::pause);
     this.owner = system.address().toString();
   }
 
@@ -219,7 +218,8 @@ public final class RaftStructures implements AutoCloseable {
       return CompletableFuture.completedFuture(new Said(present, refused));
     }
     long deadlineNanos = deadlineNanos(timeout);
-    return untilLed(deadlineNanos, left -> present.propose(bytes, left), outcome -> outcome)
+    return untilLed
+        .retry(ResultType.COMMAND, until(deadlineNanos), left -> present.propose(bytes, left))
         .thenCompose(
             outcome -> {
               if (!(outcome instanceof Outcome.Rejected) || isClosed()) {
@@ -228,30 +228,6 @@ public final class RaftStructures implements AutoCloseable {
               SessionLease next = life();
               return next.propose(bytes, until(deadlineNanos))
                   .thenApply(last -> new Said(next, last));
-            });
-  }
-
-  /** Asks again where there was no leader, or no group yet: nothing has been done. */
-  private <T> CompletionStage<T> untilLed(
-      long deadlineNanos,
-      Function<Duration, CompletionStage<T>> attempt,
-      Function<T, Outcome> outcomeOf) {
-    return attempt
-        .apply(until(deadlineNanos))
-        .thenCompose(
-            answer -> {
-              Outcome outcome = outcomeOf.apply(answer);
-              boolean mayHelp =
-                  outcome instanceof Outcome.NoLeader || outcome instanceof Outcome.NotLeader;
-              if (!mayHelp || until(deadlineNanos).compareTo(PAUSE) <= 0) {
-                return CompletableFuture.completedFuture(answer);
-              }
-              return pause(PAUSE)
-                  .thenCompose(
-                      passed ->
-                          passed
-                              ? untilLed(deadlineNanos, attempt, outcomeOf)
-                              : CompletableFuture.completedFuture(answer));
             });
   }
 
@@ -310,10 +286,11 @@ public final class RaftStructures implements AutoCloseable {
       return CompletableFuture.completedFuture(
           new TypedOutcome.Unanswered<>(new Outcome.Rejected(String.valueOf(wrong.getMessage()))));
     }
-    return untilLed(
-            deadlineNanos(timeout),
-            left -> client.read(bytes, consistency, left),
-            outcome -> outcome instanceof ReadOutcome.Refused refused ? refused.why() : DONE)
+    return untilLed
+        .retry(
+            ResultType.READ,
+            Duration.ofNanos(nanos(timeout)),
+            left -> client.read(bytes, consistency, left))
         .thenApply(
             outcome ->
                 outcome instanceof ReadOutcome.Answered answered

@@ -50,9 +50,11 @@ class PausedRetryTest {
             BootstrapSetup.create(ConfigFactory.load())
                 .and(new TimeAndChance(this::nanos, new Random(1))));
     try {
-      RequestQueue gate = new RequestQueue(1, () -> 0, Duration.ofMillis(1));
+      RequestQueue queue = new RequestQueue(1, () -> 0, Duration.ofMillis(1));
       CompletableFuture<Outcome> answer =
-          RetriedRequest.until(system, gate, Duration.ofHours(1), this::attempt);
+          new RetryingClient(ClientScheduler.of(system), queue)
+              .retryIdempotent(ResultType.COMMAND, Duration.ofHours(1), this::attempt)
+              .toCompletableFuture();
       retryIsPaused.get(60, TimeUnit.SECONDS);
 
       system.terminate(); // runs the timer of the deadline

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class RetriedRequestTest {
   @Test
   void only_what_may_act_twice_waits_all_its_time_for_an_answer_that_may_be_lost() {
-    RequestQueue gate = new RequestQueue(1, () -> 0, Duration.ofMillis(50));
+    RequestQueue queue = new RequestQueue(1, () -> 0, Duration.ofMillis(50));
     List<Duration> waits = new ArrayList<>();
     Function<Duration, CompletionStage<Outcome>> unanswered =
         wait -> {
@@ -24,9 +24,10 @@ class RetriedRequestTest {
         };
     ActorTestKit kit = ActorTestKit.create();
     try {
+      RetryingClient client = new RetryingClient(ClientScheduler.of(kit.system()), queue);
       Duration hour = Duration.ofHours(1);
-      assertThat(RetriedRequest.until(kit.system(), gate, hour, unanswered)).isNotDone();
-      assertThat(RetriedRequest.untilItMayAct(kit.system(), gate, hour, unanswered)).isNotDone();
+      assertThat(client.retryIdempotent(ResultType.COMMAND, hour, unanswered)).isNotDone();
+      assertThat(client.retryWhileNotDone(hour, unanswered)).isNotDone();
     } finally {
       kit.shutdownTestKit();
     }

@@ -4,7 +4,7 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.WantedMembers;
 import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.message.MembershipAnswer;
+import io.pekkoraft.message.OutcomeEncoding;
 import java.util.function.Consumer;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ public final class MembersOperation extends OperatorRequest {
   /** Null while it is under way. */
   public @Nullable MembershipOutcome outcome() {
     Outcome known = answer();
-    return known == null ? null : MembershipAnswer.read(known);
+    return known == null ? null : OutcomeEncoding.decodeMembership(known);
   }
 
   /** Tells somebody the outcome, once. */
@@ -44,7 +44,7 @@ public final class MembersOperation extends OperatorRequest {
 
   @Override
   void answered(Outcome outcome) {
-    MembershipOutcome read = MembershipAnswer.read(outcome);
+    MembershipOutcome read = OutcomeEncoding.decodeMembership(outcome);
     simulation.noteWorld("the change of members ends: " + read);
     simulation.schedule(0, () -> simulation.invariants().members().ended(this, read));
     then.accept(read);

@@ -16,7 +16,7 @@ import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.ReadAnswer;
+import io.pekkoraft.message.OutcomeEncoding;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -146,7 +146,7 @@ final class SimulatedGroup implements RaftGroup, SimulationListener {
                 query,
                 consistency,
                 timeout,
-                outcome -> answer.complete(ReadAnswer.read(outcome))));
+                outcome -> answer.complete(OutcomeEncoding.decodeRead(outcome))));
     return answer;
   }
 

@@ -2,9 +2,9 @@ package io.pekkoraft.role.identity;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.LeastRecentlyUsed;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
 import io.pekkoraft.message.PeerMessage.LivesHeard;
-import io.pekkoraft.role.context.PeerBootIds;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ final class KnownBootIds {
   /** What another member has heard itself. */
   private record Testimony(List<Long> lives, long atNanos) {}
 
-  private final Map<Long, Life> lives = PeerBootIds.leastRecentlyUsed(AboutNamesakes.MAX_LIVES);
+  private final Map<Long, Life> lives = LeastRecentlyUsed.map(AboutNamesakes.MAX_LIVES);
   private final Map<NodeId, Testimony> testimonies = new HashMap<>();
   private boolean doubted;
   private long ending = Header.UNKNOWN_LIFE;

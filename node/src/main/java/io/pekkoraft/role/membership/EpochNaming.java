@@ -5,11 +5,11 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.InternalRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.replication.Replication;
-import io.pekkoraft.role.request.InternalRequest;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

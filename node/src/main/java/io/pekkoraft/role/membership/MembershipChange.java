@@ -1,6 +1,7 @@
 package io.pekkoraft.role.membership;
 
 import io.pekkoraft.api.MemberProgress;
+import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.MembershipOutcome.Refusal;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.WantedMembers;
@@ -8,7 +9,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.MembershipAnswer;
+import io.pekkoraft.message.MembershipRequest;
 import io.pekkoraft.message.PeerMessage.Removed;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.leadership.LeadershipTransfer;
@@ -39,7 +40,7 @@ public final class MembershipChange {
 
   /** What is being done. */
   private static final class Asked {
-    final ClientRequest request;
+    final MembershipRequest request;
     final WantedMembers members;
 
     /** When it was asked for first. */
@@ -60,9 +61,9 @@ public final class MembershipChange {
     /** When it last waited for something other than a majority. */
     long majorityNanos;
 
-    Asked(ClientRequest request, long nowNanos, long ranNanos) {
+    Asked(MembershipRequest request, long nowNanos, long ranNanos) {
       this.request = request;
-      this.members = WantedMembers.ofBytes(request.command());
+      this.members = request.members();
       this.sinceNanos = nowNanos;
       this.majorityNanos = nowNanos;
       this.sinceRanNanos = ranNanos;
@@ -113,7 +114,7 @@ public final class MembershipChange {
   }
 
   /** {@link #proceed} begins it. */
-  public void asked(ClientRequest request) {
+  public void asked(MembershipRequest request) {
     if (request.onlyInTerm() != 0 && request.onlyInTerm() != node.state().term()) {
       request.complete(new Outcome.NotLeader(node.self()));
       return;
@@ -121,7 +122,7 @@ public final class MembershipChange {
     Asked next = new Asked(request, node.monotonicNanos(), attendance.ranNanos());
     for (Asked other : asked) {
       if (!other.request.isDone() && other.isForTheSame(next.members)) {
-        other.request.complete(new Outcome.Indeterminate("the change is still under way"));
+        other.request.complete(new MembershipOutcome.Unknown("the change is still under way"));
         next.sinceNanos = other.sinceNanos;
         next.sinceRanNanos = other.sinceRanNanos;
         next.majorityNanos = other.majorityNanos;
@@ -153,7 +154,7 @@ public final class MembershipChange {
   public void leave() {
     for (Asked present : asked) {
       present.request.complete(
-          new Outcome.Indeterminate("the leader changed while the members did; ask again"));
+          new MembershipOutcome.Unknown("the leader changed while the members did; ask again"));
     }
   }
 
@@ -245,7 +246,8 @@ public final class MembershipChange {
     } else {
       NodeState state = node.state();
       present.request.complete(
-          MembershipAnswer.changed(state.configurationPosition().index(), state.configuration()));
+          new MembershipOutcome.Changed(
+              state.configurationPosition().index(), state.configuration()));
     }
     return true;
   }
@@ -263,8 +265,9 @@ public final class MembershipChange {
   private static void refuse(Asked present, Refusal why, String explanation) {
     present.request.complete(
         present.isBegun
-            ? new Outcome.Indeterminate("the change has begun, and is not finished: " + explanation)
-            : MembershipAnswer.refused(why, explanation));
+            ? new MembershipOutcome.Unknown(
+                "the change has begun, and is not finished: " + explanation)
+            : new MembershipOutcome.Refused(why, explanation));
   }
 
   private void put(Configuration next) {

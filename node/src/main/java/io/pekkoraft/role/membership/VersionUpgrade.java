@@ -5,10 +5,10 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.InternalRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.replication.Replication;
-import io.pekkoraft.role.request.InternalRequest;
 import org.jspecify.annotations.Nullable;
 
 /**

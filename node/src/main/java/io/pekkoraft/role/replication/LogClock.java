@@ -6,8 +6,8 @@ import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.SessionTable;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.InternalRequest;
 import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.role.request.InternalRequest;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

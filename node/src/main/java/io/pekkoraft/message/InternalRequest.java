@@ -1,12 +1,13 @@
-package io.pekkoraft.role.request;
+package io.pekkoraft.message;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.message.ClientRequest;
+import org.apache.pekko.annotation.InternalApi;
 
-/** What a member itself asks for. Nobody waits for it but the next one. */
-public final class InternalRequest implements ClientRequest {
+/** A command of the member itself. Its outcome is ignored: it is sent again if still needed. */
+@InternalApi
+public final class InternalRequest implements CommandRequest {
   private final byte[] command;
   private volatile boolean done;
 

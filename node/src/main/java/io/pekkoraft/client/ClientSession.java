@@ -2,10 +2,7 @@ package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
-import io.pekkoraft.callback.Completions;
 import io.pekkoraft.layout.SessionRequest;
-import io.pekkoraft.time.Deadlines;
-import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -13,20 +10,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** A session of this process. It is opened by its first command. */
-public final class LocalRaftSession implements RaftSession {
-  /** So often in its time to live the group is told that somebody is there. */
-  private static final int WORDS = 3;
+/**
+ * The client's side of a session (Raft thesis 6.3). It numbers its commands, so that they can be
+ * retried without taking effect twice. The first command opens it, and it then sends keep-alives
+ * until it is closed. Thread-safe.
+ */
+public final class ClientSession implements RaftSession {
+  /** How many keep-alives are sent within the time to live. */
+  private static final int KEEP_ALIVES = 3;
 
   private static final Outcome READY = new Outcome.Committed(0, new byte[0]);
 
-  private final ActorSystem<?> system;
-  private final TimeAndChance time;
-  private final Completions completions;
-  private final RequestQueue gate;
+  private final RetryingClient client;
+  private final ClientScheduler scheduler;
+  private final RequestChannel channel;
   private final Duration timeToLive;
   private final EpochBinding ofView;
   private final SessionWindow window = new SessionWindow();
@@ -49,21 +48,24 @@ public final class LocalRaftSession implements RaftSession {
   /**
    * @param ofView the epoch of the client that it belongs to
    */
-  public LocalRaftSession(
-      ActorSystem<?> system, RequestQueue gate, Duration timeToLive, EpochBinding ofView) {
+  ClientSession(
+      RetryingClient client,
+      ClientScheduler scheduler,
+      RequestChannel channel,
+      Duration timeToLive,
+      EpochBinding ofView) {
     if (timeToLive.isNegative() || timeToLive.isZero()) {
       throw new IllegalArgumentException("a session has to live for some time, not " + timeToLive);
     }
-    this.system = system;
-    this.time = TimeAndChance.of(system);
-    this.completions = Completions.of(system);
-    this.gate = gate;
+    this.client = client;
+    this.scheduler = scheduler;
+    this.channel = channel;
     this.timeToLive = RequestQueue.bounded(timeToLive);
     this.ofView = ofView;
   }
 
   /** Whether a command may be proposed now, without waiting for the answer to an earlier one. */
-  public synchronized boolean hasRoom() {
+  synchronized boolean hasRoom() {
     return !closed && window.hasRoom();
   }
 
@@ -80,7 +82,7 @@ public final class LocalRaftSession implements RaftSession {
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
     // The caller gets a stage of its own: to cancel the inner one would skip the bookkeeping.
-    return completions.handOver(propose(command, timeout, ofView).thenApply(outcome -> outcome));
+    return scheduler.handOver(propose(command, timeout, ofView).thenApply(outcome -> outcome));
   }
 
   /**
@@ -88,8 +90,7 @@ public final class LocalRaftSession implements RaftSession {
    *
    * @param ofCommand the epoch of the view that proposes the command
    */
-  public CompletionStage<Outcome> propose(
-      byte[] command, Duration timeout, EpochBinding ofCommand) {
+  CompletionStage<Outcome> propose(byte[] command, Duration timeout, EpochBinding ofCommand) {
     Objects.requireNonNull(command, "command");
     if (timeout.isZero() || timeout.isNegative()) {
       return CompletableFuture.completedFuture(new Outcome.TimedOut(timeout));
@@ -101,12 +102,12 @@ public final class LocalRaftSession implements RaftSession {
             new Outcome.Rejected("this session was closed; open another"));
       }
       if (window.isFull()) {
-        return CompletableFuture.completedFuture(new Outcome.Overloaded(gate.retryAfter()));
+        return CompletableFuture.completedFuture(new Outcome.Overloaded(channel.retryAfter()));
       }
       number = window.add();
     }
-    return RetriedRequest.until(
-            system, gate, timeout, left -> ask(number, command, ofCommand, left))
+    return client
+        .retryIdempotent(ResultType.COMMAND, timeout, left -> ask(number, command, ofCommand, left))
         .whenComplete((outcome, failure) -> answered(number));
   }
 
@@ -125,30 +126,31 @@ public final class LocalRaftSession implements RaftSession {
         ready = window.turn(number).thenApply(turn -> READY);
       }
     }
-    long askedNanos = time.monotonicNanos();
-    return Deadlines.complete(system, ready, left, () -> new Outcome.TimedOut(left))
-        .thenCompose(
-            gate.tracer()
-                .carried(
-                    outcome ->
-                        outcome instanceof Outcome.Committed
-                            ? ask(
-                                number,
-                                command,
-                                ofCommand,
-                                left.minusNanos(time.monotonicNanos() - askedNanos))
-                            : CompletableFuture.completedFuture(
-                                outcome instanceof Outcome.Indeterminate unknown
-                                    ? new Outcome.NoLeader(
-                                        "no session was opened: " + unknown.reason())
-                                    : outcome)));
+    long askedNanos = scheduler.monotonicNanos();
+    scheduler.completeAfter(ready, left, () -> new Outcome.TimedOut(left));
+    return ready.thenCompose(
+        channel
+            .tracer()
+            .carried(
+                outcome ->
+                    outcome instanceof Outcome.Committed
+                        ? ask(
+                            number,
+                            command,
+                            ofCommand,
+                            left.minusNanos(scheduler.monotonicNanos() - askedNanos))
+                        : CompletableFuture.completedFuture(
+                            outcome instanceof Outcome.Indeterminate unknown
+                                ? new Outcome.NoLeader("no session was opened: " + unknown.reason())
+                                : outcome)));
   }
 
   private CompletionStage<Outcome> send(
       long number, byte[] command, EpochBinding ofCommand, Duration left) {
     SessionRequest request =
         new SessionRequest.Command(id, number, window.firstUnanswered(), command);
-    return gate.submitOnce(request, left, inOwnEpoch().and(ofCommand::admits))
+    return channel
+        .submitOnce(request, left, inOwnEpoch().and(ofCommand::admits))
         .thenApply(
             outcome -> {
               if (outcome instanceof Outcome.Overloaded) {
@@ -172,14 +174,15 @@ public final class LocalRaftSession implements RaftSession {
     };
   }
 
-  /** All that wait for it share one. */
+  /** All commands that wait for the session to open share one request. */
   private CompletableFuture<Outcome> open(Duration timeout) {
     CompletableFuture<Outcome> present = opening;
     if (present == null || present.isDone()) {
-      EpochBinding servedIn = new EpochBinding(gate.isDistant() ? 0 : gate.epoch());
+      EpochBinding servedIn = new EpochBinding(channel.isRemote() ? 0 : channel.epoch());
       LongPredicate inView = ofView::admits;
       present =
-          gate.submitOnce(
+          channel
+              .submitOnce(
                   new SessionRequest.Open(timeToLive.toNanos()),
                   timeout,
                   inView.and(servedIn::admits))
@@ -194,7 +197,7 @@ public final class LocalRaftSession implements RaftSession {
     if (outcome instanceof Outcome.Committed committed && id == 0) {
       id = committed.index();
       epoch = servedIn;
-      liveOn();
+      scheduleKeepAlive();
     }
     return outcome;
   }
@@ -206,24 +209,19 @@ public final class LocalRaftSession implements RaftSession {
       endIfOver();
     }
     if (!turns.isEmpty()) { // not on this stack: each of them may end at once, and release the next
-      system.executionContext().execute(() -> turns.forEach(turn -> turn.complete(null)));
+      scheduler.execute(() -> turns.forEach(turn -> turn.complete(null)));
     }
   }
 
-  // --- the group is told that somebody is there
+  // --- keep-alives, and the end
 
-  private void liveOn() {
-    try {
-      system
-          .scheduler()
-          .scheduleOnce(timeToLive.dividedBy(WORDS), this::keepAlive, system.executionContext());
-    } catch (IllegalStateException schedulerIsShutDown) {
-      // so nobody is there any more
-    }
+  private void scheduleKeepAlive() {
+    // A scheduler that has shut down refuses this: then the process ends, and the session expires.
+    scheduler.schedule(timeToLive.dividedBy(KEEP_ALIVES), this::keepAlive);
   }
 
   private synchronized void keepAlive() {
-    if (ended || gate.isClosed()) {
+    if (ended || channel.isClosed()) {
       return;
     }
     var unused =
@@ -231,7 +229,7 @@ public final class LocalRaftSession implements RaftSession {
             .thenAccept(
                 isOver -> {
                   if (!isOver) {
-                    liveOn();
+                    scheduleKeepAlive();
                   }
                 });
   }
@@ -242,11 +240,11 @@ public final class LocalRaftSession implements RaftSession {
    *
    * @return completed with false also if there is no answer in time
    */
-  public synchronized CompletionStage<Boolean> isOver(Duration timeout) {
+  synchronized CompletionStage<Boolean> isOver(Duration timeout) {
     if (over != null || id == 0) {
       return CompletableFuture.completedFuture(over != null);
     }
-    SessionRequest word = new SessionRequest.KeepAlive(id, window.firstUnanswered());
+    SessionRequest keepAlive = new SessionRequest.KeepAlive(id, window.firstUnanswered());
     LongPredicate inEpoch = inOwnEpoch();
     Function<Outcome, Outcome> noted =
         outcome -> {
@@ -255,8 +253,11 @@ public final class LocalRaftSession implements RaftSession {
           }
           return outcome;
         };
-    return RetriedRequest.until(
-            system, gate, timeout, left -> gate.submitOnce(word, left, inEpoch).thenApply(noted))
+    return client
+        .retryIdempotent(
+            ResultType.COMMAND,
+            timeout,
+            left -> channel.submitOnce(keepAlive, left, inEpoch).thenApply(noted))
         .thenApply(outcome -> over != null);
   }
 
@@ -272,8 +273,8 @@ public final class LocalRaftSession implements RaftSession {
       LongPredicate inEpoch = inOwnEpoch();
       ended = true;
       var unused =
-          RetriedRequest.until(
-              system, gate, timeToLive, left -> gate.submitOnce(end, left, inEpoch));
+          client.retryIdempotent(
+              ResultType.COMMAND, timeToLive, left -> channel.submitOnce(end, left, inEpoch));
     }
   }
 }

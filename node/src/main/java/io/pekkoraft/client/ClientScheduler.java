@@ -1,0 +1,40 @@
+package io.pekkoraft.client;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * The clock, timers and threads of a {@link RetryingClient}: those of an actor system in
+ * production, virtual time in the simulator.
+ */
+public interface ClientScheduler {
+
+  /** The scheduler of an actor system. Look it up once, not for each request. */
+  static ClientScheduler of(ActorSystem<?> system) {
+    return new ActorSystemScheduler(system);
+  }
+
+  /** As {@link System#nanoTime}. */
+  long monotonicNanos();
+
+  /**
+   * Runs a task after a delay, unless the scheduler shuts down before that.
+   *
+   * @return false if it has shut down already
+   */
+  boolean schedule(Duration delay, Runnable task);
+
+  /** Runs a task soon, but not on the caller's stack. */
+  void execute(Runnable task);
+
+  /**
+   * Completes a future that is still incomplete after the delay, or when the scheduler shuts down.
+   */
+  <T> void completeAfter(CompletableFuture<T> future, Duration delay, Supplier<T> value);
+
+  /** A stage for the application: it ends as the given one does, and its callbacks may block. */
+  <T> CompletionStage<T> handOver(CompletionStage<T> stage);
+}

@@ -1,0 +1,266 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.layout.WantedMembers;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.CommandRequest;
+import io.pekkoraft.message.MembershipRequest;
+import io.pekkoraft.message.OutcomeEncoding;
+import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.message.RequestTrace;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongPredicate;
+
+/**
+ * A request in a {@link RequestQueue}. It ends exactly once, by the first of three events: its
+ * answer, its deadline, or the closing of the queue. Thread-safe.
+ *
+ * @param <R> the type of its result
+ */
+abstract class QueuedRequest<R> implements ClientRequest {
+  private static final byte[] NOTHING = {};
+
+  final CompletableFuture<R> answer = new CompletableFuture<>();
+  final Duration timeout;
+
+  /** Set before any other thread sees the request; stays unset if the request is refused. */
+  int slot = RequestSlots.NONE;
+
+  private final RequestQueue queue;
+  private final long deadline;
+  private final LongPredicate inEpoch;
+  private final RequestTrace trace;
+  private final AtomicBoolean done = new AtomicBoolean();
+  private final AtomicBoolean taken = new AtomicBoolean();
+  private volatile byte[] command;
+
+  private QueuedRequest(
+      RequestQueue queue,
+      byte[] command,
+      Duration timeout,
+      LongPredicate inEpoch,
+      RequestTrace trace) {
+    this.queue = queue;
+    this.command = command;
+    this.timeout = timeout;
+    this.deadline = queue.now() + RequestQueue.bounded(timeout).toNanos();
+    this.inEpoch = inEpoch;
+    this.trace = trace;
+  }
+
+  /** A command, whose result is the outcome itself. */
+  static final class OfCommand extends QueuedRequest<Outcome> implements CommandRequest {
+    private final LogEntry.Kind kind;
+    private final long onlyInTerm;
+
+    OfCommand(
+        RequestQueue queue,
+        LogEntry.Kind kind,
+        byte[] command,
+        long onlyInTerm,
+        Duration timeout,
+        LongPredicate inEpoch,
+        RequestTrace trace) {
+      super(queue, command, timeout, inEpoch, trace);
+      this.kind = kind;
+      this.onlyInTerm = onlyInTerm;
+    }
+
+    @Override
+    public LogEntry.Kind kind() {
+      return kind;
+    }
+
+    @Override
+    public long onlyInTerm() {
+      return onlyInTerm;
+    }
+
+    @Override
+    Outcome resultOf(Outcome outcome) {
+      return outcome;
+    }
+  }
+
+  /** A read. */
+  static final class OfRead extends QueuedRequest<ReadOutcome> implements ReadRequest {
+    private final ReadConsistency consistency;
+    private final boolean isBarrier;
+
+    OfRead(
+        RequestQueue queue,
+        byte[] query,
+        ReadConsistency consistency,
+        boolean isBarrier,
+        Duration timeout,
+        LongPredicate inEpoch,
+        RequestTrace trace) {
+      super(queue, query, timeout, inEpoch, trace);
+      this.consistency = consistency;
+      this.isBarrier = isBarrier;
+    }
+
+    @Override
+    public ReadConsistency consistency() {
+      return consistency;
+    }
+
+    @Override
+    public boolean isBarrier() {
+      return isBarrier;
+    }
+
+    @Override
+    public void complete(ReadOutcome outcome) {
+      complete(outcome, OutcomeEncoding.encode(outcome));
+    }
+
+    @Override
+    ReadOutcome resultOf(Outcome outcome) {
+      return OutcomeEncoding.decodeRead(outcome);
+    }
+  }
+
+  /** A membership change. */
+  static final class OfMembership extends QueuedRequest<MembershipOutcome>
+      implements MembershipRequest {
+    private final WantedMembers members;
+
+    OfMembership(RequestQueue queue, WantedMembers members, Duration timeout, RequestTrace trace) {
+      super(queue, members.toBytes(), timeout, EpochBinding.NONE::admits, trace);
+      this.members = members;
+    }
+
+    @Override
+    public LogEntry.Kind kind() {
+      return LogEntry.Kind.CONFIGURATION;
+    }
+
+    @Override
+    public WantedMembers members() {
+      return members;
+    }
+
+    @Override
+    public void complete(MembershipOutcome outcome) {
+      complete(outcome, OutcomeEncoding.encode(outcome));
+    }
+
+    @Override
+    MembershipOutcome resultOf(Outcome outcome) {
+      return OutcomeEncoding.decodeMembership(outcome);
+    }
+  }
+
+  /** The result for a refusal, or for an answer that came over the wire. */
+  abstract R resultOf(Outcome outcome);
+
+  @Override
+  public byte[] command() {
+    return command;
+  }
+
+  @Override
+  public RequestTrace trace() {
+    return trace;
+  }
+
+  @Override
+  public boolean admitsEpoch(long present) {
+    return inEpoch.test(present);
+  }
+
+  /**
+   * Sets {@code taken} and then reads {@code done}. A thread that ends the request does it the
+   * other way round, so at least one of the two sees what the other did.
+   */
+  @Override
+  public boolean mayTakeEffect() {
+    taken.set(true);
+    return !done.get();
+  }
+
+  /** By the clock of the queue. */
+  long deadline() {
+    return deadline;
+  }
+
+  /** By the clock of the queue. */
+  long submittedNanos() {
+    return deadline - RequestQueue.bounded(timeout).toNanos();
+  }
+
+  @Override
+  public long leftNanos() {
+    return deadline - queue.now();
+  }
+
+  @Override
+  public long waitedNanos() {
+    return queue.now() - submittedNanos();
+  }
+
+  @Override
+  public boolean isDone() {
+    return done.get();
+  }
+
+  @Override
+  public void complete(Outcome outcome) {
+    complete(resultOf(outcome), outcome);
+  }
+
+  /**
+   * @param reported the result as metrics and traces are told it
+   */
+  final void complete(R result, Outcome reported) {
+    if (done.compareAndSet(false, true)) {
+      finish(result, reported);
+    }
+  }
+
+  /** The deadline has passed. */
+  void expire() {
+    if (done.compareAndSet(false, true)) {
+      long millis = RequestQueue.bounded(timeout).toMillis();
+      finish(
+          taken.get()
+              ? new Outcome.Indeterminate("no answer within " + millis + " ms")
+              : new Outcome.TimedOut(timeout));
+    }
+  }
+
+  /**
+   * The queue is closed.
+   *
+   * @param refusal the answer if the request cannot have taken effect
+   */
+  void abandon(Outcome refusal) {
+    if (done.compareAndSet(false, true)) {
+      finish(
+          taken.get()
+              ? new Outcome.Indeterminate("this node stopped before there was an answer")
+              : refusal);
+    }
+  }
+
+  private void finish(Outcome outcome) {
+    finish(resultOf(outcome), outcome);
+  }
+
+  private void finish(R result, Outcome reported) {
+    // A leader parses a skip before it takes it, while another thread may end the request.
+    if (!taken.get() && kind() != LogEntry.Kind.SKIP) {
+      command = NOTHING; // The member may hold on to the request for long, but not to its bytes.
+    }
+    queue.ended(this, reported);
+    trace.ended(reported);
+    answer.complete(result);
+  }
+}

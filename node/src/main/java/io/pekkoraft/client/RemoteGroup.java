@@ -1,0 +1,281 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.message.ClientMessage;
+import io.pekkoraft.message.ClientMessage.Look;
+import io.pekkoraft.message.ClientMessage.View;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a remote client knows of its group: the members, the leader and the epoch. It learns them
+ * from the members' answers to its polls, and chooses where a request goes. Used by one actor.
+ */
+final class RemoteGroup {
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteGroup.class);
+
+  private final String name;
+  private final RequestQueue queue;
+  private final Function<String, Consumer<ClientMessage>> endpoints;
+
+  /** By Artery address. */
+  private final Map<String, RemoteMember> contacts = new TreeMap<>();
+
+  private Set<String> discovered = Set.of();
+  private List<String> members = List.of();
+  private long membersTerm;
+  private long membersIndex;
+  private long term;
+
+  /** The address of the leader; empty if none is known. */
+  private String leader = "";
+
+  private long leaderSeenInRound;
+  private long round;
+  private long turn;
+
+  /**
+   * @param queue holds the epoch, where other threads can read it
+   * @param endpoints how to send to a process; throws {@link IllegalArgumentException} if the text
+   *     is not an address
+   */
+  RemoteGroup(
+      String name, RequestQueue queue, Function<String, Consumer<ClientMessage>> endpoints) {
+    this.name = name;
+    this.queue = queue;
+    this.endpoints = endpoints;
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** The processes that are known now; the list does not change with later answers. */
+  List<RemoteMember> contacts() {
+    return List.copyOf(contacts.values());
+  }
+
+  @Nullable RemoteMember contact(String process) {
+    return contacts.get(process);
+  }
+
+  // --- polling
+
+  long round() {
+    return round;
+  }
+
+  long nextRound() {
+    return ++round;
+  }
+
+  void poll(RemoteMember contact) {
+    contact.tell(new Look(name, contact.overdue(round)));
+  }
+
+  void pollAll() {
+    contacts().forEach(this::poll);
+  }
+
+  /** The application's discovery has named these processes. */
+  void discovered(Set<String> processes) {
+    discovered = processes;
+    processes.stream()
+        .sorted() // the same in each run of a simulation
+        .forEach(
+            process -> {
+              RemoteMember known = contacts.get(process);
+              if (known == null) {
+                add(process);
+              } else if (!known.isReachable()) {
+                poll(known);
+              }
+            });
+  }
+
+  /** Adds a process and polls it, unless it is known already. Null if it is not an address. */
+  private @Nullable RemoteMember add(String process) {
+    RemoteMember contact = contacts.get(process);
+    if (contact == null) {
+      try {
+        contact = new RemoteMember(process, endpoints.apply(process));
+      } catch (IllegalArgumentException noAddress) {
+        LOG.debug("{}: {}", name, noAddress.toString());
+        return null;
+      }
+      contacts.put(process, contact);
+      poll(contact);
+    }
+    return contact;
+  }
+
+  // --- what the members say
+
+  /** A process has answered a poll. */
+  void onView(RemoteMember contact, View view) {
+    contact.knowsLeader = !view.leader().isEmpty();
+    contact.trouble = view.reason().isEmpty() ? "knows no leader" : view.reason();
+    contact.epoch = view.epoch();
+    followEpochOf(contact);
+    if (isOfEpoch(contact)) {
+      learnLeader(contact, view);
+      learnMembers(view);
+    } else {
+      contact.trouble = "has a member of another epoch, and " + contact.trouble;
+      forgetIfLeader(contact);
+      // It may be removed or cut off, while one of its group knows the new epoch's leader.
+      view.members().forEach(this::add);
+    }
+  }
+
+  /**
+   * Changes to the epoch of this contact if that has a leader and the present one has none. So a
+   * member that is left over from an earlier epoch ends nobody's session.
+   */
+  private void followEpochOf(RemoteMember contact) {
+    if (queue.epoch() == 0) {
+      queue.enterEpoch(contact.epoch);
+    } else if (!isOfEpoch(contact)
+        && contact.knowsLeader
+        && contacts.values().stream().noneMatch(other -> serves(other) && other.knowsLeader)) {
+      LOG.warn(
+          "{}: the group was recovered, restored or formed again, and is in epoch {} now; the"
+              + " sessions of this client are over",
+          name,
+          Long.toHexString(contact.epoch));
+      queue.enterEpoch(contact.epoch);
+      term = 0; // terms and indexes of two epochs cannot be compared
+      leader = "";
+      membersTerm = 0;
+      membersIndex = 0;
+    }
+  }
+
+  private boolean isOfEpoch(RemoteMember contact) {
+    return contact.epoch == 0 || contact.epoch == queue.epoch();
+  }
+
+  private void learnLeader(RemoteMember contact, View view) {
+    if (view.term() > term) {
+      term = view.term();
+      leader = "";
+    }
+    if (view.term() == term && contact.knowsLeader) {
+      RemoteMember named = add(view.leader());
+      if (named != null && named.isReachable()) {
+        leader = named.process;
+        leaderSeenInRound = round;
+      }
+    }
+  }
+
+  private void learnMembers(View view) {
+    boolean isNewer =
+        view.term() > membersTerm
+            || (view.term() == membersTerm && view.commitIndex() >= membersIndex);
+    if (view.term() == 0) { // a removed member knows where to ask, not who is a member today
+      view.members().forEach(this::add);
+    } else if (isNewer && !view.members().isEmpty()) {
+      membersTerm = view.term();
+      membersIndex = view.commitIndex();
+      if (!members.equals(view.members())) {
+        members = view.members();
+        view.members().forEach(this::add);
+        contacts.values().removeIf(this::isObsolete);
+      }
+    }
+  }
+
+  private boolean isObsolete(RemoteMember contact) {
+    return contact.sent.isEmpty()
+        && !members.contains(contact.process)
+        && !discovered.contains(contact.process)
+        && !leader.equals(contact.process);
+  }
+
+  /** The process cannot be used until it answers again. */
+  void lost(RemoteMember contact, String why) {
+    contact.hasAnswered = false;
+    contact.knowsLeader = false;
+    contact.trouble = why;
+    forgetIfLeader(contact);
+  }
+
+  /** The process has refused a request for lack of a leader. */
+  void doesNotLead(RemoteMember contact) {
+    if (contact.process.equals(leader)) {
+      leader = "";
+      pollAll();
+    }
+  }
+
+  private void forgetIfLeader(RemoteMember contact) {
+    if (contact.process.equals(leader)) {
+      leader = "";
+    }
+  }
+
+  // --- where requests go
+
+  /** Whether it may be sent requests. */
+  private boolean serves(RemoteMember contact) {
+    return contact.isReachable() && isOfEpoch(contact);
+  }
+
+  /**
+   * The leader; or, if the client has not reached it for two election timeouts, a member that knows
+   * the leader and can forward to it. Null if there is neither.
+   */
+  @Nullable RemoteMember routeToLeader() {
+    RemoteMember direct = contacts.get(leader);
+    if (direct != null && serves(direct)) {
+      leaderSeenInRound = round;
+      return direct;
+    }
+    if (round - leaderSeenInRound > 2 * RemoteMember.POLLS_UNTIL_LOST) {
+      for (RemoteMember contact : contacts.values()) {
+        if (serves(contact) && contact.knowsLeader) {
+          return contact;
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Each reachable member in turn; null if there is none. */
+  @Nullable RemoteMember nextMember() {
+    List<RemoteMember> reachable =
+        contacts.values().stream()
+            .filter(contact -> serves(contact) && members.contains(contact.process))
+            .toList();
+    return reachable.isEmpty() ? null : reachable.get((int) (turn++ % reachable.size()));
+  }
+
+  /** The addresses of the leader, and of the processes that owe an answer. */
+  List<String> inUse() {
+    return contacts.values().stream()
+        .filter(contact -> !contact.sent.isEmpty() || contact.process.equals(leader))
+        .map(contact -> contact.process)
+        .toList();
+  }
+
+  /** Why there is no route to a leader. */
+  String whyNoLeader() {
+    return "no leader of the group '%s' is found: %s"
+        .formatted(
+            name,
+            contacts.isEmpty()
+                ? "nobody can be asked"
+                : contacts.values().stream()
+                    .limit(5)
+                    .map(contact -> contact.process + ": " + contact.trouble)
+                    .collect(Collectors.joining("; ")));
+  }
+}

@@ -1,0 +1,39 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.message.RequestTracer;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
+
+/**
+ * Where a {@link RetryingClient} sends each attempt: a {@link RequestQueue} in production, a
+ * simulated member in the simulator.
+ */
+public interface RequestChannel {
+
+  /**
+   * Makes one attempt of a request that takes effect once, however often it is sent.
+   *
+   * @param inEpoch {@link io.pekkoraft.message.ClientRequest#admitsEpoch}
+   * @return completed when the timeout is over at the latest
+   */
+  CompletionStage<Outcome> submitOnce(
+      SessionRequest request, Duration timeout, LongPredicate inEpoch);
+
+  /** How long a client should wait after a refusal. */
+  Duration retryAfter();
+
+  /** Whether all further requests are refused. */
+  boolean isClosed();
+
+  /** Whether requests go to other processes, so that another member may serve the next attempt. */
+  boolean isRemote();
+
+  /** The epoch of the members that serve the requests; 0 while it is unknown. */
+  long epoch();
+
+  /** The application's tracing. */
+  RequestTracer tracer();
+}

@@ -1,0 +1,112 @@
+package io.pekkoraft.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unanswered requests of a {@link RequestQueue}, and their deadlines. Each request occupies one
+ * of a fixed number of slots. Thread-safe, and without locks.
+ */
+final class RequestSlots {
+  /** Returned by {@link #reserve} if all slots are occupied. */
+  static final int NONE = -1;
+
+  private final AtomicReferenceArray<@Nullable QueuedRequest<?>> slots;
+
+  /** The slots from this one on were never used, and need no entry in {@link #released}. */
+  private final AtomicInteger firstUnused = new AtomicInteger();
+
+  private final Queue<Integer> released = new ConcurrentLinkedQueue<>();
+
+  /** No unanswered request has an earlier deadline. */
+  private final AtomicLong earliestDeadline = new AtomicLong(Long.MAX_VALUE);
+
+  RequestSlots(int capacity) {
+    this.slots = new AtomicReferenceArray<>(capacity);
+  }
+
+  int capacity() {
+    return slots.length();
+  }
+
+  /** Takes a free slot, to be filled by {@link #put}; or returns {@link #NONE}. */
+  int reserve() {
+    for (int unused = firstUnused.get(); unused < slots.length(); unused = firstUnused.get()) {
+      if (firstUnused.compareAndSet(unused, unused + 1)) {
+        return unused;
+      }
+    }
+    Integer slot = released.poll();
+    return slot == null ? NONE : slot;
+  }
+
+  void put(int slot, QueuedRequest<?> request) {
+    slots.set(slot, request);
+    noteDeadline(request.deadline());
+  }
+
+  void release(int slot) {
+    slots.set(slot, null);
+    released.add(slot);
+  }
+
+  private void noteDeadline(long deadline) {
+    if (deadline < earliestDeadline.get()) {
+      earliestDeadline.accumulateAndGet(deadline, Math::min);
+    }
+  }
+
+  boolean isEmpty() {
+    for (int slot = 0; slot < slots.length(); slot++) {
+      if (slots.get(slot) != null) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The requests, in the order of their slots. */
+  List<QueuedRequest<?>> all() {
+    List<QueuedRequest<?>> all = new ArrayList<>();
+    for (int slot = 0; slot < slots.length(); slot++) {
+      QueuedRequest<?> request = slots.get(slot);
+      if (request != null) {
+        all.add(request);
+      }
+    }
+    return all;
+  }
+
+  /**
+   * Answers every request whose deadline has passed. The slots are scanned only if there may be
+   * one: most requests are answered long before their deadline.
+   *
+   * @return whether there was any
+   */
+  boolean expire(long now) {
+    if (now < earliestDeadline.get()) {
+      return false;
+    }
+    // A request that comes from here on notes its deadline again, or is seen in its slot.
+    earliestDeadline.set(Long.MAX_VALUE);
+    boolean expired = false;
+    for (int slot = 0; slot < slots.length(); slot++) {
+      QueuedRequest<?> request = slots.get(slot);
+      if (request != null) {
+        if (now >= request.deadline()) {
+          request.expire();
+          expired = true;
+        } else {
+          noteDeadline(request.deadline());
+        }
+      }
+    }
+    return expired;
+  }
+}

@@ -1,0 +1,54 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadOutcome;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets one piece of code handle the failures of commands and of reads, whose results have different
+ * types.
+ *
+ * @param <R> the type of the result
+ */
+public final class ResultType<R> {
+  /** The result of a command. */
+  public static final ResultType<Outcome> COMMAND =
+      new ResultType<>(
+          outcome -> outcome instanceof Outcome.Committed ? null : outcome, failure -> failure);
+
+  /** The result of a read. */
+  public static final ResultType<ReadOutcome> READ =
+      new ResultType<>(
+          outcome -> outcome instanceof ReadOutcome.Refused refused ? refused.why() : null,
+          ReadOutcome.Refused::new);
+
+  private interface FailureOf<R> {
+    @Nullable Outcome in(R result);
+  }
+
+  private final FailureOf<R> failureOf;
+  private final Function<Outcome, R> failed;
+
+  private ResultType(FailureOf<R> failureOf, Function<Outcome, R> failed) {
+    this.failureOf = failureOf;
+    this.failed = failed;
+  }
+
+  /** Why the request failed; null if it succeeded. */
+  @Nullable Outcome failureOf(R result) {
+    return failureOf.in(result);
+  }
+
+  /** The result of a request that failed for this reason. */
+  R failed(Outcome failure) {
+    return failed.apply(failure);
+  }
+
+  /** Replaces the reason of a failure, and leaves a success as it is. */
+  R mapFailure(R result, UnaryOperator<Outcome> change) {
+    Outcome failure = failureOf(result);
+    return failure == null ? result : failed(change.apply(failure));
+  }
+}

@@ -1,0 +1,110 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.layout.SessionRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Retries and sessions, for every client: that of a member in this process, the {@link
+ * RemoteClient}, and the simulator's. Thread-safe.
+ *
+ * <p>Its stages are completed by the library's threads, when the timeout is over at the latest.
+ * Hand them over before the application sees them.
+ */
+public final class RetryingClient {
+  /** The pause doubles with each refusal, this often: a refusal may cost an entry of the log. */
+  private static final int MOST_DOUBLINGS = 3;
+
+  private final ClientScheduler scheduler;
+  private final RequestChannel channel;
+
+  public RetryingClient(ClientScheduler scheduler, RequestChannel channel) {
+    this.scheduler = scheduler;
+    this.channel = channel;
+  }
+
+  /**
+   * A new session, which its first command opens.
+   *
+   * @param epoch the only one in which it may be opened
+   * @throws IllegalArgumentException if the time to live is not positive
+   */
+  public ClientSession session(Duration timeToLive, EpochBinding epoch) {
+    return new ClientSession(this, scheduler, channel, timeToLive, epoch);
+  }
+
+  /** Sends a request that the group deduplicates, such as a command with a key, until it ends. */
+  public CompletionStage<Outcome> submitOnce(
+      SessionRequest request, Duration timeout, EpochBinding epoch) {
+    return retryIdempotent(
+        ResultType.COMMAND, timeout, left -> channel.submitOnce(request, left, epoch::admits));
+  }
+
+  /**
+   * Retries a read, or a request that takes effect once however often it is sent.
+   *
+   * @param attempt sends it once, and is completed within the time that it is given
+   */
+  public <R> CompletionStage<R> retryIdempotent(
+      ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
+    return new Retry<>(type, true, timeout, attempt).start();
+  }
+
+  /** Retries a command that could act twice, as long as it has certainly not taken effect. */
+  CompletionStage<Outcome> retryWhileNotDone(
+      Duration timeout, Function<Duration, CompletionStage<Outcome>> attempt) {
+    return new Retry<>(ResultType.COMMAND, false, timeout, attempt).start();
+  }
+
+  /** Retries after each failure that may pass, and backs off while the group is overloaded. */
+  private final class Retry<R> extends RetriedRequest<R> {
+    private final boolean isIdempotent;
+    private boolean hasDeadlineTimer;
+    private int overloads;
+
+    Retry(
+        ResultType<R> type,
+        boolean isIdempotent,
+        Duration timeout,
+        Function<Duration, CompletionStage<R>> attempt) {
+      super(scheduler::monotonicNanos, type, timeout, channel.tracer().carried(attempt));
+      this.isIdempotent = isIdempotent;
+    }
+
+    @Override
+    boolean isIdempotent() {
+      return isIdempotent;
+    }
+
+    @Override
+    @Nullable Duration pauseAfter(Outcome failure) {
+      if (channel.isClosed()) {
+        return null;
+      }
+      if (failure instanceof Outcome.Overloaded full) {
+        return full.retryAfter().multipliedBy(1L << Math.min(overloads++, MOST_DOUBLINGS));
+      }
+      boolean mayHelp =
+          (failure instanceof Outcome.Indeterminate && isIdempotent)
+              || (failure instanceof Outcome.MemberFailed && channel.isRemote())
+              || failure instanceof Outcome.NoLeader
+              || failure instanceof Outcome.NotLeader
+              || failure instanceof Outcome.TimedOut;
+      return mayHelp ? channel.retryAfter() : null;
+    }
+
+    @Override
+    void attemptAfter(Duration pause) {
+      if (!hasDeadlineTimer) { // the scheduler may shut down during a pause
+        hasDeadlineTimer = true;
+        scheduler.completeAfter(answer, Duration.ofNanos(leftNanos()), this::failureOfAll);
+      }
+      if (!scheduler.schedule(pause, this::attempt)) {
+        giveUp();
+      }
+    }
+  }
+}

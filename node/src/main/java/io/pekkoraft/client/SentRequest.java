@@ -1,0 +1,56 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.message.ClientMessage.Part;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.ReadRequest;
+import org.jspecify.annotations.Nullable;
+
+/** A request that a remote client has sent to a member, until the whole answer has arrived. */
+final class SentRequest {
+  final ClientRequest request;
+
+  /** Its size in the message. */
+  final int bytes;
+
+  /** The round of polls in which it was sent. */
+  final long round;
+
+  /** How often the member has said that it does not know the request. */
+  int timesUnknown;
+
+  private byte @Nullable [] answer;
+  private int missingBytes;
+
+  SentRequest(ClientRequest request, int bytes, long round) {
+    this.request = request;
+    this.bytes = bytes;
+    this.round = round;
+  }
+
+  /**
+   * Adds a part of an answer that is too large for one message.
+   *
+   * @return the answer if it is complete now, otherwise null
+   */
+  byte @Nullable [] add(Part part) {
+    byte[] whole = answer;
+    if (whole == null || whole.length != part.length()) {
+      whole = new byte[part.length()];
+      answer = whole;
+      missingBytes = part.length();
+    }
+    byte[] arrived = part.bytes().array();
+    System.arraycopy(arrived, 0, whole, part.from(), arrived.length);
+    missingBytes -= arrived.length;
+    return missingBytes <= 0 ? whole : null;
+  }
+
+  /** No answer will come. A command may have taken effect; a read has none. */
+  void giveUp(String why) {
+    request.complete(
+        request instanceof ReadRequest
+            ? new Outcome.NoLeader(why)
+            : new Outcome.Indeterminate(why));
+  }
+}

@@ -1,0 +1,142 @@
+package io.pekkoraft.message;
+
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.layout.WantedMembers;
+import io.pekkoraft.log.LogEntry;
+
+/**
+ * Gives its type to a request that only implements the public {@link ClientRequest}, as those of
+ * the test kit do. Requests of a running member have their type from the start.
+ */
+abstract class AdaptedRequest implements ClientRequest {
+  private final ClientRequest plain;
+
+  private AdaptedRequest(ClientRequest plain) {
+    this.plain = plain;
+  }
+
+  static RaftRequest of(ClientRequest plain) {
+    ReadConsistency consistency = plain.consistency();
+    if (consistency != null) {
+      return new OfRead(plain, consistency);
+    }
+    return plain.kind() == LogEntry.Kind.CONFIGURATION
+        ? new OfMembership(plain)
+        : new OfCommand(plain);
+  }
+
+  private static final class OfCommand extends AdaptedRequest implements CommandRequest {
+    OfCommand(ClientRequest plain) {
+      super(plain);
+    }
+  }
+
+  private static final class OfRead extends AdaptedRequest implements ReadRequest {
+    private final ReadConsistency consistency;
+
+    OfRead(ClientRequest plain, ReadConsistency consistency) {
+      super(plain);
+      this.consistency = consistency;
+    }
+
+    @Override
+    public ReadConsistency consistency() {
+      return consistency;
+    }
+
+    @Override
+    public boolean isBarrier() {
+      return kind() == LogEntry.Kind.NO_OP;
+    }
+
+    @Override
+    public void complete(ReadOutcome outcome) {
+      complete(OutcomeEncoding.encode(outcome));
+    }
+  }
+
+  private static final class OfMembership extends AdaptedRequest implements MembershipRequest {
+    OfMembership(ClientRequest plain) {
+      super(plain);
+    }
+
+    @Override
+    public WantedMembers members() {
+      return WantedMembers.ofBytes(command());
+    }
+
+    @Override
+    public void complete(MembershipOutcome outcome) {
+      complete(OutcomeEncoding.encode(outcome));
+    }
+  }
+
+  @Override
+  public byte[] command() {
+    return plain.command();
+  }
+
+  @Override
+  public LogEntry.Kind kind() {
+    return plain.kind();
+  }
+
+  @Override
+  public boolean mayTakeEffect() {
+    return plain.mayTakeEffect();
+  }
+
+  @Override
+  public long onlyInTerm() {
+    return plain.onlyInTerm();
+  }
+
+  @Override
+  public boolean admitsEpoch(long epoch) {
+    return plain.admitsEpoch(epoch);
+  }
+
+  @Override
+  public long leftNanos() {
+    return plain.leftNanos();
+  }
+
+  @Override
+  public long waitedNanos() {
+    return plain.waitedNanos();
+  }
+
+  @Override
+  public RequestTrace trace() {
+    return plain.trace();
+  }
+
+  @Override
+  public boolean isDone() {
+    return plain.isDone();
+  }
+
+  @Override
+  public void complete(Outcome outcome) {
+    plain.complete(outcome);
+  }
+
+  /** Two adapters of one request are equal, so that a member finds the request when it is asked. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof AdaptedRequest adapted && plain.equals(adapted.plain);
+  }
+
+  @Override
+  public int hashCode() {
+    return plain.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return plain.toString();
+  }
+}

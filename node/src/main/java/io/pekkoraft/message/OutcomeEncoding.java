@@ -1,0 +1,86 @@
+package io.pekkoraft.message;
+
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.MembershipOutcome.Refusal;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.layout.ConfigurationEntry;
+import io.pekkoraft.log.NodeId;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * How the results of reads and membership changes are carried where a released type has room for an
+ * {@link Outcome} only: on the wire ({@link PeerMessage.Answered}), in {@link
+ * ClientRequest#complete}, and for observers. Members of earlier versions use the same encoding.
+ *
+ * <p>This is the only place that looks into the text of a reason.
+ */
+@InternalApi
+public final class OutcomeEncoding {
+  private static final String SEPARATOR = ": ";
+
+  private OutcomeEncoding() {}
+
+  /** An answer is carried as {@code Committed}, with the last entry that it includes. */
+  public static Outcome encode(ReadOutcome outcome) {
+    return outcome instanceof ReadOutcome.Answered answered
+        ? new Outcome.Committed(answered.index(), answered.answer())
+        : ((ReadOutcome.Refused) outcome).why();
+  }
+
+  /**
+   * A change is carried as {@code Committed}, with the configuration as its result. A refusal is
+   * carried as {@code Rejected}, with a reason that begins with the name of the {@link Refusal}.
+   */
+  public static Outcome encode(MembershipOutcome outcome) {
+    if (outcome instanceof MembershipOutcome.Changed changed) {
+      return new Outcome.Committed(
+          changed.index(), ConfigurationEntry.toPayload(changed.members()));
+    }
+    if (outcome instanceof MembershipOutcome.Refused refused) {
+      return new Outcome.Rejected(refused.why() + SEPARATOR + refused.explanation());
+    }
+    return new Outcome.Indeterminate(((MembershipOutcome.Unknown) outcome).reason());
+  }
+
+  /** The result of a read that ended with this outcome. */
+  public static ReadOutcome decodeRead(Outcome outcome) {
+    return outcome instanceof Outcome.Committed done
+        ? new ReadOutcome.Answered(done.index(), done.result())
+        : new ReadOutcome.Refused(outcome);
+  }
+
+  /**
+   * The result of a membership change that ended with this outcome. A refusal that any request can
+   * get, such as {@code NoLeader}, becomes {@link Refusal#NOT_ASKED}.
+   */
+  public static MembershipOutcome decodeMembership(Outcome outcome) {
+    if (outcome instanceof Outcome.Committed done) {
+      return new MembershipOutcome.Changed(
+          done.index(), ConfigurationEntry.ofPayload(done.result()));
+    }
+    if (outcome instanceof Outcome.Indeterminate unknown) {
+      return new MembershipOutcome.Unknown(unknown.reason());
+    }
+    if (outcome instanceof Outcome.Rejected rejected) {
+      for (Refusal why : Refusal.values()) {
+        String name = why + SEPARATOR;
+        if (rejected.reason().startsWith(name)) {
+          return new MembershipOutcome.Refused(why, rejected.reason().substring(name.length()));
+        }
+      }
+    }
+    return new MembershipOutcome.Refused(Refusal.NOT_ASKED, explain(outcome));
+  }
+
+  private static String explain(Outcome refusal) {
+    if (refusal instanceof Outcome.NoLeader none) {
+      return none.reason();
+    }
+    if (refusal instanceof Outcome.NotLeader other) {
+      NodeId leader = other.leader();
+      return "this member does not lead" + (leader == null ? "" : "; " + leader + " does");
+    }
+    return refusal.toString();
+  }
+}
