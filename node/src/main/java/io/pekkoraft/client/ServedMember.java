@@ -5,7 +5,7 @@ import io.pekkoraft.message.ClientMessage;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A member as clients in other processes see it. Safe to use from any thread. */
+/** A member as remote clients see it. Thread-safe. */
 public interface ServedMember {
 
   /** The epoch of its group. */

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What clients in other processes and members say to each other. */
+/** The messages between remote clients and members. */
 final class ClientSerializers {
   /** Difference of two numbers, what it is, length of the command, time. */
   private static final int MIN_REQUEST_BYTES = 4;

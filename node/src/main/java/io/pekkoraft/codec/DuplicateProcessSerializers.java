@@ -13,32 +13,32 @@ import io.pekkoraft.message.PeerMessage.StillHere;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages about processes that have one name. */
+/** The messages that detect two processes with the same node id. */
 final class DuplicateProcessSerializers {
 
   private static final byte ONE_ENDS = 2;
 
   private DuplicateProcessSerializers() {}
 
-  private static void writeLives(Output output, List<Long> lives) {
-    Fields.writeCount(output, "lives", lives.size(), AboutNamesakes.MAX_LIVES);
-    for (long life : lives) {
-      output.writeLong(life);
+  private static void writeBootIds(Output output, List<Long> bootIds) {
+    Fields.writeCount(output, "boot ids", bootIds.size(), AboutNamesakes.MAX_LIVES);
+    for (long bootId : bootIds) {
+      output.writeLong(bootId);
     }
   }
 
-  private static List<Long> readLives(Input input) {
-    int count = Fields.readCount(input, "lives", AboutNamesakes.MAX_LIVES, Long.BYTES);
-    List<Long> lives = new ArrayList<>(count);
+  private static List<Long> readBootIds(Input input) {
+    int count = Fields.readCount(input, "boot ids", AboutNamesakes.MAX_LIVES, Long.BYTES);
+    List<Long> bootIds = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      lives.add(input.readLong());
+      bootIds.add(input.readLong());
     }
-    return lives;
+    return bootIds;
   }
 
   /**
-   * Term, node, doubted (1 byte: 0, 1, or 2 if one has to stop, whose life follows in 8 bytes),
-   * lives (count, a long each).
+   * Term, node, doubted (1 byte: 0, 1, or 2 if one has to stop, whose boot id follows in 8 bytes),
+   * boot ids (count, a long each).
    */
   static final class OfLivesHeard extends MessageSerializer<LivesHeard> {
     @Override
@@ -51,7 +51,7 @@ final class DuplicateProcessSerializers {
         output.writeByte(ONE_ENDS);
         output.writeLong(heard.ending());
       }
-      writeLives(output, heard.lives());
+      writeBootIds(output, heard.lives());
     }
 
     @Override
@@ -64,24 +64,24 @@ final class DuplicateProcessSerializers {
       }
       long ending = doubted == ONE_ENDS ? input.readLong() : Header.UNKNOWN_LIFE;
       if (doubted == ONE_ENDS && ending == Header.UNKNOWN_LIFE) {
-        throw new MalformedBytesException("no life has to stop");
+        throw new MalformedBytesException("no boot id has to stop");
       }
-      return new LivesHeard(term, member, readLives(input), doubted > 0, ending);
+      return new LivesHeard(term, member, readBootIds(input), doubted > 0, ending);
     }
   }
 
-  /** Term, lives (count, a long each). */
+  /** Term, boot ids (count, a long each). */
   static final class OfStillHere extends MessageSerializer<StillHere> {
     @Override
     void write(Output output, StillHere here) {
       Fields.writeCounter(output, "term", here.term());
-      writeLives(output, here.others());
+      writeBootIds(output, here.others());
     }
 
     @Override
     StillHere read(Input input) {
       long term = Fields.readCounter(input, "term");
-      return new StillHere(term, readLives(input));
+      return new StillHere(term, readBootIds(input));
     }
   }
 }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A header: its length in bytes (variable), then five numbers of 8 bytes (group incarnation, the
- * sender's incarnation and life, the receiver's incarnation and life), then four names (cluster,
- * group, sender, receiver), then what the sender understands (variable). What follows up to its
- * length is of a later version.
+ * sender's incarnation and boot id, the receiver's incarnation and boot id), then four names
+ * (cluster, group, sender, receiver), then what the sender understands (variable). What follows up
+ * to its length is of a later version.
  *
  * <p>Between two members it is always the same, so the last ones written and read are kept with
  * their bytes. Not safe for use by two threads at once.
@@ -110,9 +110,9 @@ final class HeaderLayout {
   private static Header readFields(Input input) {
     long groupIncarnation = input.readLong();
     long fromIncarnation = input.readLong();
-    long fromLife = input.readLong();
+    long fromBootId = input.readLong();
     long toIncarnation = input.readLong();
-    long toLife = input.readLong();
+    long toBootId = input.readLong();
     String cluster = Fields.readName(input);
     String group = Fields.readName(input);
     NodeId from = NodeId.of(Fields.readName(input));
@@ -122,10 +122,10 @@ final class HeaderLayout {
         new GroupIdentity(cluster, group, groupIncarnation),
         from,
         fromIncarnation,
-        fromLife,
+        fromBootId,
         to,
         toIncarnation,
-        toLife,
+        toBootId,
         features);
   }
 }

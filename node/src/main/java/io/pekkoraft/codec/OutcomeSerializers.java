@@ -11,7 +11,7 @@ import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.function.Function;
 
-/** How a request ended. */
+/** The outcomes of requests. */
 final class OutcomeSerializers {
   private static final int NANOS_PER_SECOND = 1_000_000_000;
 

@@ -76,7 +76,7 @@ final class ReplicationSerializers {
   }
 
   /**
-   * Term, clock, match index, last index, hold-off, applied index, awaited state, snapshot index,
+   * Term, clock, match index, last index, stickiness, applied index, awaited state, snapshot index,
    * own clock, version, hash of results, difference.
    */
   static final class OfHeartbeatReply extends MessageSerializer<HeartbeatReply> {
@@ -86,7 +86,7 @@ final class ReplicationSerializers {
       output.writeLong(reply.sentNanos());
       Fields.writeCounter(output, "match index", reply.matchIndex());
       Fields.writeCounter(output, "last index", reply.lastIndex());
-      Fields.writeCounter(output, "hold-off", reply.holdOffNanos());
+      Fields.writeCounter(output, "stickiness", reply.holdOffNanos());
       Fields.writeCounter(output, "applied index", reply.appliedIndex());
       Fields.writeCounter(output, "awaited state", reply.awaitsStateAt());
       Fields.writeCounter(output, "snapshot index", reply.snapshotIndex());
@@ -102,7 +102,7 @@ final class ReplicationSerializers {
       long sentNanos = input.readLong();
       long matchIndex = Fields.readCounter(input, "match index");
       long lastIndex = Fields.readCounter(input, "last index");
-      long holdOffNanos = Fields.readCounter(input, "hold-off");
+      long stickinessNanos = Fields.readCounter(input, "stickiness");
       long appliedIndex = Fields.readCounter(input, "applied index");
       long awaitsStateAt = Fields.readCounter(input, "awaited state");
       long snapshotIndex = Fields.readCounter(input, "snapshot index");
@@ -111,7 +111,7 @@ final class ReplicationSerializers {
           sentNanos,
           matchIndex,
           lastIndex,
-          holdOffNanos,
+          stickinessNanos,
           appliedIndex,
           awaitsStateAt,
           snapshotIndex,
@@ -194,7 +194,7 @@ final class ReplicationSerializers {
     }
   }
 
-  /** Term, clock, success (1 byte), previous index, index, conflict term, hold-off. */
+  /** Term, clock, success (1 byte), previous index, index, conflict term, stickiness. */
   static final class OfAppendReply extends MessageSerializer<AppendReply> {
     @Override
     void write(Output output, AppendReply reply) {
@@ -204,7 +204,7 @@ final class ReplicationSerializers {
       Fields.writeCounter(output, "previous index", reply.previousIndex());
       Fields.writeCounter(output, "index", reply.index());
       Fields.writeCounter(output, "conflict term", reply.conflictTerm());
-      Fields.writeCounter(output, "hold-off", reply.holdOffNanos());
+      Fields.writeCounter(output, "stickiness", reply.holdOffNanos());
     }
 
     @Override
@@ -215,9 +215,9 @@ final class ReplicationSerializers {
       long previousIndex = Fields.readCounter(input, "previous index");
       long index = Fields.readCounter(input, "index");
       long conflictTerm = Fields.readCounter(input, "conflict term");
-      long holdOffNanos = Fields.readCounter(input, "hold-off");
+      long stickinessNanos = Fields.readCounter(input, "stickiness");
       return new AppendReply(
-          term, sentNanos, success, previousIndex, index, conflictTerm, holdOffNanos);
+          term, sentNanos, success, previousIndex, index, conflictTerm, stickinessNanos);
     }
   }
 

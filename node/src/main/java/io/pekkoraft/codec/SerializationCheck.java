@@ -16,9 +16,9 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Looks, before a node starts, whether its types are bound to its serializers. A configuration that
- * binds them to another one, or leaves {@code reference.conf} out (a repackaged jar), would
- * otherwise show as silence between members.
+ * Checks, before a node starts, that its message types are bound to its own serializers. A
+ * configuration that binds them to another serializer, or a repackaged jar without {@code
+ * reference.conf}, would otherwise show only as silence between members.
  */
 public final class SerializationCheck {
 

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The end of a message about requests, if any of them is traced: the context of each, up to the
- * last one that has one.
+ * The trace contexts at the end of a message with requests: one for each request, up to the last
+ * that is traced. Nothing is written if none is traced.
  */
 final class Traces {
   private static final String WHAT = "trace";

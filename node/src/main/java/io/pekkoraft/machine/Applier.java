@@ -31,9 +31,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries to the state machine, in order, and answers the requests that wait for
- * them. Once the state machine has thrown, nothing more is applied to its state, which may hold a
- * half of a command, until another one is restored. Belongs to whoever runs the state machine; each
- * method returns what the node is to be told.
+ * them. If the state machine throws, its state may hold half of a command, so nothing more is
+ * applied until another state is restored.
+ *
+ * <p>Used only by the thread that runs the state machine. Each method returns the message, if any,
+ * that the caller has to send to the member.
  */
 public final class Applier {
   private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
@@ -79,7 +81,7 @@ public final class Applier {
       return null;
     }
 
-    /** An entry went by whose effect the store holds since an earlier life. */
+    /** An entry went by whose effect the store holds since an earlier run. */
     default void held(LogEntry entry) {}
 
     /**
@@ -317,7 +319,7 @@ public final class Applier {
     return null;
   }
 
-  /** Whoever waits has asked before this start, or through a log that was lost. */
+  /** The store has this entry already. Its request was made before this start, or in a lost log. */
   private void passBy(LogEntry entry, @Nullable ClientRequest request) {
     appliedIndex = entry.index();
     appliedHash = entry.hash();

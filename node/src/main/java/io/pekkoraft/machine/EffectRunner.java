@@ -14,8 +14,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effects that this member carries out while it leads: each until it has worked once, and then
- * until the log says so. Belongs to whoever runs the state machine; goes on when the leader says.
+ * Carries out effects while this member leads. It retries each effect until it has succeeded once,
+ * and then proposes an entry that records this, until the log has it. It makes progress only when
+ * the leader calls it. Used only by the thread that runs the state machine.
  */
 public final class EffectRunner {
   static final int MOST_AT_ONCE = 64;

@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The effects that nobody has said to be done, oldest first: a part of the replicated state, as
- * {@link SessionTable} is.
+ * The effects that the log has not recorded as done, oldest first. Like {@link SessionTable}, it is
+ * part of the replicated state.
  */
 final class EffectTable {
   static final int MAX_EFFECTS = 10_000;

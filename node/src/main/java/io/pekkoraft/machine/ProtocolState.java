@@ -15,9 +15,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the protocol keeps beside the state machine, and as much a part of the replicated state: log
- * time, and what ends by it. The same entries lead to the same on every member, so time is what
- * they say, and nothing else.
+ * The replicated state that the protocol keeps beside the state machine's own: log time, sessions,
+ * timers and effects. Time advances only by the timestamps in the entries, so the same entries lead
+ * to the same state on every member.
  */
 public final class ProtocolState {
   private static final int VERSION_WITHOUT_TIMERS = 1;
@@ -135,7 +135,7 @@ public final class ProtocolState {
    * this state is worth nothing then.
    *
    * @param isSkipped the state machine is called for nothing that happens at this entry
-   * @return what whoever asked is told
+   * @return the answer to the caller
    */
   public Outcome apply(LogEntry entry, boolean isSkipped, Applier.Machine machine) {
     SessionEntry asked = SessionEntry.ofPayload(entry.payload());

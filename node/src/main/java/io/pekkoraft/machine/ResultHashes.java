@@ -7,10 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What commands have resulted in here, to be compared with the other members: for each of the
- * newest entries a hash over the results from the beginning of the block before its own up to it.
- * So one that differs shows for a block at least, and a member whose state came from another one
- * has something to compare after two.
+ * Hashes of the results of recent commands, by which members detect that their state machines have
+ * diverged.
+ *
+ * <p>The log is divided into blocks. The hash of an entry covers the results from the start of the
+ * previous block up to that entry. A difference therefore stays visible for at least one block, and
+ * a member that has restored a snapshot can compare again after two blocks.
  */
 public final class ResultHashes {
   public static final int BLOCK = 1024;

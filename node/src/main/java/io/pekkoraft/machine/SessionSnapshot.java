@@ -9,10 +9,11 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the state machine, with what the protocol keeps beside it before it, where there
- * has been any: so that one file, one hash and one transfer hold both. A group without sessions and
- * timers has the state machine's own bytes alone, unless they begin as that would: then an empty
- * one tells them apart.
+ * The layout of a snapshot: the {@link ProtocolState}, followed by the state machine's own bytes,
+ * so that one file, one hash and one transfer cover both.
+ *
+ * <p>A group that never had sessions or timers stores only the state machine's bytes. If those
+ * happen to begin like a protocol state, an empty protocol state is written before them.
  */
 public final class SessionSnapshot {
   private SessionSnapshot() {}

@@ -16,8 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which commands of sessions have taken effect, and how they were answered, so that none does so
- * twice (thesis 6.3). Bounds are constants: members with others would refuse other commands.
+ * Records which commands of sessions have taken effect, and their answers, so that none takes
+ * effect twice (thesis 6.3). The limits are constants, because members with different limits would
+ * refuse different commands.
  */
 public final class SessionTable {
   /** Log time at which nothing happens. */
@@ -148,7 +149,7 @@ public final class SessionTable {
    *
    * @param hasReserves false for entries before the log has named an epoch, which all versions have
    *     to apply alike
-   * @return what whoever asked is told
+   * @return the answer to the caller
    */
   Outcome apply(
       long index, SessionRequest request, long logTimeNanos, boolean hasReserves, Calls calls) {

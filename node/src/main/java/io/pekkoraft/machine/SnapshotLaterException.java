@@ -2,7 +2,7 @@ package io.pekkoraft.machine;
 
 import java.io.IOException;
 
-/** Nothing is wrong: a snapshot can be written soon. */
+/** A snapshot cannot be written now, but later. This is not a failure. */
 public final class SnapshotLaterException extends IOException {
   private static final long serialVersionUID = 1;
 

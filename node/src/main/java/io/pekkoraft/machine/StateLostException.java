@@ -2,7 +2,9 @@ package io.pekkoraft.machine;
 
 import java.io.IOException;
 
-/** The store of a state machine lacks what the log begins after: another member has to help. */
+/**
+ * The state machine's store ends before the log begins, so the member needs another member's state.
+ */
 public final class StateLostException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -9,8 +9,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * Where a state stands that is in a store of its own, and what belongs to it: kept there in the
- * same transaction.
+ * The log position and the protocol state of a state machine that has its own store. They are
+ * committed to that store in the same transaction as the state.
  *
  * @param index the last entry whose effect the state holds
  * @param hash chain hash of that entry

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the state of an {@link Applier}: beside later commands if the state machine captures it,
- * otherwise at once. Called between two commands.
+ * Writes a snapshot for an {@link Applier}. If the state machine can capture its state, it is
+ * written in the background while later commands are applied; otherwise it is written at once.
+ * Called between two commands.
  */
 final class StateWriting {
   private static final Logger LOG = LoggerFactory.getLogger(StateWriting.class);

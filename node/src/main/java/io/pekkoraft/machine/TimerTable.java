@@ -67,7 +67,7 @@ final class TimerTable {
     if (running.size() + toBegin.size() >= MAX_TIMERS) {
       throw new IllegalStateException("there are " + MAX_TIMERS + " timers already");
     }
-    // One nanosecond at least: else one that starts itself anew would never let the command begin.
+    // One nanosecond at least: else one that restarts itself would never let the command begin.
     long nanos =
         after.isNegative() || after.isZero()
             ? 1

@@ -1,6 +1,6 @@
 package io.pekkoraft.machine;
 
-/** A version of the state machine is in force that the one of this member does not know. */
+/** The group uses a version of the state machine that this member's code does not know. */
 public final class UnknownVersionException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a witness has in the place of a state machine and of its files: nothing. So its log is cut
- * as any other, with snapshots that are descriptors alone.
+ * The empty state machine and snapshot files of a witness. They let it compact its log like any
+ * other member, with snapshots that consist of a descriptor only.
  */
 public class Witness implements Applier.Machine, Applier.Files {
   private static final byte[] NOTHING = {};

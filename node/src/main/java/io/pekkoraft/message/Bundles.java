@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Forwarded requests, and their outcomes, travel together, but not without a bound. */
+/** Splits a list of requests, or of their outcomes, into messages of limited size. */
 @InternalApi
 public final class Bundles {
   /** So many go in one message. */

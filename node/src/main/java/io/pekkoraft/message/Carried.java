@@ -4,8 +4,9 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * What one process says to another, and may be large. While that one is down all of it is lost,
- * which is normal and must not hide an application's own dead letters.
+ * A message between processes, which may be large. Such messages are lost while the receiver is
+ * down. That is normal, so they are not logged as dead letters, where they would hide the
+ * application's own.
  */
 @InternalApi
 public interface Carried extends DeadLetterSuppression {

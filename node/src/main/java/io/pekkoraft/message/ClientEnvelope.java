@@ -4,8 +4,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client and the process of a member say to each other. Its own layout never changes, so
- * that a process of another version is understood so far that it can be told so.
+ * A message between a remote client and the process of a member. The envelope's layout never
+ * changes, so a process can always tell a peer of another version that it does not understand it.
  *
  * @param process Artery address of who says it
  * @param client number of the client, unique in its process

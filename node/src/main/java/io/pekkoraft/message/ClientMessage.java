@@ -7,9 +7,7 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a client that has no member in its process says to one of another process, and hears of it.
- */
+/** The messages between a remote client, which has no member in its process, and a member. */
 @InternalApi
 public sealed interface ClientMessage extends Carried {
 

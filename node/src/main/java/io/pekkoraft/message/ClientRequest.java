@@ -7,7 +7,7 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command or a read that waits for its answer. It is answered once, by whoever comes first: its
+ * A request that waits for its answer. It is answered once, by the first of three events: its
  * result, a refusal, or its deadline.
  */
 @DoNotInherit
@@ -53,7 +53,7 @@ public interface ClientRequest {
     return true;
   }
 
-  /** How long whoever asked still waits, in nanoseconds. */
+  /** How long the caller still waits, in nanoseconds. */
   default long leftNanos() {
     return Long.MAX_VALUE;
   }

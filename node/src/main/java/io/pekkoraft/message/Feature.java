@@ -7,8 +7,8 @@ import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * What not every version understands, or what can be switched off. A member says in the header of
- * each of its messages which of them it understands; whoever speaks to it uses no other.
+ * A part of the protocol that not every version understands, or that can be switched off. A member
+ * lists its features in the header of each message, and its peers use no others with it.
  */
 @InternalApi
 public enum Feature {

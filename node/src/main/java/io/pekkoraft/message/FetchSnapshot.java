@@ -6,8 +6,8 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Tells a follower that the leader's log no longer has what it lacks, and who has a snapshot for
- * it. Not a contact of the leader: heartbeats are.
+ * Tells a follower that the entries it needs are compacted at the leader, and which members have a
+ * snapshot for it. Unlike a heartbeat, it does not reset the follower's election timer.
  *
  * @param last up to here the snapshot has to go, at least: the leader's log follows it
  * @param from whom to ask, the first one first; at most {@link #MAX_SOURCES}

@@ -4,13 +4,13 @@ import java.util.Map;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Tells a forwarded request from its duplicate. The network may deliver one twice, and the second
- * time this node may have another role: it must neither take effect again nor be refused as not
- * done.
+ * Detects duplicates of forwarded requests. The network may deliver a request twice, and this node
+ * may have another role the second time. The duplicate must neither take effect again nor be
+ * refused as not done.
  *
- * <p>Per life of a client's node a window of numbers, as reordering is local. What is below the
- * window is dropped like a duplicate: whoever waits for it learns at its deadline that its outcome
- * is unknown.
+ * <p>Messages are reordered only locally, so a sliding window of request numbers for each boot id
+ * of a sender is enough. A request below the window is dropped like a duplicate, and its caller
+ * learns at the deadline that the outcome is unknown.
  */
 @InternalApi
 public final class ForwardedOnce {
@@ -18,34 +18,34 @@ public final class ForwardedOnce {
   static final int WINDOW = 16 * Bundles.MOST;
 
   /** More than a group has members. */
-  private static final int LIVES = 64;
+  private static final int SENDERS = 64;
 
-  private record Life(Object peer, long life) {}
+  private record Sender(Object peer, long bootId) {}
 
   private static final class Seen {
     final long[] bits = new long[WINDOW / Long.SIZE];
     long highest;
   }
 
-  private final Map<Life, Seen> lives;
+  private final Map<Sender, Seen> senders;
 
   public ForwardedOnce() {
-    this(LIVES);
+    this(SENDERS);
   }
 
   /**
-   * @param lives that are remembered, of all peers together
+   * @param senders how many boot ids are remembered, of all peers together
    */
-  public ForwardedOnce(int lives) {
-    this.lives = LeastRecentlyUsed.map(lives);
+  public ForwardedOnce(int senders) {
+    this.senders = LeastRecentlyUsed.map(senders);
   }
 
   /**
    * @param peer who sends it, equal to itself
    * @return true the first time
    */
-  public boolean isFirst(Object peer, long life, long requestId) {
-    Seen seen = lives.computeIfAbsent(new Life(peer, life), unheard -> new Seen());
+  public boolean isFirst(Object peer, long bootId, long requestId) {
+    Seen seen = senders.computeIfAbsent(new Sender(peer, bootId), unheard -> new Seen());
     if (requestId <= seen.highest - WINDOW) {
       return false;
     }

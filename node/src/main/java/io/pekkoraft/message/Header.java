@@ -5,15 +5,19 @@ import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Who speaks to whom; checked before anything else in a message is believed.
+ * Names the sender and the receiver of a message. It is checked before anything else in the message
+ * is believed.
+ *
+ * <p>A <i>life</i> in the names of this package is a boot id: a random number that a member draws
+ * each time it starts.
  *
  * @param group the group, with its incarnation
  * @param from the sender
  * @param fromIncarnation identity of the sender's data directory
- * @param fromLife random number of the sender's present start
+ * @param fromLife the sender's boot id
  * @param to the receiver
  * @param toIncarnation the receiver's incarnation as the sender knows it
- * @param toLife the receiver's life as the sender knows it; {@link #UNKNOWN_LIFE} before it has
+ * @param toLife the receiver's boot id as the sender knows it; {@link #UNKNOWN_LIFE} before it has
  *     heard from it
  * @param features what the sender understands ({@link Feature}), one bit each; also such that this
  *     version does not know
@@ -29,7 +33,7 @@ public record Header(
     long toLife,
     long features) {
 
-  /** No life has this number. */
+  /** No boot id has this value. */
   public static final long UNKNOWN_LIFE = 0;
 
   /** Of a sender that understands all that this version does. */

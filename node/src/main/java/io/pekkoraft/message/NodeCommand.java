@@ -15,8 +15,8 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a role can be handed: messages of peers, timers, answers of the node's own helpers,
- * requests of clients.
+ * Every message that a role can receive: messages of peers, timeouts, answers of the member's own
+ * helpers, and requests of clients.
  */
 @DoNotInherit
 public sealed interface NodeCommand extends DeadLetterSuppression {
@@ -165,7 +165,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     }
   }
 
-  /** Requests of clients: those given, or as many as the gate lets through when this is handled. */
+  /** Requests of clients: those given, or those that wait in the queue when this is handled. */
   final class Proposals implements NodeCommand {
     private final Supplier<List<ClientRequest>> source;
     private @Nullable List<ClientRequest> drawn;

@@ -10,10 +10,14 @@ import java.util.List;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * A message of the protocol from one member to another.
+ * A message from one member to another. Those of the Raft paper come first, then those of the
+ * thesis, then the extensions of this library.
  *
- * <p>Times that a message carries ({@code sentNanos}) are the sender's own monotonic clock: whoever
- * answers echoes them, and only the sender reads them.
+ * <p>Some released names use older words: a <i>life</i> is a boot id, a <i>namesake</i> is a
+ * duplicate process, and <i>hold-off</i> is leader stickiness.
+ *
+ * <p>Times that a message carries ({@code sentNanos}) are the sender's own monotonic clock: the
+ * receiver echoes them in its answer, and only the sender reads them.
  */
 @DoNotInherit
 public sealed interface PeerMessage extends Carried {
@@ -29,12 +33,12 @@ public sealed interface PeerMessage extends Carried {
 
   <R> R accept(Visitor<R> visitor);
 
-  /** True for an answer: it must be addressed to the life that asked. */
+  /** True for an answer: it must be addressed to the boot id that asked. */
   boolean answers();
 
   /**
    * True if it means nothing unless a member says it: answers, orders, commands, and whatever a
-   * leader says. A request for a vote is judged by term, log and the hold-off rule instead. A
+   * leader says. A request for a vote is judged by term, log and leader stickiness instead. A
    * member by a configuration that the receiver lacks says so by an {@link Introduction}.
    */
   default boolean isOfMembersOnly() {
@@ -51,88 +55,50 @@ public sealed interface PeerMessage extends Carried {
 
   /** One method per message, so that a forgotten one does not compile. */
   interface Visitor<R> {
-    R onPreVoteRequest(PreVoteRequest request);
-
-    R onPreVoteReply(PreVoteReply reply);
-
     R onVoteRequest(VoteRequest request);
 
     R onVoteReply(VoteReply reply);
-
-    R onTimeoutNow(TimeoutNow now);
-
-    R onHeartbeat(Heartbeat heartbeat);
-
-    R onHeartbeatReply(HeartbeatReply reply);
 
     R onAppendEntries(AppendEntries append);
 
     R onAppendReply(AppendReply reply);
 
+    R onHeartbeat(Heartbeat heartbeat);
+
+    R onHeartbeatReply(HeartbeatReply reply);
+
     R onInstallSnapshot(InstallSnapshot install);
 
     R onInstallSnapshotReply(InstallSnapshotReply reply);
 
-    R onSnapshots(AboutSnapshots message);
+    R onPreVoteRequest(PreVoteRequest request);
 
-    R onAcknowledged(Acknowledged reminder);
+    R onPreVoteReply(PreVoteReply reply);
 
-    R onOtherLife(OtherLife notice);
+    R onTimeoutNow(TimeoutNow now);
 
-    R onRemoved(Removed notice);
+    R onReadIndexRequest(ReadIndexRequest request);
 
-    R onIntroduction(Introduction introduction);
-
-    R onNamesakes(AboutNamesakes message);
+    R onReadIndexReply(ReadIndexReply reply);
 
     R onForwardProposal(ForwardProposal forward);
 
     R onForwardReply(ForwardReply reply);
 
-    R onReadIndexRequest(ReadIndexRequest request);
+    R onSnapshots(AboutSnapshots message);
 
-    R onReadIndexReply(ReadIndexReply reply);
+    R onIntroduction(Introduction introduction);
+
+    R onRemoved(Removed notice);
+
+    R onOtherLife(OtherLife notice);
+
+    R onAcknowledged(Acknowledged reminder);
+
+    R onNamesakes(AboutNamesakes message);
   }
 
-  /**
-   * Asks whether an election could be won; changes nothing at the receiver (thesis 9.6).
-   *
-   * @param term the term that the election would have: the sender's next
-   * @param round number of the asking round, unique in the sender's life
-   * @param last end of the sender's log
-   */
-  record PreVoteRequest(long term, long round, LogPosition last) implements PeerMessage {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.onPreVoteRequest(this);
-    }
-
-    @Override
-    public boolean answers() {
-      return false;
-    }
-
-    @Override
-    public boolean isOfMembersOnly() {
-      return false;
-    }
-  }
-
-  /**
-   * @param term of a grant: the asked term; of a refusal: the receiver's own
-   * @param round the round that is answered
-   */
-  record PreVoteReply(long term, long round, VoteVerdict verdict) implements PeerMessage {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.onPreVoteReply(this);
-    }
-
-    @Override
-    public boolean answers() {
-      return true;
-    }
-  }
+  // --- the Raft paper: Figures 2 and 13
 
   /**
    * RequestVote (Raft 5.2).
@@ -179,29 +145,103 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * The leader asks the receiver to stand for election at once (thesis 3.10).
+   * AppendEntries (Raft 5.3); counts as contact like a heartbeat.
    *
-   * @param transferId the transfer, which the leader's newest message must name too; never {@link
-   *     #NO_TRANSFER}
-   * @param last end of the leader's log, which must be the receiver's
-   * @param leasesNanos how long leases may still last that rest on this leader, or on one before it
+   * @param slice the entries and what stands before them
+   * @param commitIndex the leader's
+   * @param sentNanos the leader's clock when it was sent
+   * @param transferId the leadership transfer that is under way, or {@link #NO_TRANSFER}
+   * @param electionTimeoutNanos the leader's own: no lease that rests on it lasts longer
+   * @param placed all entries of the run that the sender made of requests which the receiver, in
+   *     the run that the header names, had forwarded to it
    */
-  record TimeoutNow(long term, long transferId, LogPosition last, long leasesNanos)
+  record AppendEntries(
+      long term,
+      EntrySlice slice,
+      long commitIndex,
+      long sentNanos,
+      long transferId,
+      long electionTimeoutNanos,
+      List<Placed> placed)
       implements PeerMessage {
 
-    /** Of a leader of which no lease is to be expected. */
-    public TimeoutNow(long term, long transferId, LogPosition last) {
-      this(term, transferId, last, 0);
+    /** Of a leader of which no lease is to be expected, and without requests of the receiver. */
+    public AppendEntries(
+        long term, EntrySlice slice, long commitIndex, long sentNanos, long transferId) {
+      this(term, slice, commitIndex, sentNanos, transferId, 0, List.of());
     }
 
     @Override
     public <R> R accept(Visitor<R> visitor) {
-      return visitor.onTimeoutNow(this);
+      return visitor.onAppendEntries(this);
+    }
+
+    @Override
+    public boolean isBulk() {
+      return true;
+    }
+
+    @Override
+    public long carriedBytes() {
+      long bytes = (long) NUMBERS_BYTES * placed.size();
+      for (LogEntry entry : slice.entries()) {
+        bytes += NUMBERS_BYTES + entry.payload().length;
+      }
+      return bytes;
     }
 
     @Override
     public boolean answers() {
       return false;
+    }
+  }
+
+  /**
+   * @param sentNanos of the append that is answered
+   * @param success true: the log matches up to {@code index}, durably. False: it does not at {@code
+   *     previousIndex}
+   * @param previousIndex of the append that is answered
+   * @param index success: last matching index, never beyond the append's own entries. Refusal:
+   *     where to look next, the last index that may match
+   * @param conflictTerm refusal: the term found at {@code index}, so that one probe a term is
+   *     enough; 0 if there is none
+   * @param holdOffNanos for how long after this contact the follower votes for nobody else; 0: it
+   *     promises nothing
+   */
+  record AppendReply(
+      long term,
+      long sentNanos,
+      boolean success,
+      long previousIndex,
+      long index,
+      long conflictTerm,
+      long holdOffNanos)
+      implements PeerMessage {
+
+    /** Of a follower that promises no leader stickiness. */
+    public AppendReply(
+        long term,
+        long sentNanos,
+        boolean success,
+        long previousIndex,
+        long index,
+        long conflictTerm) {
+      this(term, sentNanos, success, previousIndex, index, conflictTerm, 0);
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.onAppendReply(this);
+    }
+
+    @Override
+    public boolean answers() {
+      return true;
+    }
+
+    @Override
+    public boolean promises() {
+      return success;
     }
   }
 
@@ -213,8 +253,8 @@ public sealed interface PeerMessage extends Carried {
    * @param sentNanos the leader's clock when it was sent
    * @param transferId the leadership transfer that is under way, or {@link #NO_TRANSFER}
    * @param electionTimeoutNanos the leader's own: no lease that rests on it lasts longer
-   * @param provenNanos a time of the receiver's own clock: whoever has {@code commitIndex} has all
-   *     that was answered until then; or {@link #NOTHING_PROVEN}
+   * @param provenNanos a time of the receiver's own clock: a member that has {@code commitIndex}
+   *     has all that was answered until then; or {@link #NOTHING_PROVEN}
    * @param resultsThrough the last entry of which {@code results} tells; 0 for none
    * @param results for a follower whose state machine has come to another result somewhere: what
    *     this leader's has come to, a hash for each entry
@@ -330,110 +370,6 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * AppendEntries (Raft 5.3); counts as contact like a heartbeat.
-   *
-   * @param slice the entries and what stands before them
-   * @param commitIndex the leader's
-   * @param sentNanos the leader's clock when it was sent
-   * @param transferId the leadership transfer that is under way, or {@link #NO_TRANSFER}
-   * @param electionTimeoutNanos the leader's own: no lease that rests on it lasts longer
-   * @param placed all entries of the run that the sender made of requests which the receiver, in
-   *     the life that the header names, had forwarded to it
-   */
-  record AppendEntries(
-      long term,
-      EntrySlice slice,
-      long commitIndex,
-      long sentNanos,
-      long transferId,
-      long electionTimeoutNanos,
-      List<Placed> placed)
-      implements PeerMessage {
-
-    /** Of a leader of which no lease is to be expected, and without requests of the receiver. */
-    public AppendEntries(
-        long term, EntrySlice slice, long commitIndex, long sentNanos, long transferId) {
-      this(term, slice, commitIndex, sentNanos, transferId, 0, List.of());
-    }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.onAppendEntries(this);
-    }
-
-    @Override
-    public boolean isBulk() {
-      return true;
-    }
-
-    @Override
-    public long carriedBytes() {
-      long bytes = (long) NUMBERS_BYTES * placed.size();
-      for (LogEntry entry : slice.entries()) {
-        bytes += NUMBERS_BYTES + entry.payload().length;
-      }
-      return bytes;
-    }
-
-    @Override
-    public boolean answers() {
-      return false;
-    }
-  }
-
-  /** The request of the {@link ForwardProposal} with this number is the entry at this index. */
-  record Placed(long index, long requestId) {}
-
-  /**
-   * @param sentNanos of the append that is answered
-   * @param success true: the log matches up to {@code index}, durably. False: it does not at {@code
-   *     previousIndex}
-   * @param previousIndex of the append that is answered
-   * @param index success: last matching index, never beyond the append's own entries. Refusal:
-   *     where to look next, the last index that may match
-   * @param conflictTerm refusal: the term found at {@code index}, so that one probe a term is
-   *     enough; 0 if there is none
-   * @param holdOffNanos for how long after this contact the follower votes for nobody else; 0: it
-   *     promises nothing
-   */
-  record AppendReply(
-      long term,
-      long sentNanos,
-      boolean success,
-      long previousIndex,
-      long index,
-      long conflictTerm,
-      long holdOffNanos)
-      implements PeerMessage {
-
-    /** Of a follower that does not promise to hold off. */
-    public AppendReply(
-        long term,
-        long sentNanos,
-        boolean success,
-        long previousIndex,
-        long index,
-        long conflictTerm) {
-      this(term, sentNanos, success, previousIndex, index, conflictTerm, 0);
-    }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.onAppendReply(this);
-    }
-
-    @Override
-    public boolean answers() {
-      return true;
-    }
-
-    @Override
-    public boolean promises() {
-      return success;
-    }
-  }
-
-  /**
    * InstallSnapshot (Raft 7, Figure 13): a part of the snapshot's bytes.
    *
    * @param snapshot what is being sent; parts of snapshots with another content hash are never
@@ -498,41 +434,42 @@ public sealed interface PeerMessage extends Carried {
     }
   }
 
-  /** By these a member fetches a snapshot from whoever has one, whatever their roles are. */
-  sealed interface AboutSnapshots extends PeerMessage
-      permits FetchSnapshot, SnapshotWanted, SnapshotPart {
+  // --- the thesis: pre-votes, leadership transfer, reads and forwarding
+
+  /**
+   * Asks whether an election could be won; changes nothing at the receiver (thesis 9.6).
+   *
+   * @param term the term that the election would have: the sender's next
+   * @param round number of the asking round, unique for the sender's boot id
+   * @param last end of the sender's log
+   */
+  record PreVoteRequest(long term, long round, LogPosition last) implements PeerMessage {
     @Override
-    default <R> R accept(Visitor<R> visitor) {
-      return visitor.onSnapshots(this);
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.onPreVoteRequest(this);
     }
 
-    /** They are judged by themselves: who asks may know whom it asks by its leader's word alone. */
     @Override
-    default boolean answers() {
+    public boolean answers() {
+      return false;
+    }
+
+    @Override
+    public boolean isOfMembersOnly() {
       return false;
     }
   }
 
   /**
-   * Answers the {@link OtherLife} of a member that has started anew with what the sender has heard
-   * earlier starts of it promise. Whoever still has that has nothing to do. Changes no term.
-   *
-   * @param term the sender's term, for information only
-   * @param promised the newest term in which it voted, acknowledged or led, and up to where it had
-   *     the log then; {@link LogPosition#ZERO} if nothing was heard
-   * @param committed the newest entry that the sender knows to be committed
-   * @param knownStart number of the newest start of the receiver that the sender knows; 0: none
-   * @param ownStart that of the sender's own, if it is on its disk
+   * @param term of a grant: the asked term; of a refusal: the receiver's own
+   * @param round the round that is answered
    */
-  record Acknowledged(
-      long term, LogPosition promised, LogPosition committed, long knownStart, long ownStart)
-      implements PeerMessage {
+  record PreVoteReply(long term, long round, VoteVerdict verdict) implements PeerMessage {
     @Override
     public <R> R accept(Visitor<R> visitor) {
-      return visitor.onAcknowledged(this);
+      return visitor.onPreVoteReply(this);
     }
 
-    /** Meant for the one life that has begun. */
     @Override
     public boolean answers() {
       return true;
@@ -540,16 +477,24 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Says that the sender has started anew: to all when it has, and to whoever addresses a life that
-   * is over. The header carries the present one. Whoever hears it answers by {@link Acknowledged}.
-   * Changes no term.
+   * The leader asks the receiver to stand for election at once (thesis 3.10).
    *
-   * @param term the sender's term, for information only
+   * @param transferId the transfer, which the leader's newest message must name too; never {@link
+   *     #NO_TRANSFER}
+   * @param last end of the leader's log, which must be the receiver's
+   * @param leasesNanos how long leases may still last that rest on this leader, or on one before it
    */
-  record OtherLife(long term) implements PeerMessage {
+  record TimeoutNow(long term, long transferId, LogPosition last, long leasesNanos)
+      implements PeerMessage {
+
+    /** Of a leader of which no lease is to be expected. */
+    public TimeoutNow(long term, long transferId, LogPosition last) {
+      this(term, transferId, last, 0);
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
-      return visitor.onOtherLife(this);
+      return visitor.onTimeoutNow(this);
     }
 
     @Override
@@ -559,105 +504,46 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Says that its sender leads, or asks for votes, by a configuration that the receiver may lack:
-   * it has to believe the one from whom it will get it (thesis 4.1). Changes no term.
+   * A member that has clients' reads asks the leader what they have to see (thesis 6.4).
    *
-   * @param term the sender's term, for information only
-   * @param members where that configuration stands in the log
+   * @param round number of the question, unique for the sender's boot id: it is about the reads
+   *     that were there when it was first asked
+   * @param byLease whether the leader's lease is proof enough that it leads
+   * @param trace {@link RequestTrace#context} of the first of the reads that has one
    */
-  record Introduction(long term, LogPosition members) implements PeerMessage {
+  record ReadIndexRequest(long term, long round, boolean byLease, String trace)
+      implements PeerMessage {
+
+    /** For reads that nobody traces. */
+    public ReadIndexRequest(long term, long round, boolean byLease) {
+      this(term, round, byLease, "");
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
-      return visitor.onIntroduction(this);
+      return visitor.onReadIndexRequest(this);
     }
 
     @Override
     public boolean answers() {
       return false;
     }
-
-    @Override
-    public boolean isOfMembersOnly() {
-      return false;
-    }
   }
 
   /**
-   * Tells whoever asks for votes that it is no member any more. Changes no term.
-   *
-   * @param term the sender's term, for information only
-   * @param committed up to here the sender knows the log to be committed, and the members at that
-   *     place are others
+   * @param round of the question that is answered
+   * @param index a committed entry: a member that has applied it has all that was answered when the
+   *     question came; 0: the sender leads no more, or hears no majority
    */
-  record Removed(long term, LogPosition committed) implements PeerMessage {
+  record ReadIndexReply(long term, long round, long index) implements PeerMessage {
     @Override
     public <R> R accept(Visitor<R> visitor) {
-      return visitor.onRemoved(this);
+      return visitor.onReadIndexReply(this);
     }
 
     @Override
     public boolean answers() {
-      return false;
-    }
-
-    @Override
-    public boolean isOfMembersOnly() {
-      return false;
-    }
-  }
-
-  /**
-   * By these the members find out whether two processes have one member's name. Says nothing about
-   * terms.
-   */
-  sealed interface AboutNamesakes extends PeerMessage {
-    /** More starts of one member than anybody hears of within a few seconds. */
-    int MAX_LIVES = 8;
-
-    @Override
-    default <R> R accept(Visitor<R> visitor) {
-      return visitor.onNamesakes(this);
-    }
-
-    @Override
-    default boolean answers() {
-      return false;
-    }
-  }
-
-  /**
-   * Which starts of a member its sender has heard itself, of late. Passed on to that member by all
-   * who hear of more than one: each may reach another process.
-   *
-   * @param term the sender's term, for information only
-   * @param lives at most {@link #MAX_LIVES}
-   * @param doubted whether it is proven that two of them run at one time
-   * @param ending the one that has to stop for good, since the group knows the other; {@link
-   *     Header#UNKNOWN_LIFE} if that is not decided
-   */
-  record LivesHeard(long term, NodeId member, List<Long> lives, boolean doubted, long ending)
-      implements AboutNamesakes {
-    public LivesHeard {
-      lives = List.copyOf(lives);
-      doubted |= ending != Header.UNKNOWN_LIFE;
-    }
-
-    /** Nobody has to stop, as far as its sender knows. */
-    public LivesHeard(long term, NodeId member, List<Long> lives, boolean doubted) {
-      this(term, member, lives, doubted, Header.UNKNOWN_LIFE);
-    }
-  }
-
-  /**
-   * A process that was told of other starts of its member runs. Whoever hears the same of one of
-   * those knows that both run at one time, however late the two messages are.
-   *
-   * @param term the sender's term, for information only
-   * @param others had begun when this was said; at most {@link #MAX_LIVES}
-   */
-  record StillHere(long term, List<Long> others) implements AboutNamesakes {
-    public StillHere {
-      others = List.copyOf(others);
+      return true;
     }
   }
 
@@ -722,7 +608,7 @@ public sealed interface PeerMessage extends Carried {
   /**
    * A client's command in a {@link ForwardProposal}.
    *
-   * @param requestId number of the request, unique in the sender's life
+   * @param requestId number of the request, unique for the sender's boot id
    * @param command shared, not copied
    * @param kind {@link ClientRequest#kind}
    * @param trace {@link RequestTrace#context}
@@ -739,6 +625,9 @@ public sealed interface PeerMessage extends Carried {
       return NUMBERS_BYTES + command.length() + trace.length();
     }
   }
+
+  /** The request of the {@link ForwardProposal} with this number is the entry at this index. */
+  record Placed(long index, long requestId) {}
 
   /**
    * How forwarded requests ended at the leader, each for itself: those of one {@link
@@ -811,25 +700,84 @@ public sealed interface PeerMessage extends Carried {
     }
   }
 
-  /**
-   * A member that has clients' reads asks the leader what they have to see (thesis 6.4).
-   *
-   * @param round number of the question, unique in the sender's life: it is about the reads that
-   *     were there when it was first asked
-   * @param byLease whether the leader's lease is proof enough that it leads
-   * @param trace {@link RequestTrace#context} of the first of the reads that has one
-   */
-  record ReadIndexRequest(long term, long round, boolean byLease, String trace)
-      implements PeerMessage {
+  // --- extensions: snapshots from any member, membership, restarts and duplicate processes
 
-    /** For reads that nobody traces. */
-    public ReadIndexRequest(long term, long round, boolean byLease) {
-      this(term, round, byLease, "");
+  /**
+   * By these a member fetches a snapshot from any member that has one, whatever their roles are.
+   */
+  sealed interface AboutSnapshots extends PeerMessage
+      permits FetchSnapshot, SnapshotWanted, SnapshotPart {
+    @Override
+    default <R> R accept(Visitor<R> visitor) {
+      return visitor.onSnapshots(this);
+    }
+
+    /** They are judged by themselves: who asks may know whom it asks by its leader's word alone. */
+    @Override
+    default boolean answers() {
+      return false;
+    }
+  }
+
+  /**
+   * Says that its sender leads, or asks for votes, by a configuration that the receiver may lack:
+   * it has to believe the one from whom it will get it (thesis 4.1). Changes no term.
+   *
+   * @param term the sender's term, for information only
+   * @param members where that configuration stands in the log
+   */
+  record Introduction(long term, LogPosition members) implements PeerMessage {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.onIntroduction(this);
     }
 
     @Override
+    public boolean answers() {
+      return false;
+    }
+
+    @Override
+    public boolean isOfMembersOnly() {
+      return false;
+    }
+  }
+
+  /**
+   * Tells a node that asks for votes that it is no longer a member. Changes no term.
+   *
+   * @param term the sender's term, for information only
+   * @param committed up to here the sender knows the log to be committed, and the members at that
+   *     place are others
+   */
+  record Removed(long term, LogPosition committed) implements PeerMessage {
+    @Override
     public <R> R accept(Visitor<R> visitor) {
-      return visitor.onReadIndexRequest(this);
+      return visitor.onRemoved(this);
+    }
+
+    @Override
+    public boolean answers() {
+      return false;
+    }
+
+    @Override
+    public boolean isOfMembersOnly() {
+      return false;
+    }
+  }
+
+  /**
+   * Announces that the sender has restarted: to all members at its start, and to any that addresses
+   * an old boot id. The header carries the present one. The receiver answers with {@link
+   * Acknowledged}. Changes no term.
+   *
+   * @param term the sender's term, for information only
+   */
+  record OtherLife(long term) implements PeerMessage {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.onOtherLife(this);
     }
 
     @Override
@@ -839,19 +787,83 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * @param round of the question that is answered
-   * @param index a committed entry: whoever has applied it has all that was answered when the
-   *     question came; 0: the sender leads no more, or hears no majority
+   * Answers the {@link OtherLife} of a restarted member with what that member promised in its
+   * earlier runs. If its disk still has all that, it need not do anything. Changes no term.
+   *
+   * @param term the sender's term, for information only
+   * @param promised the newest term in which it voted, acknowledged or led, and up to where it had
+   *     the log then; {@link LogPosition#ZERO} if nothing was heard
+   * @param committed the newest entry that the sender knows to be committed
+   * @param knownStart number of the newest start of the receiver that the sender knows; 0: none
+   * @param ownStart that of the sender's own, if it is on its disk
    */
-  record ReadIndexReply(long term, long round, long index) implements PeerMessage {
+  record Acknowledged(
+      long term, LogPosition promised, LogPosition committed, long knownStart, long ownStart)
+      implements PeerMessage {
     @Override
     public <R> R accept(Visitor<R> visitor) {
-      return visitor.onReadIndexReply(this);
+      return visitor.onAcknowledged(this);
     }
 
+    /** Meant only for the boot id that announced itself. */
     @Override
     public boolean answers() {
       return true;
+    }
+  }
+
+  /**
+   * By these the members find out whether two processes have one member's name. Says nothing about
+   * terms.
+   */
+  sealed interface AboutNamesakes extends PeerMessage {
+    /** More starts of one member than anybody hears of within a few seconds. */
+    int MAX_LIVES = 8;
+
+    @Override
+    default <R> R accept(Visitor<R> visitor) {
+      return visitor.onNamesakes(this);
+    }
+
+    @Override
+    default boolean answers() {
+      return false;
+    }
+  }
+
+  /**
+   * Which starts of a member its sender has heard itself, of late. Passed on to that member by all
+   * who hear of more than one: each may reach another process.
+   *
+   * @param term the sender's term, for information only
+   * @param lives at most {@link #MAX_LIVES}
+   * @param doubted whether it is proven that two of them run at one time
+   * @param ending the one that has to stop for good, since the group knows the other; {@link
+   *     Header#UNKNOWN_LIFE} if that is not decided
+   */
+  record LivesHeard(long term, NodeId member, List<Long> lives, boolean doubted, long ending)
+      implements AboutNamesakes {
+    public LivesHeard {
+      lives = List.copyOf(lives);
+      doubted |= ending != Header.UNKNOWN_LIFE;
+    }
+
+    /** Nobody has to stop, as far as its sender knows. */
+    public LivesHeard(long term, NodeId member, List<Long> lives, boolean doubted) {
+      this(term, member, lives, doubted, Header.UNKNOWN_LIFE);
+    }
+  }
+
+  /**
+   * A process that was told of other starts of its member runs. A member that hears the same from
+   * one of those knows that both run at one time, however late the two messages are.
+   *
+   * @param term the sender's term, for information only
+   * @param others had begun when this was said; at most {@link #MAX_LIVES}
+   */
+  record StillHere(long term, List<Long> others) implements AboutNamesakes {
+    public StillHere {
+      others = List.copyOf(others);
     }
   }
 

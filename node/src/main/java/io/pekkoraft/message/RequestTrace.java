@@ -33,6 +33,6 @@ public interface RequestTrace {
   /** A majority has it on disk; the state machine is next. */
   default void committed() {}
 
-  /** Called once, just before whoever asked is answered. */
+  /** Called once, just before the caller is answered. */
   default void ended(Outcome outcome) {}
 }

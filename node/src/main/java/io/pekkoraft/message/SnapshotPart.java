@@ -6,8 +6,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member gives to one that {@linkplain SnapshotWanted wants} a snapshot. Its term is no
- * older than the leader that committed what the snapshot holds.
+ * The answer to {@link SnapshotWanted}: a part of a snapshot. Its term is at least that of the
+ * leader that committed the snapshot's entries.
  *
  * @param snapshot null: there is none yet that goes far enough; without a state: this one is being
  *     written

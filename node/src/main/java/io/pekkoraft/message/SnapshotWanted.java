@@ -5,7 +5,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks any member for a part of a snapshot, and to keep that and the log above it meanwhile.
+ * Asks any member for a part of a snapshot, and to keep that snapshot and the log after it during
+ * the transfer.
  *
  * @param index up to here the snapshot has to go, at least
  * @param snapshot as its owner describes it; null for whichever the receiver has

@@ -7,8 +7,9 @@ import org.apache.pekko.annotation.ApiMayChange;
 public enum VoteVerdict {
   GRANT(0),
   /**
-   * A leader was heard, or this life began, less than an election timeout ago (thesis 4.2.3, 9.6);
-   * or the asker has not said yet what it knows of earlier lives.
+   * Leader stickiness: a leader was heard, or this member started, less than an election timeout
+   * ago (thesis 4.2.3, 9.6); or the asker has not said yet what it knows of this member's earlier
+   * runs.
    */
   HOLD_OFF(1),
   /** The asked term is over (Raft 5.1). */

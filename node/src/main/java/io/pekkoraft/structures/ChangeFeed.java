@@ -101,7 +101,7 @@ final class ChangeFeed {
    * blocks, still forwards commands. So the session would last although its waiters and the holders
    * of its keys see no change any more. The member is asked only if there is a sign of that.
    */
-  void endIfMemberStopped(SessionLease life, long pulseIndex) {
+  void endIfMemberStopped(SessionLease lease, long pulseIndex) {
     long applied = changes.applied();
     boolean isBehind = origin.isHere() ? applied < lastPulseIndex : hasPollFailed;
     lastPulseIndex = pulseIndex;
@@ -118,7 +118,7 @@ final class ChangeFeed {
                   boolean standsStill =
                       origin.isHere() ? changes.applied() == applied : hasPollFailed;
                   if (isMemberFailure(result) || (isTimeout(result) && standsStill)) {
-                    life.end();
+                    lease.end();
                   }
                 });
   }

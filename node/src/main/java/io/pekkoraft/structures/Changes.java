@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who in this process waits for changes of what. They are woken and look for themselves, so nobody
- * is held up. Safe to use from any thread.
+ * The watches and lock waiters of this process, by the keys that they wait for. A change only wakes
+ * them, and they read the state themselves, so they never hold up the state machine. Thread-safe.
  */
 @InternalApi
 public final class Changes {
@@ -44,7 +44,7 @@ public final class Changes {
     return () -> interests.remove(ticket);
   }
 
-  /** Completed with true at the next change; whoever gives up completes or cancels it. */
+  /** Completed with true at the next change; a waiter that gives up completes or cancels it. */
   public CompletableFuture<Boolean> next(String prefix) {
     CompletableFuture<Boolean> next = new CompletableFuture<>();
     Runnable remove = add(prefix, () -> next.complete(true));
@@ -92,7 +92,7 @@ public final class Changes {
     try {
       interest.wake.run();
     } catch (RuntimeException e) {
-      LOG.error("whoever waits for changes of '{}' has failed", interest.prefix, e);
+      LOG.error("a waiter for changes of '{}' has failed", interest.prefix, e);
     }
   }
 }

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds permits of a name, and who waits for them, first come, first served. A lock has one
- * permit, a semaphore several; the leader is who holds a lock. A name that nobody claims takes no
- * room.
+ * The holders of each lock or semaphore, and the waiters in the order of their arrival. A lock has
+ * one permit and a semaphore several; a leader latch is a lock. A name without holders or waiters
+ * takes no memory.
  */
 final class Claims {
   /** The objects of a claim in the heap, with those of a lock that has no other claim. */
@@ -173,7 +173,7 @@ final class Claims {
     while (lock.held.size() < lock.permits && !lock.queue.isEmpty()) {
       Map.Entry<Claimant, Claim> first = lock.queue.entrySet().iterator().next();
       Claim waited = first.getValue();
-      // Never back, though the group may be formed anew: the time of day goes on.
+      // Never back, though the group may be formed again: the time of day goes on.
       lastToken = Math.max(Math.max(lastToken + 1, index), waited.proposedMicros);
       long end = Ends.after(nowNanos, waited.timeToLiveNanos);
       Claimant by = first.getKey();

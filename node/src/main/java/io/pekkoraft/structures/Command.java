@@ -3,7 +3,7 @@ package io.pekkoraft.structures;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
-/** What changes {@link Structures}. */
+/** A command for {@link Structures}. */
 @InternalApi
 public sealed interface Command {
 

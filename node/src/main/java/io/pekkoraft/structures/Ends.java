@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Things that end by themselves, when their time is over or with a session, in an order that is the
- * same on all members.
+ * Tracks what expires, after a time to live or with its session, in an order that is the same on
+ * all members.
  */
 final class Ends<T extends Comparable<T>> {
   /** Log time that never comes. */

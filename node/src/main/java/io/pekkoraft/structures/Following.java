@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the state again whenever it may have changed: one look at a time, however often it is
- * woken meanwhile.
+ * Reads the state again whenever it may have changed. Only one read runs at a time, however often
+ * it is woken meanwhile.
  */
 final class Following {
   private static final Logger LOG = LoggerFactory.getLogger(Following.class);

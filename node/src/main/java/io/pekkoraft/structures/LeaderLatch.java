@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stands for election until it is closed, and again after a leadership that was lost or released.
- * Made by {@link RaftStructures#latch}. Whoever came first leads next.
+ * Made by {@link RaftStructures#latch}. Candidates lead in the order of their arrival.
  */
 @DoNotInherit
 public final class LeaderLatch implements AutoCloseable {

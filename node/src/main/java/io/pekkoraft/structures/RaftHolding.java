@@ -16,7 +16,7 @@ import org.apache.pekko.annotation.DoNotInherit;
 @DoNotInherit
 public final class RaftHolding {
   private final RaftStructures structures;
-  private final SessionLease life;
+  private final SessionLease lease;
   private final Command release;
   private final long token;
 
@@ -26,19 +26,20 @@ public final class RaftHolding {
   private final CompletableFuture<Done> lost = new CompletableFuture<>();
   private final CompletableFuture<Done> givenBack = new CompletableFuture<>();
 
-  RaftHolding(RaftStructures structures, SessionLease life, Command release, long token) {
+  RaftHolding(RaftStructures structures, SessionLease lease, Command release, long token) {
     this.structures = structures;
-    this.life = life;
+    this.lease = lease;
     this.release = release;
     this.token = token;
   }
 
   /** With false if it is lost already. */
   CompletionStage<Boolean> begin() {
-    return life.keep(this, this::lose, structures.timeToLive())
+    return lease
+        .keep(this, this::lose, structures.timeToLive())
         .thenApply(
             isKept -> {
-              whenOver(() -> life.remove(this));
+              whenOver(() -> lease.remove(this));
               return isKept;
             });
   }
@@ -81,7 +82,7 @@ public final class RaftHolding {
    * false, it stays so.
    */
   public boolean isHeld() {
-    return !over.isDone() && life.isProven();
+    return !over.isDone() && lease.isProven();
   }
 
   /**
@@ -103,14 +104,15 @@ public final class RaftHolding {
       givenBack.complete(Done.done());
     }
     CompletionStage<TypedOutcome<Done>> released =
-        life.propose(Layout.command(release), timeout)
+        lease
+            .propose(Layout.command(release), timeout)
             .thenApply(
                 outcome -> {
                   if (outcome instanceof Outcome.Rejected) { // the session is over, and so is this
                     return new TypedOutcome.Answered<>(0, Done.done());
                   }
                   if (!(outcome instanceof Outcome.Committed)) {
-                    life.giveBack(release);
+                    lease.giveBack(release);
                   }
                   return RaftStructures.map(structures.result(outcome), answer -> Done.done());
                 });

@@ -105,24 +105,25 @@ public final class RaftLock {
       if (!(answered instanceof TypedOutcome.Answered<Answer> done)) {
         // Also if nobody knows: what is granted is given back.
         request.refuse(((TypedOutcome.Unanswered<Answer>) answered).why());
-        giveBackIfRefused(said.life());
+        giveBackIfRefused(said.lease());
         if (said.outcome() instanceof Outcome.Indeterminate) { // it may be granted only now
-          structures.schedule(structures.timeToLive(), () -> giveBackIfRefused(said.life()));
+          structures.schedule(structures.timeToLive(), () -> giveBackIfRefused(said.lease()));
         }
       } else if (done.answer().status() == Status.HELD) {
-        held(said.life(), done);
+        held(said.lease(), done);
       } else if (done.answer().status() == Status.FREE) {
         request.reject("others have it");
       } else {
-        await(said.life(), done);
+        await(said.lease(), done);
       }
     }
 
-    private void await(SessionLease life, TypedOutcome.Answered<Answer> queued) {
+    private void await(SessionLease lease, TypedOutcome.Answered<Answer> queued) {
       long session = queued.answer().numbers().get(1);
-      Following turn = new Following(() -> look(life, session, queued.index()));
+      Following turn = new Following(() -> look(lease, session, queued.index()));
       var unused =
-          life.keep(
+          lease
+              .keep(
                   this,
                   () -> request.reject("the session ended while it waited"),
                   structures.timeToLive())
@@ -131,21 +132,21 @@ public final class RaftLock {
                     if (!isKept) {
                       request.reject("the session has ended");
                     }
-                    follow(turn, life);
+                    follow(turn, lease);
                   });
     }
 
-    private void follow(Following turn, SessionLease life) {
+    private void follow(Following turn, SessionLease lease) {
       request.whenOver(
           () -> {
             turn.end();
-            life.remove(this);
+            lease.remove(this);
           });
-      giveBackIfRefused(life);
+      giveBackIfRefused(lease);
       structures.follow(turn, Changes.lock(name));
     }
 
-    private CompletionStage<Boolean> look(SessionLease life, long session, long notBefore) {
+    private CompletionStage<Boolean> look(SessionLease lease, long session, long notBefore) {
       return structures
           .look(new Query(Query.Kind.LOCK, name, owner, session), notBefore)
           .thenApply(
@@ -157,7 +158,7 @@ public final class RaftLock {
                   return false; // a second holding of one grant would be given back
                 }
                 if (done.answer().status() == Status.HELD) {
-                  held(life, done);
+                  held(lease, done);
                 } else if (done.answer().status() == Status.FREE) {
                   request.reject("it was no longer in the queue");
                 }
@@ -165,16 +166,16 @@ public final class RaftLock {
               });
     }
 
-    private void held(SessionLease life, TypedOutcome.Answered<Answer> held) {
+    private void held(SessionLease lease, TypedOutcome.Answered<Answer> held) {
       request.grant(
           held.index(),
-          new RaftHolding(structures, life, release, held.answer().numbers().get(0)),
+          new RaftHolding(structures, lease, release, held.answer().numbers().get(0)),
           new Outcome.Rejected("the session ended before it was known that the lock is held"));
     }
 
     /** Leaves the queue; the group may also grant the lock after the caller has stopped waiting. */
-    private void giveBackIfRefused(SessionLease life) {
-      request.whenRefused(() -> life.giveBack(release));
+    private void giveBackIfRefused(SessionLease lease) {
+      request.whenRefused(() -> lease.giveBack(release));
     }
   }
 }

@@ -46,7 +46,7 @@ public final class RaftStructures implements AutoCloseable {
   private final LeaderWait untilLed;
   private final String owner;
   private final AtomicLong owners = new AtomicLong();
-  private @Nullable SessionLease life;
+  private @Nullable SessionLease lease;
   private boolean isClosed;
 
   private RaftStructures(
@@ -141,7 +141,7 @@ public final class RaftStructures implements AutoCloseable {
     SessionLease present;
     synchronized (this) {
       isClosed = true;
-      present = life;
+      present = lease;
     }
     if (present != null) {
       present.end();
@@ -151,15 +151,15 @@ public final class RaftStructures implements AutoCloseable {
   // --- what the structures are made with
 
   /** How a command ended, and to which session it belongs. */
-  record Said(SessionLease life, Outcome outcome) {}
+  record Said(SessionLease lease, Outcome outcome) {}
 
-  private synchronized SessionLease life() {
-    SessionLease present = life;
+  private synchronized SessionLease lease() {
+    SessionLease present = lease;
     if (present == null || (present.isOver() && !isClosed)) {
       present =
           new SessionLease(
               system, client.session(timeToLive), timeToLive, feed::endIfMemberStopped);
-      life = present;
+      lease = present;
       if (isClosed) {
         present.end();
       }
@@ -209,7 +209,7 @@ public final class RaftStructures implements AutoCloseable {
 
   /** By the present session; if that is over, which is found out so, by a new one. */
   CompletionStage<Said> propose(Command command, Duration timeout) {
-    SessionLease present = life();
+    SessionLease present = lease();
     byte[] bytes;
     try {
       bytes = Layout.command(command);
@@ -225,7 +225,7 @@ public final class RaftStructures implements AutoCloseable {
               if (!(outcome instanceof Outcome.Rejected) || isClosed()) {
                 return CompletableFuture.completedFuture(new Said(present, outcome));
               }
-              SessionLease next = life();
+              SessionLease next = lease();
               return next.propose(bytes, until(deadlineNanos))
                   .thenApply(last -> new Said(next, last));
             });

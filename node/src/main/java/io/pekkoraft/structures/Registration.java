@@ -79,18 +79,18 @@ final class Registration {
     if (!(result instanceof TypedOutcome.Answered<Answer> done)) {
       request.refuse(((TypedOutcome.Unanswered<Answer>) result).why());
       if (said.outcome() instanceof Outcome.Indeterminate) {
-        said.life().end(); // without its revision, the key can only be removed with its session
+        said.lease().end(); // without its revision, the key can only be removed with its session
       }
       return false;
     }
     if (done.answer().status() == Status.NOT_MET) {
       takenIndex = done.index();
-      session = said.life().sessionId();
-      sessionEpoch = said.life().epoch();
+      session = said.lease().sessionId();
+      sessionEpoch = said.lease().epoch();
       atDeadline = new Outcome.TimedOut(timeout);
       return true;
     }
-    hold(said.life(), done.index());
+    hold(said.lease(), done.index());
     return false;
   }
 
@@ -119,9 +119,9 @@ final class Registration {
     return holder == session && structures.epoch() == sessionEpoch;
   }
 
-  private void hold(SessionLease life, long revision) {
+  private void hold(SessionLease lease, long revision) {
     Change remove = new Change(Change.Kind.REMOVE, key, NO_BYTES, 0, 0, false);
-    RaftHolding holding = new RaftHolding(structures, life, ifAt(revision, remove), revision);
+    RaftHolding holding = new RaftHolding(structures, lease, ifAt(revision, remove), revision);
     Following guard = new Following(() -> loseIfChanged(holding));
     holding.whenOver(guard::end);
     request.grant(revision, holding, new Outcome.Indeterminate("the session may be over already"));

@@ -14,9 +14,10 @@ import java.util.function.ObjLongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * A session, and what belongs to it. By its own clock this process knows for how long the group
- * certainly keeps the session: each committed command proves that anew, from when it was sent.
- * Before that time is over nobody else is given anything of it, and then its owners are told.
+ * A session, and the locks and keys that it holds. Each committed command proves that the group
+ * keeps the session for its time to live, counted on this process's clock from when the command was
+ * sent. Until that lease ends, the group gives none of them to another session; when it ends, their
+ * owners are told.
  */
 final class SessionLease {
   /** Commands that prove it, in its time to live, while there is anything to lose. */
@@ -167,7 +168,7 @@ final class SessionLease {
 
   /**
    * As {@link #add}; but if the answer that gave it came too late to prove the session, that is
-   * proven anew first.
+   * proven again first.
    */
   CompletionStage<Boolean> keep(Object belonging, Runnable lost, Duration timeout) {
     if (add(belonging, lost) || isOver) {
@@ -180,7 +181,7 @@ final class SessionLease {
     belongings.remove(belonging);
   }
 
-  /** Runs as long as there is anything to lose: proves the session anew, and finds its end. */
+  /** Runs as long as there is anything to lose: proves the session again, and finds its end. */
   private void watch() {
     long leftNanos;
     boolean isDue;

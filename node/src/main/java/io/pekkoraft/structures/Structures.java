@@ -54,7 +54,7 @@ public final class Structures implements StateMachine {
     return command.length > 0 && command[0] == Layout.MAGIC;
   }
 
-  /** Whoever waits for changes in this process is told here. */
+  /** Wakes the watches and lock waiters of this process. */
   @InternalApi
   public Changes changes() {
     return changes;

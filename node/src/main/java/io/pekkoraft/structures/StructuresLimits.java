@@ -3,8 +3,8 @@ package io.pekkoraft.structures;
 import java.nio.charset.StandardCharsets;
 
 /**
- * How much there can be. Constants, since members with other limits would refuse other commands,
- * and their states would part.
+ * The limits on sizes and numbers. They are constants, because members with different limits would
+ * refuse different commands, and their states would diverge.
  */
 final class StructuresLimits {
   /** UTF-8 bytes of a key with the name of its map, of a lock's name, and of an owner. */

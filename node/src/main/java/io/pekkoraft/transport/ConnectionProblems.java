@@ -17,10 +17,11 @@ final class ConnectionProblems {
   private static final long NEVER = Long.MIN_VALUE;
 
   /**
+   * @param isOff whether the process has said that it listens nowhere
    * @param answeredNanos when it first answered over Artery though there was no connection
    * @param isTold whether this has lasted long enough to be told
    */
-  private record Obstacle(String reason, long answeredNanos, boolean isTold) {}
+  private record Obstacle(String reason, boolean isOff, long answeredNanos, boolean isTold) {}
 
   /** Written by the lane's thread and that of what Artery brings. */
   private final Map<String, Obstacle> obstacles = new ConcurrentHashMap<>();
@@ -38,17 +39,17 @@ final class ConnectionProblems {
 
   /** No connection to the process could be opened. */
   void failed(String process, String reason) {
-    Obstacle before = obstacles.getOrDefault(process, new Obstacle(reason, NEVER, false));
+    Obstacle before = obstacles.getOrDefault(process, new Obstacle(reason, false, NEVER, false));
     Obstacle now =
         obstacles.compute(
             process,
             (same, present) -> {
-              if (present != null && present.reason().equals(OFF)) {
+              if (present != null && present.isOff()) {
                 return present; // where it listened before, nobody listens
               }
               long answered = present == null ? NEVER : present.answeredNanos();
               boolean lasts = answered != NEVER && clock.getAsLong() - answered > toleratedNanos;
-              return new Obstacle(reason, answered, lasts);
+              return new Obstacle(reason, false, answered, lasts);
             });
     if (now.isTold() && !before.isTold()) {
       LOG.warn(
@@ -66,16 +67,16 @@ final class ConnectionProblems {
     obstacles.computeIfPresent(
         process,
         (same, before) ->
-            before.reason().equals(OFF)
+            before.isOff()
                 ? null
                 : before.answeredNanos() == NEVER
-                    ? new Obstacle(before.reason(), now, false)
+                    ? new Obstacle(before.reason(), false, now, false)
                     : before);
   }
 
   /** The process has said over Artery that it listens nowhere. */
   void off(String process) {
-    obstacles.put(process, new Obstacle(OFF, clock.getAsLong(), true));
+    obstacles.put(process, new Obstacle(OFF, true, clock.getAsLong(), true));
   }
 
   /** There is a connection. */

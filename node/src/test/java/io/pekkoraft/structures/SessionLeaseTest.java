@@ -52,7 +52,7 @@ class SessionLeaseTest {
     systems.forEach(ActorTestKit::shutdown);
   }
 
-  private SessionLease life(String config) {
+  private SessionLease lease(String config) {
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
@@ -62,7 +62,7 @@ class SessionLeaseTest {
                     ConfigFactory.parseString(config).withFallback(ConfigFactory.load())),
                 new TimeAndChance(clock::get, new Random(1))));
     systems.add(system);
-    return new SessionLease(system, session, TIME_TO_LIVE, (life, index) -> {});
+    return new SessionLease(system, session, TIME_TO_LIVE, (lease, index) -> {});
   }
 
   private void elapseMinutes(int minutes) {
@@ -71,39 +71,39 @@ class SessionLeaseTest {
 
   @Test
   void the_time_for_which_a_session_is_kept_counts_from_the_question_not_from_the_answer() {
-    SessionLease life = life("");
-    var unused = life.propose(new byte[1], TIME_TO_LIVE);
+    SessionLease lease = lease("");
+    var unused = lease.propose(new byte[1], TIME_TO_LIVE);
     elapseMinutes(7);
-    assertThat(life.isProven()).isFalse();
+    assertThat(lease.isProven()).isFalse();
     session.answer.complete(new Outcome.Committed(1, new byte[0]));
-    assertThat(life.isProven()).isTrue();
+    assertThat(lease.isProven()).isTrue();
     elapseMinutes(1); // with drifting clocks: a fifth earlier
-    assertThat(life.isProven()).isFalse();
+    assertThat(lease.isProven()).isFalse();
   }
 
   /** While a slow clock here shows 6 minutes, a fast one at the leader shows 10. */
   @Test
   void the_margin_follows_the_bound_of_the_clocks_drift() {
-    SessionLease life = life("pekko-raft.clock-drift-bound = 0.25");
+    SessionLease lease = lease("pekko-raft.clock-drift-bound = 0.25");
     session.answer.complete(new Outcome.Committed(1, new byte[0]));
-    var unused = life.propose(new byte[1], TIME_TO_LIVE);
+    var unused = lease.propose(new byte[1], TIME_TO_LIVE);
     elapseMinutes(5);
-    assertThat(life.isProven()).isTrue();
+    assertThat(lease.isProven()).isTrue();
     elapseMinutes(1);
-    assertThat(life.isProven()).isFalse();
+    assertThat(lease.isProven()).isFalse();
   }
 
   /** The holder may have stopped its work in the gap, and would never release. */
   @Test
   void a_gap_in_the_proof_is_a_loss_even_if_the_group_has_kept_the_session() {
-    SessionLease life = life("");
+    SessionLease lease = lease("");
     session.answer.complete(new Outcome.Committed(1, new byte[0]));
-    var unused = life.propose(new byte[1], TIME_TO_LIVE);
+    var unused = lease.propose(new byte[1], TIME_TO_LIVE);
     CompletableFuture<Boolean> told = new CompletableFuture<>();
-    assertThat(life.add("a lock", () -> told.complete(true))).isTrue();
+    assertThat(lease.add("a lock", () -> told.complete(true))).isTrue();
     elapseMinutes(8);
-    var unusedToo = life.propose(new byte[1], TIME_TO_LIVE);
-    assertThat(life.isProven()).isFalse();
+    var unusedToo = lease.propose(new byte[1], TIME_TO_LIVE);
+    assertThat(lease.isProven()).isFalse();
     assertThat(told).isCompleted();
   }
 }

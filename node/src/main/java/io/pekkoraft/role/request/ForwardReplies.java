@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How forwarded requests ended, on the way back to the members that have forwarded them. The state
- * machine says so one by one; they leave together when the node has next handled a message, which
- * the state machine sends it when it has applied what it was given, or when there are enough. Safe
- * to use from any thread.
+ * Collects the outcomes of forwarded requests, and sends them back in batches. The state machine
+ * adds them one by one. They are sent when a batch is full, or when the member has handled its next
+ * message; at the latest that is the report of the state machine that it has applied the entries.
+ * Thread-safe.
  */
 public final class ForwardReplies {
   private final NodePorts ports;

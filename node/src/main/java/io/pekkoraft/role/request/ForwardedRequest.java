@@ -11,9 +11,9 @@ import io.pekkoraft.message.RequestTrace;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A request that a client gave to another member; that member keeps its deadline. It is appended in
- * the term that it was forwarded in or never, so that the other one can see in its log what became
- * of it ({@link Forwards}).
+ * A request that another member has forwarded; that member keeps its deadline. It is appended in
+ * the term in which it was forwarded, or never, so that the other member can see in its log what
+ * became of it ({@link Forwards}).
  */
 public final class ForwardedRequest implements ClientRequest {
   private final ForwardReplies answers;
@@ -47,12 +47,12 @@ public final class ForwardedRequest implements ClientRequest {
     return back.to();
   }
 
-  /** The life of the member that forwarded it. */
-  long life() {
+  /** The boot id of the member that forwarded it. */
+  long bootId() {
     return back.toLife();
   }
 
-  /** Unique in that life. */
+  /** Unique for that boot id. */
   long requestId() {
     return forwarded.requestId();
   }

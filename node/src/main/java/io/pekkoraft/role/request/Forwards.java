@@ -241,7 +241,7 @@ public final class Forwards {
   /**
    * Entries of the present leader are in the log.
    *
-   * @param addressed false if the leader did not know which life it spoke to: then it could not say
+   * @param addressed false if the leader did not know this member's boot id: then it could not say
    *     which entries are this one's
    */
   public void told(AppendEntries append, boolean addressed) {
@@ -281,7 +281,7 @@ public final class Forwards {
    * @return the request that it is, to be answered with its result; or null
    */
   @Nullable ClientRequest committed(LogEntry entry) {
-    if (terms.isEmpty() || entry.isUnloaded()) { // that was seen before, or is of an earlier life
+    if (terms.isEmpty() || entry.isUnloaded()) { // that was seen before, or is of an earlier run
       return null;
     }
     settleBefore(entry.term());

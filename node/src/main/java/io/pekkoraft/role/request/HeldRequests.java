@@ -11,10 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * While leadership is handed over, as far as this node knows, clients' requests wait here instead
- * of being refused: with the leader that gives it away, with whoever voted for the one that takes
- * it, and with that one. Next they go to the leader that is found, or back to the old one. They
- * keep their deadlines.
+ * Holds requests during a leadership transfer, instead of refusing them: on the old leader, on the
+ * new one, and on each member that voted for the new one. Afterwards they go to the new leader, or
+ * back to the old one. They keep their deadlines.
  */
 public final class HeldRequests {
   private final NodeSettings settings;

@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests for which this node has done something: appended, as the leader, or forwarded to it.
- * An appended one is answered by the state machine with its own entry's result, or as indeterminate
- * when this node stops leading: never with the result of another entry that took its index.
+ * The requests that this member has appended as the leader, or forwarded to the leader. An appended
+ * request is answered with the result of its own entry, or as indeterminate when this member stops
+ * leading. It never gets the result of another entry that took its index.
  */
 public final class PendingRequests {
   private record Appended(long index, ClientRequest request) {}

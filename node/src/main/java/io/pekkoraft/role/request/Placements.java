@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which entries of a leader's term are requests that other members forwarded to it. It tells each
- * follower of its own ones, with the entries themselves: so a follower knows of every entry of that
- * term whether it is a request of its clients, and what became of those when the leader dies.
+ * Records which entries of a leader's term are requests that other members forwarded. The leader
+ * sends each follower this information with the entries. So a follower can tell from its log what
+ * became of its clients' requests, even if the leader dies.
  */
 public final class Placements {
-  private record Placement(long index, long life, long requestId) {}
+  private record Placement(long index, long bootId, long requestId) {}
 
   /** In the order of the log; what the follower has on disk, or gets as a snapshot, is gone. */
   private final Map<NodeId, Deque<Placement>> followers = new HashMap<>();
@@ -26,16 +26,16 @@ public final class Placements {
   void add(ForwardedRequest request, long index) {
     followers
         .computeIfAbsent(request.from(), follower -> new ArrayDeque<>())
-        .addLast(new Placement(index, request.life(), request.requestId()));
+        .addLast(new Placement(index, request.bootId(), request.requestId()));
   }
 
   /**
    * The follower's own requests among the entries that it is sent.
    *
-   * @param life the one that the entries are addressed to
+   * @param bootId the follower's boot id, to which the entries are addressed
    * @param settledIndex entries up to here are not sent to it any more
    */
-  public List<Placed> of(NodeId follower, long life, long settledIndex, EntrySlice slice) {
+  public List<Placed> of(NodeId follower, long bootId, long settledIndex, EntrySlice slice) {
     Deque<Placement> placements = followers.get(follower);
     if (placements == null) {
       return List.of();
@@ -50,7 +50,7 @@ public final class Placements {
       if (placement.index() <= slice.previous().index()) {
         break;
       }
-      if (placement.index() <= slice.lastIndex() && placement.life() == life) {
+      if (placement.index() <= slice.lastIndex() && placement.bootId() == bootId) {
         placed.add(new Placed(placement.index(), placement.requestId()));
       }
     }
