@@ -124,17 +124,6 @@ abstract class AdaptedRequest implements ClientRequest {
     plain.complete(outcome);
   }
 
-  /** Two adapters of one request are equal, so that a member finds the request when it is asked. */
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof AdaptedRequest adapted && plain.equals(adapted.plain);
-  }
-
-  @Override
-  public int hashCode() {
-    return plain.hashCode();
-  }
-
   @Override
   public String toString() {
     return plain.toString();

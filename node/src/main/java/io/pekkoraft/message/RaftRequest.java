@@ -1,7 +1,5 @@
 package io.pekkoraft.message;
 
-import java.util.Arrays;
-import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -16,14 +14,5 @@ public sealed interface RaftRequest extends ClientRequest
   /** Returns the request itself if it has one of the three types, otherwise an adapter for it. */
   static RaftRequest of(ClientRequest request) {
     return request instanceof RaftRequest typed ? typed : AdaptedRequest.of(request);
-  }
-
-  /** Applies {@link #of} to each of the requests. */
-  static List<RaftRequest> allOf(List<? extends ClientRequest> requests) {
-    RaftRequest[] typed = new RaftRequest[requests.size()];
-    for (int i = 0; i < typed.length; i++) {
-      typed[i] = of(requests.get(i));
-    }
-    return Arrays.asList(typed);
   }
 }

@@ -16,6 +16,7 @@ import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.leadership.ElectionTimer;
@@ -364,7 +365,7 @@ public final class Follower extends Role {
   }
 
   @Override
-  void onFreshReads(List<ClientRequest> fresh) {
+  void onFreshReads(List<ReadRequest> fresh) {
     NodeId leader = leader();
     if (leader == null) {
       super.onFreshReads(fresh);

@@ -6,6 +6,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.MembershipRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
@@ -16,6 +17,8 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.RaftRequest;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.leadership.PublishedLeadership;
 import io.pekkoraft.role.leadership.QuorumWatch;
 import io.pekkoraft.role.replication.Replication;
@@ -109,8 +112,8 @@ public final class Leader extends Role {
     List<LogEntry> entries = new ArrayList<>(requests.size());
     boolean changesMembers = false;
     for (ClientRequest request : requests) {
-      if (request.kind() == LogEntry.Kind.CONFIGURATION) {
-        parts.membership.asked(request);
+      if (RaftRequest.of(request) instanceof MembershipRequest change) {
+        parts.membership.asked(change);
         changesMembers = true;
       } else if (parts.admission.admits(request, uncommittedBytes, entries)
           && parts.logTime.admits(request)) {
@@ -227,7 +230,7 @@ public final class Leader extends Role {
   // --- reads (thesis 6.4)
 
   @Override
-  void onFreshReads(List<ClientRequest> reads) {
+  void onFreshReads(List<ReadRequest> reads) {
     if (quorum.isHeard()) {
       parts.reads.take(reads);
     } else {

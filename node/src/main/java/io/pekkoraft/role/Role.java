@@ -17,6 +17,8 @@ import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.RaftRequest;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.rules.TermRule;
@@ -289,10 +291,14 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   /** Commands and reads of this node's clients. */
   void onRequests(List<ClientRequest> requests) {
-    List<ClientRequest> reads = new ArrayList<>();
+    List<ReadRequest> reads = new ArrayList<>();
     List<ClientRequest> writes = new ArrayList<>(requests.size());
     for (ClientRequest request : requests) {
-      (request.consistency() == null ? writes : reads).add(request);
+      if (RaftRequest.of(request) instanceof ReadRequest read) {
+        reads.add(read);
+      } else {
+        writes.add(request);
+      }
     }
     if (!reads.isEmpty()) {
       onReads(reads);
@@ -302,10 +308,10 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     }
   }
 
-  private void onReads(List<ClientRequest> reads) {
-    List<ClientRequest> fresh = new ArrayList<>();
+  private void onReads(List<ReadRequest> reads) {
+    List<ReadRequest> fresh = new ArrayList<>();
     int limit = node.settings().maxCommandBytes();
-    for (ClientRequest read : reads) {
+    for (ReadRequest read : reads) {
       if (read.command().length > limit) {
         read.complete(new Outcome.TooLarge(limit));
       } else if (!participates()) {
@@ -323,7 +329,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   void proveFreshness() {}
 
   /** Reads that must see all that was answered before them; only the leader knows what that is. */
-  void onFreshReads(List<ClientRequest> reads) {
+  void onFreshReads(List<ReadRequest> reads) {
     awaitLeader(reads, reason());
   }
 
@@ -340,7 +346,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   /** Requests wait for a leader only during a leadership transfer. */
-  final void awaitLeader(List<ClientRequest> requests, String reason) {
+  final void awaitLeader(List<? extends ClientRequest> requests, String reason) {
     if (subsystems.held.isOpen()) {
       subsystems.held.hold(requests);
     } else {
@@ -348,7 +354,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     }
   }
 
-  static void refuse(List<ClientRequest> requests, Outcome outcome) {
+  static void refuse(List<? extends ClientRequest> requests, Outcome outcome) {
     requests.forEach(request -> request.complete(outcome));
   }
 }

@@ -1,12 +1,12 @@
 package io.pekkoraft.role.apply;
 
-import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.UnknownVersionException;
 import io.pekkoraft.machine.UnprovenStoreException;
@@ -46,8 +46,6 @@ public final class Applying {
       return true;
     }
   }
-
-  private static final byte[] NOTHING = {};
 
   /**
    * After each exception of the own state machine the member asks for help half as often, unless it
@@ -499,15 +497,8 @@ public final class Applying {
     for (int i = 0; i < entries.size(); i++) {
       ClientRequest request = waiting.get(i);
       if (request != null) {
-        request.complete(unapplied(entries.get(i), stopped.toString()));
+        request.complete(Applier.unapplied(entries.get(i), stopped.toString()));
       }
     }
-  }
-
-  /** What is told of a committed entry that this member does not apply. */
-  public static Outcome unapplied(LogEntry entry, String why) {
-    return entry.kind().mayHoldCommand()
-        ? new Outcome.Indeterminate("committed, and not applied here: " + why)
-        : new Outcome.Committed(entry.index(), NOTHING);
   }
 }

@@ -3,8 +3,8 @@ package io.pekkoraft.role.context;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.LeastRecentlyUsed;
 import io.pekkoraft.rules.LossRule;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +35,10 @@ public final class PeerBootIds {
     private long numberedLife;
     private long introducedIncarnation;
     private @Nullable LogPosition introducedBy;
-    private final Map<Long, LogPosition> promised = leastRecentlyUsed(STARTS_REMEMBERED);
+    private final Map<Long, LogPosition> promised = LeastRecentlyUsed.map(STARTS_REMEMBERED);
   }
 
-  private final Map<NodeId, Peer> peers = leastRecentlyUsed(REMEMBERED);
+  private final Map<NodeId, Peer> peers = LeastRecentlyUsed.map(REMEMBERED);
   private @Nullable NodeId spokeLast;
 
   /**
@@ -175,15 +175,5 @@ public final class PeerBootIds {
 
   int size() {
     return peers.size();
-  }
-
-  /** A map that forgets the entry that was used longest ago. */
-  public static <K, V> Map<K, V> leastRecentlyUsed(int capacity) {
-    return new LinkedHashMap<>(16, 0.75f, true) {
-      @Override
-      protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-        return size() > capacity;
-      }
-    };
   }
 }

@@ -6,6 +6,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.context.NodeContext;
 import java.util.List;
 
@@ -16,7 +17,7 @@ import java.util.List;
 public final class FollowerReads {
   private final NodeContext node;
   private final Reads confirmed;
-  private final ReadRounds<ClientRequest> rounds = new ReadRounds<>();
+  private final ReadRounds<ReadRequest> rounds = new ReadRounds<>();
   private long round;
   private long askedNanos;
 
@@ -25,7 +26,7 @@ public final class FollowerReads {
     this.confirmed = confirmed;
   }
 
-  public void take(List<ClientRequest> reads, NodeId leader) {
+  public void take(List<ReadRequest> reads, NodeId leader) {
     reads.forEach(rounds::join);
     begin(leader);
   }
@@ -56,7 +57,7 @@ public final class FollowerReads {
   public void heard(NodeId leader) {
     long patienceNanos = 2 * node.settings().heartbeatInterval().toNanos();
     if (rounds.isUnderWay() && node.monotonicNanos() - askedNanos >= patienceNanos) {
-      rounds.removeIf(ClientRequest::isDone);
+      rounds.removeIf(ReadRequest::isDone);
       if (rounds.isUnderWay()) {
         ask(leader);
       }
@@ -73,7 +74,7 @@ public final class FollowerReads {
     if (!rounds.isUnderWay() || reply.round() != round) {
       return; // late: there are other reads now
     }
-    List<ClientRequest> reads = rounds.end();
+    List<ReadRequest> reads = rounds.end();
     if (reply.index() == 0) {
       String reason = from + " leads no more, or hears no majority";
       reads.forEach(read -> read.complete(new Outcome.NoLeader(reason)));
@@ -88,7 +89,7 @@ public final class FollowerReads {
   }
 
   /** All that wait; they do no longer. */
-  public List<ClientRequest> takeAll() {
+  public List<ReadRequest> takeAll() {
     return rounds.takeAll();
   }
 }

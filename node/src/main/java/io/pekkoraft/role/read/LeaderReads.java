@@ -6,6 +6,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTrace;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.role.context.NodeContext;
@@ -33,7 +34,7 @@ public final class LeaderReads {
   }
 
   /** A client of this node. */
-  private record Own(Reads confirmed, ClientRequest read) implements Asker {
+  private record Own(Reads confirmed, ReadRequest read) implements Asker {
     @Override
     public void told(long index) {
       confirmed.await(index, read);
@@ -82,8 +83,8 @@ public final class LeaderReads {
     this.replication = replication;
   }
 
-  public void take(List<ClientRequest> reads) {
-    for (ClientRequest read : reads) {
+  public void take(List<ReadRequest> reads) {
+    for (ReadRequest read : reads) {
       join(new Own(confirmed, read), read.consistency() instanceof ReadConsistency.Lease);
     }
     proceed();
@@ -144,8 +145,8 @@ public final class LeaderReads {
    *
    * @return the reads of this node's clients that still wait
    */
-  public List<ClientRequest> leave() {
-    List<ClientRequest> own = new ArrayList<>();
+  public List<ReadRequest> leave() {
+    List<ReadRequest> own = new ArrayList<>();
     for (Asker asker : rounds.takeAll()) {
       if (asker instanceof Own client) {
         own.add(client.read());

@@ -2,9 +2,10 @@ package io.pekkoraft.role.read;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.StoppedApplying;
-import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Reads {
 
-  private record Waiting(long index, long number, ClientRequest read) {}
+  private record Waiting(long index, long number, ReadRequest read) {}
 
   private final NodePorts ports;
   private final Applying applying;
@@ -47,7 +48,7 @@ public final class Reads {
    * @param proveFreshness called before the age of the state is looked at
    * @return false if the leader has to be asked
    */
-  public boolean takeWithoutLeader(ClientRequest read, Runnable proveFreshness) {
+  public boolean takeWithoutLeader(ReadRequest read, Runnable proveFreshness) {
     ReadConsistency consistency = read.consistency();
     long index = Freshness.UNKNOWN;
     if (consistency instanceof ReadConsistency.Local) {
@@ -76,7 +77,7 @@ public final class Reads {
   }
 
   /** The read is answered when the state holds the entry at {@code index}. */
-  void await(long index, ClientRequest read) {
+  void await(long index, ReadRequest read) {
     waiting.add(new Waiting(index, number++, read));
   }
 
@@ -97,17 +98,17 @@ public final class Reads {
     if (applying.isPast(handed)) {
       return;
     }
-    List<ClientRequest> ready = new ArrayList<>();
+    List<ReadRequest> ready = new ArrayList<>();
     while (!waiting.isEmpty() && waiting.element().index() <= handed) {
-      ClientRequest read = waiting.remove().read();
-      if (read.kind() == LogEntry.Kind.NO_OP) { // a barrier, which has no query
-        read.complete(new Outcome.Committed(handed, new byte[0]));
+      ReadRequest read = waiting.remove().read();
+      if (read.isBarrier()) {
+        read.complete(new ReadOutcome.Answered(handed, new byte[0]));
       } else {
         ready.add(read);
       }
     }
     if (!ready.isEmpty()) {
-      ports.query(ready);
+      ports.query(List.copyOf(ready));
     }
   }
 

@@ -1,10 +1,15 @@
 package io.pekkoraft.role.request;
 
+import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.layout.WantedMembers;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.CommandRequest;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.MembershipRequest;
+import io.pekkoraft.message.OutcomeEncoding;
 import io.pekkoraft.message.PeerMessage.Answered;
 import io.pekkoraft.message.PeerMessage.Forwarded;
 import io.pekkoraft.message.RequestTrace;
@@ -15,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * the term in which it was forwarded, or never, so that the other member can see in its log what
  * became of it ({@link Forwards}).
  */
-public final class ForwardedRequest implements ClientRequest {
+abstract class ForwardedRequest implements ClientRequest {
   private final ForwardReplies answers;
   private final Header back;
   private final long term;
@@ -24,11 +29,7 @@ public final class ForwardedRequest implements ClientRequest {
   private final RequestTrace trace;
   private final AtomicBoolean done = new AtomicBoolean();
 
-  /**
-   * @param term the only one in which it may be appended
-   * @param maxResultBytes a message may carry so much
-   */
-  public ForwardedRequest(
+  private ForwardedRequest(
       ForwardReplies answers,
       Header back,
       long term,
@@ -41,6 +42,58 @@ public final class ForwardedRequest implements ClientRequest {
     this.term = term;
     this.forwarded = forwarded;
     this.maxResultBytes = maxResultBytes;
+  }
+
+  /**
+   * Gives a request from the wire its type.
+   *
+   * @param term the only one in which it may be appended
+   * @param maxResultBytes a message may carry so much
+   */
+  static ForwardedRequest of(
+      ForwardReplies answers,
+      Header back,
+      long term,
+      Forwarded forwarded,
+      int maxResultBytes,
+      RequestTrace trace) {
+    return forwarded.kind() == LogEntry.Kind.CONFIGURATION
+        ? new OfMembership(answers, back, term, forwarded, maxResultBytes, trace)
+        : new OfCommand(answers, back, term, forwarded, maxResultBytes, trace);
+  }
+
+  private static final class OfCommand extends ForwardedRequest implements CommandRequest {
+    OfCommand(
+        ForwardReplies answers,
+        Header back,
+        long term,
+        Forwarded forwarded,
+        int maxResultBytes,
+        RequestTrace trace) {
+      super(answers, back, term, forwarded, maxResultBytes, trace);
+    }
+  }
+
+  private static final class OfMembership extends ForwardedRequest implements MembershipRequest {
+    OfMembership(
+        ForwardReplies answers,
+        Header back,
+        long term,
+        Forwarded forwarded,
+        int maxResultBytes,
+        RequestTrace trace) {
+      super(answers, back, term, forwarded, maxResultBytes, trace);
+    }
+
+    @Override
+    public WantedMembers members() {
+      return WantedMembers.ofBytes(command());
+    }
+
+    @Override
+    public void complete(MembershipOutcome outcome) {
+      complete(OutcomeEncoding.encode(outcome));
+    }
   }
 
   NodeId from() {

@@ -1,16 +1,17 @@
 package io.pekkoraft.role.request;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Bundles;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.ForwardedOnce;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.MembershipRequest;
 import io.pekkoraft.message.PeerMessage.Answered;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Forwarded;
+import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.role.context.NodeContext;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ public final class Forwarding {
             + (leader == null ? "another member" : leader + ", which leads");
     List<ClientRequest> left = new ArrayList<>();
     for (ClientRequest request : requests) {
-      if (request.kind() == LogEntry.Kind.CONFIGURATION) {
+      if (RaftRequest.of(request) instanceof MembershipRequest) {
         left.add(request);
       } else {
         request.complete(new Outcome.MemberFailed(why));
@@ -120,7 +121,7 @@ public final class Forwarding {
     for (Forwarded forwarded : forward.requests()) {
       if (forwardedOnce.isFirst(sender, back.toLife(), forwarded.requestId())) {
         requests.add(
-            new ForwardedRequest(
+            ForwardedRequest.of(
                 replies,
                 back,
                 forward.term(),

@@ -40,7 +40,7 @@ public final class HeldRequests {
     replyTo = asker;
   }
 
-  public void hold(List<ClientRequest> requests) {
+  public void hold(List<? extends ClientRequest> requests) {
     requests.forEach(this::hold);
   }
 
