@@ -93,6 +93,24 @@ public final class SegmentFormat {
     return known ? Math.min(size, ByteFields.getLong(header, 40)) : size;
   }
 
+  /**
+   * Reads the header of a segment, without checking it.
+   *
+   * @throws WalDamagedException if the file is too short for a header
+   */
+  public static byte[] readHeader(StorageFile file, long segment) throws IOException {
+    byte[] header = new byte[HEADER_BYTES];
+    if (file.read(0, header, 0, header.length) < header.length) {
+      throw new WalDamagedException(fileName(segment), 0, "the segment header is cut off");
+    }
+    return header;
+  }
+
+  /** Reads and checks the header of a segment, and returns the id of its store. */
+  public static UUID owner(StorageFile file, long segment) throws IOException {
+    return checkHeader(readHeader(file, segment), segment, file.size());
+  }
+
   /** Checks the header of segment {@code segment} and returns the id of its store. */
   public static UUID checkHeader(byte[] header, long segment, long size) {
     String file = fileName(segment);

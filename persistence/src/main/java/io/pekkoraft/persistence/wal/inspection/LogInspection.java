@@ -18,6 +18,7 @@ import io.pekkoraft.persistence.wal.index.RecordReader;
 import io.pekkoraft.persistence.wal.index.WalIndex;
 import io.pekkoraft.persistence.wal.recovery.RecoveredWal;
 import io.pekkoraft.persistence.wal.recovery.SegmentScanner;
+import io.pekkoraft.persistence.wal.recovery.SegmentVerifier;
 import io.pekkoraft.persistence.wal.recovery.WalRecovery;
 import io.pekkoraft.persistence.wal.recovery.WalSalvage;
 import java.io.IOException;
@@ -261,16 +262,16 @@ public final class LogInspection {
   private void visit(String name, Visitor visitor) throws IOException {
     long segment = SegmentFormat.number(name);
     try (StorageFile file = storage.openForReading(name)) {
-      byte[] header = new byte[SegmentFormat.HEADER_BYTES];
-      if (file.read(0, header, 0, header.length) < header.length) {
-        throw new WalDamagedException(name, 0, "the segment header is cut off");
-      }
+      byte[] header = SegmentFormat.readHeader(file, segment);
       // Of a file that was cut, too, what is there is shown; its end is reported where it is met.
       long size = SegmentFormat.statedSize(header);
       long storeTag = SegmentFormat.checkHeader(header, segment, size).getMostSignificantBits();
       LogEnd previous = segment == 1 ? LogEnd.NONE : null;
-      new SegmentScanner(file, segment, storeTag, new ReadBuffer())
-          .scan(previous, (batch, bytes, from, to) -> show(name, batch, bytes, from, to, visitor));
+      SegmentScanner scanner = new SegmentScanner(file, segment, storeTag, new ReadBuffer());
+      SegmentVerifier.verify(
+          scanner,
+          previous,
+          (batch, bytes, from, to) -> show(name, batch, bytes, from, to, visitor));
     }
   }
 

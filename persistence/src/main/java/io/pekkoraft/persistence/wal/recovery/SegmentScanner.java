@@ -6,7 +6,6 @@ import io.pekkoraft.persistence.wal.format.ByteFields;
 import io.pekkoraft.persistence.wal.format.FileWindow;
 import io.pekkoraft.persistence.wal.format.LogEnd;
 import io.pekkoraft.persistence.wal.format.ReadBuffer;
-import io.pekkoraft.persistence.wal.format.RecordFormat;
 import io.pekkoraft.persistence.wal.format.SectorStamps;
 import io.pekkoraft.persistence.wal.format.SegmentFormat;
 import io.pekkoraft.persistence.wal.format.UnsupportedWalVersionException;
@@ -15,111 +14,186 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one segment batch by batch and judges where it ends.
+ * Walks through the batches of one segment, and answers questions about its bytes. A {@link Policy}
+ * decides what follows from a defect: {@link SegmentVerifier} stops at the first damage, and {@link
+ * SegmentSalvage} reads on.
  *
- * <p>The judgement rests on two facts. A batch is written only after the one before it is durable,
- * so any valid header proves all that stands before it. And no sector of a batch that was written
- * looks unwritten ({@link SectorStamps}), except as many as its header counts, and its last byte is
- * never zero; so in the last batch, missing sectors show. Such a batch was never acknowledged and
- * is cut off. Everything else that is not as it was written is damage.
+ * <p>Two facts tell a torn write from damage. A batch is written only after the one before it is
+ * durable, so any valid header proves that everything before it was durable. And no sector of a
+ * written batch looks unwritten ({@link SectorStamps}), except as many as its header counts, and
+ * its last byte is never zero; so missing sectors in the last batch can be seen.
+ *
+ * <p>The file is read through a window, which any question may move. So each method loads the bytes
+ * that it looks at, and an index into {@link #bytes} is valid only until the next call.
  */
 public final class SegmentScanner {
+  /** In place of an offset: there is no further batch. */
+  static final int NONE = -1;
+
   private static final int SECTOR = BatchHeader.SECTOR;
   private static final int STEP = 1 << 20;
 
-  private final String name;
   private final long segment;
   private final long size;
   private final long storeTag;
   private final FileWindow window;
   private final SectorStamps stamps;
+  private int end;
+  private boolean sealed;
 
-  /** Where the readable batches end. */
-  public record Tail(
-      LogEnd end, int offset, boolean sealed, boolean torn, int dirtyEnd, long size) {}
-
-  /** Takes the batches of a segment in order. */
-  public interface BatchVisitor {
+  /** Is told what the scanner finds, in the order of the file, and decides where it goes on. */
+  interface Policy {
     /**
-     * One intact batch; its records are without defect and stand from {@code from} to {@code to}.
+     * A usable header: it is intact, consistent, and names the place where it stands.
+     *
+     * @param end where the log ends with this batch
+     * @param defect what is wrong with the body or the padding; null if nothing is
+     * @return false if the batch is torn, so that the segment ends before it
      */
-    void visit(BatchHeader header, byte[] bytes, int from, int to);
+    boolean batch(BatchHeader header, LogEnd end, @Nullable String defect) throws IOException;
+
+    /**
+     * No usable header stands where the next batch would start.
+     *
+     * @return the offset at which to go on, or {@link #NONE} if the segment ends here
+     */
+    int noBatch(int offset) throws IOException;
   }
 
   public SegmentScanner(StorageFile file, long segment, long storeTag, ReadBuffer buffer)
       throws IOException {
-    this.name = SegmentFormat.fileName(segment);
     this.segment = segment;
     this.size = SegmentFormat.sizeOf(file);
     this.storeTag = storeTag;
     this.window = new FileWindow(file, (int) Math.min(STEP, size), buffer);
     this.stamps = SectorStamps.of(file, segment);
+    this.end = stamps.firstBatch();
+  }
+
+  /** Walks to the seal, to the end of the file, or to where the policy says that batches end. */
+  void scan(Policy policy) throws IOException {
+    while (!sealed && end + SECTOR <= size) {
+      BatchHeader header = usableHeader(end);
+      if (header == null) {
+        int next = policy.noBatch(end);
+        if (next == NONE) {
+          return;
+        }
+        end = next;
+      } else if (offer(header, policy)) {
+        sealed = header.kind() == BatchHeader.SEAL;
+        end += header.length();
+      } else {
+        return;
+      }
+    }
+  }
+
+  private boolean offer(BatchHeader header, Policy policy) throws IOException {
+    int at = load(header);
+    LogEnd after =
+        new LogEnd(
+            segment,
+            header.offset() + header.length(),
+            BatchHeader.hash(bytes(), at),
+            header.previous().batchNumber() + 1);
+    return policy.batch(header, after, bodyDefect(header, bytes(), at, stamps));
+  }
+
+  /** The offset at which the scanned batches end. */
+  int end() {
+    return end;
+  }
+
+  boolean isSealed() {
+    return sealed;
+  }
+
+  /** Whether the segment ends without a seal, and without room for one. */
+  boolean isFull() {
+    return !sealed && end + SECTOR > size;
+  }
+
+  long segment() {
+    return segment;
+  }
+
+  SectorStamps stamps() {
+    return stamps;
+  }
+
+  /** Loads a batch with a usable header, and returns where it starts in {@link #bytes}. */
+  int load(BatchHeader header) throws IOException {
+    return window.load(header.offset(), header.length());
+  }
+
+  byte[] bytes() {
+    return window.bytes();
+  }
+
+  WalDamagedException damaged(long offset, String reason) {
+    return new WalDamagedException(SegmentFormat.fileName(segment), offset, reason);
+  }
+
+  private @Nullable BatchHeader usableHeader(int offset) throws IOException {
+    BatchHeader header = intactHeader(offset);
+    if (header == null || !header.standsAt(storeTag, segment, offset)) {
+      return null;
+    }
+    requireSupported(offset);
+    return header.isConsistent(size) ? header : null;
+  }
+
+  private @Nullable BatchHeader intactHeader(int offset) throws IOException {
+    int at = window.load(offset, SECTOR);
+    boolean intact = at >= 0 && BatchHeader.isIntact(bytes(), at);
+    return intact ? BatchHeader.decode(bytes(), at) : null;
+  }
+
+  private void requireSupported(int offset) throws IOException {
+    int at = window.load(offset, SECTOR);
+    int version = BatchHeader.version(bytes(), at);
+    if (!BatchHeader.isSupported(version)) {
+      throw new UnsupportedWalVersionException(
+          SegmentFormat.fileName(segment), offset, version, BatchHeader.VERSION);
+    }
   }
 
   /**
-   * Visits all batches.
+   * Says why an intact header at {@code offset} is not usable.
    *
-   * @param previous the end of the segment before, or null if that one is gone
+   * @return null if there is no intact header, or only one from the file's former use
    */
-  public Tail scan(@Nullable LogEnd previous, BatchVisitor visitor) throws IOException {
-    LogEnd end = previous;
-    int offset = stamps.firstBatch();
-    while (offset + SECTOR <= size) {
-      int at = window.load(offset, SECTOR);
-      if (!BatchHeader.isIntact(window.bytes(), at) || isOfFormerUse(offset, at)) {
-        return tailWithoutHeader(end, offset, at);
-      }
-      BatchHeader header = checkedHeader(offset, at, end);
-      int hash = BatchHeader.hash(window.bytes(), at);
-      at = window.load(offset, header.length());
-      String defect = bodyDefect(header, window.bytes(), at, stamps);
-      if (defect != null) {
-        return tailWithoutBody(end, header, at, defect);
-      }
-      int body = at + BatchHeader.BYTES;
-      checkRecords(header, body);
-      visitor.visit(header, window.bytes(), body, body + header.bodyLength());
-      end =
-          new LogEnd(segment, offset + header.length(), hash, header.previous().batchNumber() + 1);
-      offset = end.offset();
-      if (header.kind() == BatchHeader.SEAL) {
-        return new Tail(end, offset, true, false, offset, size);
-      }
+  @Nullable String whyUnusable(int offset) throws IOException {
+    BatchHeader header = intactHeader(offset);
+    if (header == null) {
+      return null;
     }
-    return new Tail(end == null ? LogEnd.NONE : end, offset, false, false, offset, size);
+    if (header.standsAt(storeTag, segment, offset)) {
+      return "the batch header contradicts itself";
+    }
+    if (isUnwritten(offset)) {
+      return null;
+    }
+    requireSupported(offset);
+    return "the batch belongs to another place or store";
   }
 
-  /** Whether an intact header belongs to what the file held before. */
-  private boolean isOfFormerUse(int offset, int at) throws IOException {
-    BatchHeader header = BatchHeader.decode(window.bytes(), at);
-    return !header.standsAt(storeTag, segment, offset)
-        && stamps.isUnwritten(window.bytes(), at, SECTOR, offset);
+  /** Whether the header's sector was not written, or only its beginning was. */
+  boolean isHeaderCutOff(int offset) throws IOException {
+    if (isUnwritten(offset)) {
+      return true;
+    }
+    int at = window.load(offset, SECTOR);
+    byte[] sector = bytes();
+    int written = BatchHeader.BYTES;
+    while (written > 0 && sector[at + written - 1] == 0) {
+      written--;
+    }
+    return written < BatchHeader.BYTES && ByteFields.allZero(sector, at + written, at + SECTOR);
   }
 
-  private BatchHeader checkedHeader(int offset, int at, @Nullable LogEnd end) {
-    int version = BatchHeader.version(window.bytes(), at);
-    if (!BatchHeader.isSupported(version)) {
-      throw new UnsupportedWalVersionException(name, offset, version, BatchHeader.VERSION);
-    }
-    BatchHeader header = BatchHeader.decode(window.bytes(), at);
-    if (!header.standsAt(storeTag, segment, offset)) {
-      throw damaged(offset, "the batch belongs to another place or store");
-    }
-    if (!header.isConsistent(size)) {
-      throw damaged(offset, "the batch header contradicts itself");
-    }
-    boolean firstOfSegment = offset == stamps.firstBatch();
-    if (firstOfSegment != (header.kind() == BatchHeader.OPENING)) {
-      throw damaged(offset, "a batch of kind " + header.kind() + " cannot stand here");
-    }
-    boolean follows =
-        end == null ? header.previous().segment() < segment : header.previous().equals(end);
-    if (!follows) {
-      throw damaged(offset, "the batch does not follow the one before it");
-    }
-    return header;
-  }
-
+  /** What is wrong with the body or the padding of the batch at {@code at}; null if nothing is. */
   public static @Nullable String bodyDefect(
       BatchHeader header, byte[] bytes, int at, SectorStamps stamps) {
     if (!hasBody(header, bytes, at, stamps)) {
@@ -134,62 +208,21 @@ public final class SegmentScanner {
     return null;
   }
 
-  /** Whether the body of a batch is as written, whatever stands behind it. */
-  static boolean hasBody(BatchHeader header, byte[] bytes, int at, SectorStamps stamps) {
+  /** Whether the body of a batch is as written, regardless of its padding. */
+  boolean hasBody(BatchHeader header) throws IOException {
+    int at = load(header);
+    return hasBody(header, bytes(), at, stamps);
+  }
+
+  private static boolean hasBody(BatchHeader header, byte[] bytes, int at, SectorStamps stamps) {
     int body = at + BatchHeader.BYTES;
     return stamps.bodyChecksum(bytes, body, header.bodyLength()) == header.bodyCrc();
   }
 
-  private void checkRecords(BatchHeader header, int body) {
-    byte[] bytes = window.bytes();
-    int end = body + header.bodyLength();
-    int records = 0;
-    for (int at = body; at < end; at += RecordFormat.length(bytes, at)) {
-      String defect = RecordFormat.defect(bytes, at, end);
-      if (defect != null) {
-        throw damaged(header.offset() + BatchHeader.BYTES + (at - body), defect);
-      }
-      records++;
-    }
-    if (records != header.records()) {
-      throw damaged(header.offset(), "the batch has " + records + " records, not as stated");
-    }
-  }
-
-  /** No header where the next batch would start: the end of the log, a torn batch, or damage. */
-  private Tail tailWithoutHeader(@Nullable LogEnd end, int offset, int at) throws IOException {
-    stamps.requireReadable();
-    if (!isCutOff(window.bytes(), at, offset, stamps)) {
-      throw damaged(offset, "the batch header is not as written");
-    }
-    return lastTail(end, offset, "the batch header is missing");
-  }
-
-  /** Whether the header's sector was not written, or only its beginning was. */
-  static boolean isCutOff(byte[] sector, int at, int offset, SectorStamps stamps)
-      throws IOException {
-    if (stamps.isUnwritten(sector, at, SECTOR, offset)) {
-      return true;
-    }
-    int written = BatchHeader.BYTES;
-    while (written > 0 && sector[at + written - 1] == 0) {
-      written--;
-    }
-    return written < BatchHeader.BYTES && ByteFields.allZero(sector, at + written, at + SECTOR);
-  }
-
-  private Tail tailWithoutBody(@Nullable LogEnd end, BatchHeader header, int at, String defect)
-      throws IOException {
-    stamps.requireReadable();
-    if (!isTorn(header, window.bytes(), at, stamps)) {
-      throw damaged(header.offset(), defect + ", though all of it was written");
-    }
-    return lastTail(end, header.offset(), defect);
-  }
-
-  /** Whether sectors of a batch with a good header were not written. */
-  static boolean isTorn(BatchHeader header, byte[] bytes, int at, SectorStamps stamps)
-      throws IOException {
+  /** Whether sectors of a batch with a usable header were not written. */
+  boolean isTorn(BatchHeader header) throws IOException {
+    int at = load(header);
+    byte[] bytes = bytes();
     int batchEnd = at + header.length();
     int zero = SectorStamps.zeroSectors(bytes, at + SECTOR, batchEnd);
     int stamped = stamps.stampedSectors(bytes, at + SECTOR, batchEnd, header.offset() + SECTOR);
@@ -198,49 +231,49 @@ public final class SegmentScanner {
         || bytes[batchEnd - 1] == 0;
   }
 
-  private Tail lastTail(@Nullable LogEnd end, int offset, String defect) throws IOException {
-    int later = findBatch(offset + SECTOR);
-    if (later >= 0) {
-      throw damaged(
-          offset, defect + ", but the batch at offset " + later + " proves it was durable");
-    }
-    int dirtyEnd = endOfContent(offset);
-    return new Tail(
-        end == null ? LogEnd.NONE : end, offset, false, dirtyEnd > offset, dirtyEnd, size);
-  }
-
-  /** Whether there is a valid batch header anywhere in the segment. */
+  /** Whether a batch was written to this segment. */
   public boolean hasBatch() throws IOException {
-    return findBatch(stamps.firstBatch()) >= 0;
+    return nextHeader(stamps.firstBatch()) != NONE;
   }
 
-  /** The offset of the first valid batch header at or after {@code from}, or -1. */
-  private int findBatch(int from) throws IOException {
+  /**
+   * The offset of the first intact header from {@code from} on that names its place, or {@link
+   * #NONE}. Even if it is not usable, it proves that everything before it was durable.
+   */
+  int nextHeader(int from) throws IOException {
     for (int offset = from; offset + SECTOR <= size; offset += SECTOR) {
-      int at = window.load(offset, SECTOR);
-      byte[] bytes = window.bytes();
-      if (ByteFields.getInt(bytes, at) == BatchHeader.MAGIC
-          && BatchHeader.isIntact(bytes, at)
-          && BatchHeader.decode(bytes, at).standsAt(storeTag, segment, offset)) {
+      BatchHeader header = intactHeader(offset);
+      if (header != null && header.standsAt(storeTag, segment, offset)) {
         return offset;
       }
     }
-    return -1;
+    return NONE;
   }
 
-  private int endOfContent(int from) throws IOException {
-    int end = from;
+  /** The offset of the first usable header from {@code from} on, or {@link #NONE}. */
+  int nextUsableHeader(int from) throws IOException {
+    int offset = nextHeader(from);
+    while (offset != NONE && usableHeader(offset) == null) {
+      offset = nextHeader(offset + SECTOR);
+    }
+    return offset;
+  }
+
+  /** Where the last written sector ends; {@code from} if there is none from there on. */
+  int endOfContent(int from) throws IOException {
+    int found = from;
     for (int offset = from; offset < size; offset += SECTOR) {
-      int length = (int) Math.min(SECTOR, size - offset);
-      int at = window.load(offset, length);
-      if (!stamps.isUnwritten(window.bytes(), at, length, offset)) {
-        end = offset + length;
+      if (!isUnwritten(offset)) {
+        found = (int) Math.min(offset + SECTOR, size);
       }
     }
-    return end;
+    return found;
   }
 
-  private WalDamagedException damaged(long offset, String reason) {
-    return new WalDamagedException(name, offset, reason);
+  /** Whether the sector at {@code offset}, or the shorter last piece of the file, is unwritten. */
+  private boolean isUnwritten(int offset) throws IOException {
+    int length = (int) Math.min(SECTOR, size - offset);
+    int at = window.load(offset, length);
+    return at < 0 || stamps.isUnwritten(bytes(), at, length, offset);
   }
 }

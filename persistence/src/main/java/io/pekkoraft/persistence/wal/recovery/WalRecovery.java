@@ -2,7 +2,6 @@ package io.pekkoraft.persistence.wal.recovery;
 
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
-import io.pekkoraft.persistence.wal.format.BatchHeader;
 import io.pekkoraft.persistence.wal.format.ByteFields;
 import io.pekkoraft.persistence.wal.format.LogEnd;
 import io.pekkoraft.persistence.wal.format.ReadBuffer;
@@ -32,7 +31,7 @@ public final class WalRecovery {
   private final LogFold fold = new LogFold(true);
   private final WalIndex index = fold.index();
   private final Set<Long> expectedSegments = fold.expectedSegments();
-  private SegmentScanner.@Nullable Tail tail;
+  private SegmentVerifier.@Nullable Tail tail;
   private long tailSegment;
 
   private WalRecovery(
@@ -87,7 +86,7 @@ public final class WalRecovery {
       progress.verifying(i + 1, segments.size());
       scan(segments.get(i), store);
     }
-    SegmentScanner.Tail end = requireTail(segments);
+    SegmentVerifier.Tail end = requireTail(segments);
     requireAllSegments(segments);
     cleanUp(files, segments, end);
     return RecoveredWal.sound(store, index, end.end(), tailSegment, end.offset(), fold.isMarked());
@@ -148,16 +147,12 @@ public final class WalRecovery {
   private void scan(long segment, UUID store) throws IOException {
     String name = SegmentFormat.fileName(segment);
     try (StorageFile file = storage.openForReading(name)) {
-      byte[] header = new byte[SegmentFormat.HEADER_BYTES];
-      if (file.read(0, header, 0, header.length) < header.length) {
-        throw new WalDamagedException(name, 0, "the segment header is cut off");
-      }
-      if (!SegmentFormat.checkHeader(header, segment, file.size()).equals(store)) {
+      if (!SegmentFormat.owner(file, segment).equals(store)) {
         throw new WalDamagedException(name, 16, "the segment belongs to another store");
       }
       SegmentScanner scanner =
           new SegmentScanner(file, segment, store.getMostSignificantBits(), buffer);
-      SegmentScanner.Tail before = tail;
+      SegmentVerifier.Tail before = tail;
       if (before != null && !before.sealed()) {
         requirePrepared(scanner, name, before);
         return;
@@ -168,14 +163,16 @@ public final class WalRecovery {
         previous = before.end();
       }
       tail =
-          scanner.scan(
-              previous, (batch, bytes, from, to) -> fold.apply(batch, bytes, from, to, name));
+          SegmentVerifier.verify(
+              scanner,
+              previous,
+              (batch, bytes, from, to) -> fold.apply(batch, bytes, from, to, name));
       tailSegment = segment;
     }
   }
 
   /** A segment behind the open one was prepared, but cannot have been used yet. */
-  private void requirePrepared(SegmentScanner scanner, String name, SegmentScanner.Tail before)
+  private void requirePrepared(SegmentScanner scanner, String name, SegmentVerifier.Tail before)
       throws IOException {
     if (scanner.hasBatch()) {
       throw new WalDamagedException(
@@ -185,8 +182,8 @@ public final class WalRecovery {
     }
   }
 
-  private SegmentScanner.Tail requireTail(List<Long> segments) {
-    SegmentScanner.Tail end = tail;
+  private SegmentVerifier.Tail requireTail(List<Long> segments) {
+    SegmentVerifier.Tail end = tail;
     if (end == null) {
       throw new IllegalStateException("no segment was read of " + segments);
     }
@@ -198,7 +195,7 @@ public final class WalRecovery {
       throw new WalDamagedException(
           SegmentFormat.fileName(tailSegment - 1), 0, "the segment is missing, it was in use");
     }
-    if (end.offset() + BatchHeader.SECTOR > end.size()) {
+    if (end.full()) {
       throw new WalDamagedException(
           SegmentFormat.fileName(tailSegment), end.offset(), "there is no room left for the seal");
     }
@@ -222,7 +219,7 @@ public final class WalRecovery {
     }
   }
 
-  private void cleanUp(List<String> files, List<Long> segments, SegmentScanner.Tail end)
+  private void cleanUp(List<String> files, List<Long> segments, SegmentVerifier.Tail end)
       throws IOException {
     if (end.torn()) {
       if (!inspecting) {
@@ -258,7 +255,7 @@ public final class WalRecovery {
   }
 
   /** Puts zeros there, so that nothing of the torn batch can ever be taken for a later one. */
-  private void wipe(SegmentScanner.Tail end) throws IOException {
+  private void wipe(SegmentVerifier.Tail end) throws IOException {
     wipe(storage, tailSegment, end.offset(), end.dirtyEnd());
   }
 

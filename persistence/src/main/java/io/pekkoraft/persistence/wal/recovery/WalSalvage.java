@@ -42,7 +42,7 @@ public final class WalSalvage {
   private final TreeSet<Long> damaged = new TreeSet<>();
 
   /** What was read of each segment. */
-  private final TreeMap<Long, SalvageScanner> scanned = new TreeMap<>();
+  private final TreeMap<Long, SegmentSalvage.Result> scanned = new TreeMap<>();
 
   /** Where segments end that have no seal, though others follow; until the next batch is read. */
   private final List<Place> unsealed = new ArrayList<>();
@@ -95,7 +95,7 @@ public final class WalSalvage {
 
   private @Nullable UUID ownerOrNull(String segment) throws IOException {
     try (StorageFile file = storage.openForReading(segment)) {
-      return owner(file, SegmentFormat.number(segment));
+      return SegmentFormat.owner(file, SegmentFormat.number(segment));
     } catch (WalDamagedException headerDamaged) {
       return null;
     }
@@ -104,8 +104,8 @@ public final class WalSalvage {
   private RecoveredWal run(List<String> files, UUID store) throws IOException {
     scanAll(files, store);
     long tail = scanned.lastKey();
-    SalvageScanner last = Objects.requireNonNull(scanned.get(tail));
-    if (last.isSealed() || last.isFull()) {
+    SegmentSalvage.Result last = Objects.requireNonNull(scanned.get(tail));
+    if (last.sealed() || last.full()) {
       gap();
       damage.add(
           new WalDamagedException(
@@ -121,7 +121,7 @@ public final class WalSalvage {
           damage.add(lost);
         });
     findLost(hasGap || !missing.isEmpty());
-    boolean fresh = damaged.contains(tail) || last.isSealed() || last.isFull();
+    boolean fresh = damaged.contains(tail) || last.sealed() || last.full();
     cleanUp(files, tail, last);
     return new RecoveredWal(
         store,
@@ -149,10 +149,10 @@ public final class WalSalvage {
     }
     for (long segment : segments) {
       if (segment <= lastUsed) {
-        SalvageScanner scanner = scan(segment, store, segment == lastUsed);
-        scanned.put(segment, scanner);
-        if (segment < lastUsed && !scanner.isSealed()) {
-          unsealed.add(new Place(segment, scanner.end()));
+        SegmentSalvage.Result result = scan(segment, store, segment == lastUsed);
+        scanned.put(segment, result);
+        if (segment < lastUsed && !result.sealed()) {
+          unsealed.add(new Place(segment, result.end()));
         }
       }
     }
@@ -188,20 +188,20 @@ public final class WalSalvage {
     }
   }
 
-  private SalvageScanner scan(long segment, UUID store, boolean last) throws IOException {
+  private SegmentSalvage.Result scan(long segment, UUID store, boolean last) throws IOException {
     String name = SegmentFormat.fileName(segment);
     try (StorageFile file = storage.openForReading(name)) {
       requireOwn(file, segment, store);
       fold.index().addSegment(segment);
-      SalvageScanner scanner =
-          new SalvageScanner(
-              file, segment, store.getMostSignificantBits(), buffer, new Folding(segment, name));
-      scanner.scan(last);
-      if (!scanner.damage().isEmpty()) {
+      SegmentScanner scanner =
+          new SegmentScanner(file, segment, store.getMostSignificantBits(), buffer);
+      SegmentSalvage.Result result =
+          SegmentSalvage.salvage(scanner, last, new Folding(segment, name));
+      if (!result.damage().isEmpty()) {
         damaged.add(segment);
-        damage.addAll(scanner.damage());
+        damage.addAll(result.damage());
       }
-      return scanner;
+      return result;
     }
   }
 
@@ -209,7 +209,7 @@ public final class WalSalvage {
   private void requireOwn(StorageFile file, long segment, UUID store) throws IOException {
     UUID owner;
     try {
-      owner = owner(file, segment);
+      owner = SegmentFormat.owner(file, segment);
     } catch (WalDamagedException headerDamaged) {
       damaged.add(segment);
       damage.add(headerDamaged);
@@ -221,17 +221,8 @@ public final class WalSalvage {
     }
   }
 
-  private static UUID owner(StorageFile file, long segment) throws IOException {
-    byte[] header = new byte[SegmentFormat.HEADER_BYTES];
-    if (file.read(0, header, 0, header.length) < header.length) {
-      throw new WalDamagedException(
-          SegmentFormat.fileName(segment), 0, "the segment header is cut off");
-    }
-    return SegmentFormat.checkHeader(header, segment, file.size());
-  }
-
   /** Folds what a scanner finds, and keeps account of what is between. */
-  private final class Folding implements SalvageScanner.Visitor {
+  private final class Folding implements SegmentSalvage.Visitor {
     private final long segment;
     private final String name;
 
@@ -241,11 +232,12 @@ public final class WalSalvage {
     }
 
     @Override
-    public void batch(BatchHeader header, int hash, boolean whole) {
+    public void batch(BatchHeader header, LogEnd after, boolean whole) {
       boolean known = end.segment() == segment || end.segment() == segment - 1;
       if (known && !end.equals(LogEnd.NONE) && !header.previous().equals(end)) {
         if (header.previous().batchNumber() <= end.batchNumber()) {
-          // Of two lives of the log, and nothing tells which of the batches are of this one.
+          // The batches are of two histories of the log, and nothing tells which is the current
+          // one.
           throw cause;
         }
         gap();
@@ -259,12 +251,7 @@ public final class WalSalvage {
       if (header.kind() == BatchHeader.OPENING) {
         hasGapAtEnd = false;
       }
-      end =
-          new LogEnd(
-              segment,
-              header.offset() + header.length(),
-              hash,
-              header.previous().batchNumber() + 1);
+      end = after;
     }
 
     @Override
@@ -303,7 +290,8 @@ public final class WalSalvage {
     }
   }
 
-  private void cleanUp(List<String> files, long tail, SalvageScanner last) throws IOException {
+  private void cleanUp(List<String> files, long tail, SegmentSalvage.Result last)
+      throws IOException {
     // Also if the log goes on in the next segment: now it is known that the batch was the last one.
     boolean cutOff = last.endsTorn() || !damaged.contains(tail);
     if (cutOff && last.dirtyEnd() > last.end()) {

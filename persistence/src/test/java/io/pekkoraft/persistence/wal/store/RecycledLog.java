@@ -8,6 +8,7 @@ import io.pekkoraft.persistence.wal.format.ReadBuffer;
 import io.pekkoraft.persistence.wal.format.SectorStamps;
 import io.pekkoraft.persistence.wal.format.SegmentFormat;
 import io.pekkoraft.persistence.wal.recovery.SegmentScanner;
+import io.pekkoraft.persistence.wal.recovery.SegmentVerifier;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -117,9 +118,9 @@ final class RecycledLog {
   /** Where the batches of a sound segment end. */
   static int end(Map<String, byte[]> files, String name) throws IOException {
     StorageFile file = MemoryStorage.of(files).open(name);
-    return new SegmentScanner(file, SegmentFormat.number(name), storeTag(files), new ReadBuffer())
-        .scan(null, (header, bytes, from, to) -> {})
-        .offset();
+    SegmentScanner scanner =
+        new SegmentScanner(file, SegmentFormat.number(name), storeTag(files), new ReadBuffer());
+    return SegmentVerifier.verify(scanner, null, (header, bytes, from, to) -> {}).offset();
   }
 
   /** The log before and after one more batch, and where that stands. */

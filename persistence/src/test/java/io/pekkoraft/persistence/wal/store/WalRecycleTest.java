@@ -7,11 +7,13 @@ import io.pekkoraft.persistence.file.MemoryStorage;
 import io.pekkoraft.persistence.file.StorageFile;
 import io.pekkoraft.persistence.wal.format.BatchHeader;
 import io.pekkoraft.persistence.wal.format.ByteFields;
+import io.pekkoraft.persistence.wal.format.LogEnd;
 import io.pekkoraft.persistence.wal.format.ReadBuffer;
 import io.pekkoraft.persistence.wal.format.RecordFormat;
 import io.pekkoraft.persistence.wal.format.SectorStamps;
 import io.pekkoraft.persistence.wal.format.SegmentFormat;
-import io.pekkoraft.persistence.wal.recovery.SalvageScanner;
+import io.pekkoraft.persistence.wal.recovery.SegmentSalvage;
+import io.pekkoraft.persistence.wal.recovery.SegmentScanner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -249,10 +251,10 @@ class WalRecycleTest {
   private static List<Long> salvagedEvents(Map<String, byte[]> files, String name)
       throws IOException {
     List<Long> numbers = new ArrayList<>();
-    SalvageScanner.Visitor visitor =
-        new SalvageScanner.Visitor() {
+    SegmentSalvage.Visitor visitor =
+        new SegmentSalvage.Visitor() {
           @Override
-          public void batch(BatchHeader header, int hash, boolean whole) {}
+          public void batch(BatchHeader header, LogEnd end, boolean whole) {}
 
           @Override
           public void record(byte[] bytes, int at, int offset) {
@@ -264,13 +266,13 @@ class WalRecycleTest {
           @Override
           public void gap() {}
         };
-    new SalvageScanner(
+    SegmentScanner scanner =
+        new SegmentScanner(
             MemoryStorage.of(files).open(name),
             SegmentFormat.number(name),
             RecycledLog.storeTag(files),
-            new ReadBuffer(),
-            visitor)
-        .scan(true);
+            new ReadBuffer());
+    SegmentSalvage.salvage(scanner, true, visitor);
     return numbers;
   }
 

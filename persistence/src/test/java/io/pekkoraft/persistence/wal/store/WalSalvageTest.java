@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.pekkoraft.persistence.file.MemoryStorage;
+import io.pekkoraft.persistence.wal.format.BatchHeader;
 import io.pekkoraft.persistence.wal.format.SegmentFormat;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.inspection.LogInspection;
@@ -22,6 +23,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Of a damaged log it is said who may have lost something, and all others are served. */
 class WalSalvageTest {
@@ -139,6 +141,27 @@ class WalSalvageTest {
     List<Long> found = new ArrayList<>();
     inspection.replay("c", 0, event -> found.add(event.sequenceNr()));
     assertThat(found).containsExactly(1L);
+  }
+
+  /** The search for a later batch reads a large segment to its end, far from the damaged header. */
+  @ParameterizedTest
+  @ValueSource(ints = {32 << 10, 4 << 20})
+  void a_damaged_header_of_the_last_batch_is_never_taken_for_a_torn_one(int segmentSize) {
+    WalSettings settings =
+        new WalSettings(
+            Path.of("/memory"), "", segmentSize, 1 << 20, Duration.ofMillis(100), 0.25, 4);
+    LogFixture log = new LogFixture(new MemoryStorage(), settings);
+    log.write("a", 1, "event a1");
+    assertThat(log.write("a", 2, "event a2").succeeded()).isTrue();
+    Map<String, byte[]> files = new HashMap<>(log.storage.durable());
+    byte[] bytes = segment(files).clone();
+    int event = new String(bytes, ISO_8859_1).indexOf("event a2");
+    bytes[event - event % BatchHeader.SECTOR + 20] ^= 4;
+    files.put(SEGMENT, bytes);
+
+    LogFixture reopened = new LogFixture(MemoryStorage.of(files), settings);
+    assertThat(reopened.store.lost()).containsExactly(OF_UNKNOWN_IDS, "a");
+    assertThatThrownBy(() -> reopened.replay("a")).isInstanceOf(EventsLostException.class);
   }
 
   @Test
