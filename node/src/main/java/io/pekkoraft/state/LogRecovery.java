@@ -6,9 +6,8 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.MemberStart;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.persistence.BatchFold;
 import io.pekkoraft.persistence.RecoveredLog;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 
 /**
@@ -33,7 +32,7 @@ public final class LogRecovery {
     if (snapshot != null) {
       state.apply(new RaftEvent.SnapshotInstalled(snapshot));
     }
-    for (List<LogEntry> entries : left(batches, state.log().firstIndex())) {
+    for (List<LogEntry> entries : BatchFold.of(batches).runsFrom(state.log().firstIndex())) {
       check(state.log(), entries);
       state.apply(new RaftEvent.EntriesAppended(entries));
     }
@@ -57,31 +56,6 @@ public final class LogRecovery {
     for (MemberStart start : hardState.starts()) {
       state.apply(new RaftEvent.StartKnown(start));
     }
-  }
-
-  /** The entries of each batch, from {@code first} on, without those that were truncated later. */
-  private static Iterable<List<LogEntry>> left(List<LogBatch> batches, long first) {
-    Deque<List<LogEntry>> left = new ArrayDeque<>();
-    long end = Long.MAX_VALUE;
-    for (int i = batches.size() - 1; i >= 0; i--) {
-      LogBatch batch = batches.get(i);
-      List<LogEntry> entries = batch.entries();
-      if (!entries.isEmpty()) {
-        long start = entries.get(0).index();
-        long from = Math.max(first, start);
-        long to = Math.min(end, start + entries.size());
-        if (from < to) {
-          left.addFirst(entries.subList((int) (from - start), (int) (to - start)));
-        }
-      }
-      if (batch.truncateFrom() > 0) {
-        end = Math.min(end, batch.truncateFrom());
-      }
-      if (batch.snapshot() != null) {
-        break; // as RaftEvent.SnapshotInstalled: the log starts anew
-      }
-    }
-    return left;
   }
 
   /** That an entry's hash is that of its content was seen to when it was read. */

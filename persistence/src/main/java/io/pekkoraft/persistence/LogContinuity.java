@@ -5,7 +5,6 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogContinuity {
   private @Nullable SnapshotDescriptor snapshot;
-
-  /** The log, in the runs in which the batches hold it; none is empty. */
-  private final List<List<LogEntry>> runs = new ArrayList<>();
-
-  /** The newest entry; null if there is none. */
-  private @Nullable LogEntry last;
+  private final BatchFold log = new BatchFold();
 
   /**
    * @param snapshot from which recovery starts, or null
@@ -41,7 +35,7 @@ final class LogContinuity {
   @Nullable String add(LogBatch batch) {
     SnapshotDescriptor received = batch.snapshot();
     if (received != null) {
-      clear();
+      log.clear();
       if (snapshot == null || received.index() >= snapshot.index()) {
         snapshot = received;
       }
@@ -51,7 +45,7 @@ final class LogContinuity {
       if (from > Math.max(lastIndex(), base().index()) + 1) {
         return "it truncates from " + from + " a log that ends at " + lastIndex();
       }
-      truncate(from);
+      log.truncateFrom(from);
     }
     return append(batch.entries());
   }
@@ -61,28 +55,6 @@ final class LogContinuity {
     return snapshot;
   }
 
-  private void clear() {
-    runs.clear();
-    last = null;
-  }
-
-  private void truncate(long from) {
-    while (!runs.isEmpty() && lastIndex() >= from) {
-      List<LogEntry> run = runs.remove(runs.size() - 1);
-      long kept = from - run.get(0).index();
-      if (kept > 0) {
-        run = run.subList(0, (int) kept);
-        runs.add(run);
-      } else if (runs.isEmpty()) {
-        last = null;
-        return;
-      } else {
-        run = runs.get(runs.size() - 1);
-      }
-      last = run.get(run.size() - 1);
-    }
-  }
-
   /**
    * Ends recovery.
    *
@@ -90,23 +62,13 @@ final class LogContinuity {
    */
   @Nullable String complete() {
     LogPosition covered = base();
-    LogEntry entry = entryAt(covered.index());
+    LogEntry entry = log.entryAt(covered.index());
     return entry == null || (entry.position().equals(covered) && entry.hash() == baseHash())
         ? null
         : "its entry " + entry + " is not the one that its snapshot ends with, " + covered;
   }
 
-  private @Nullable LogEntry entryAt(long index) {
-    for (List<LogEntry> run : runs) {
-      long at = index - run.get(0).index();
-      if (at < run.size()) {
-        return at < 0 ? null : run.get((int) at);
-      }
-    }
-    return null;
-  }
-
-  /** That they continue each other was seen to when they were read. */
+  /** The entries of one batch were checked against each other when they were decoded. */
   private @Nullable String append(List<LogEntry> entries) {
     if (entries.isEmpty()) {
       return null;
@@ -114,20 +76,19 @@ final class LogContinuity {
     LogEntry first = entries.get(0);
     long covered = base().index();
     if (first.index() == covered + 1 && lastIndex() < covered) {
-      clear();
+      log.clear();
     }
-    boolean standsOnWhatIsDeleted = last == null && covered > 0 && first.index() <= covered;
+    boolean standsOnWhatIsDeleted = log.last() == null && covered > 0 && first.index() <= covered;
     String wrong = standsOnWhatIsDeleted ? null : wrongNext(first);
     if (wrong == null) {
-      runs.add(entries);
-      last = entries.get(entries.size() - 1);
+      log.append(entries);
     }
     return wrong;
   }
 
   /** What is wrong with an entry if it comes next, or null. */
   private @Nullable String wrongNext(LogEntry entry) {
-    LogEntry before = last;
+    LogEntry before = log.last();
     long index = before == null ? base().index() : before.index();
     long term = before == null ? base().term() : before.term();
     if (entry.index() != index + 1 || entry.term() < term) {
@@ -139,6 +100,7 @@ final class LogContinuity {
   }
 
   private long lastIndex() {
+    LogEntry last = log.last();
     return last == null ? base().index() : last.index();
   }
 

@@ -34,16 +34,7 @@ final class RetainedBatches {
      */
     List<LogEntry> entries(List<LogBatch> batches, long firstIndex) {
       List<LogEntry> entries = new ArrayList<>();
-      for (LogBatch batch : batches) {
-        if (batch.truncateFrom() > 0) {
-          entries.removeIf(entry -> entry.index() >= batch.truncateFrom());
-        }
-        for (LogEntry entry : batch.entries()) {
-          if (entry.index() >= firstIndex) {
-            entries.add(entry);
-          }
-        }
-      }
+      BatchFold.of(batches).runsFrom(firstIndex).forEach(entries::addAll);
       entries.removeIf(entry -> entry.index() > highestIndex);
       boolean found = !entries.isEmpty() && entries.get(0).index() == firstIndex;
       return found ? List.copyOf(entries) : List.of();
