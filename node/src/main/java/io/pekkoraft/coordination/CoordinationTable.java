@@ -5,6 +5,7 @@ import io.pekkoraft.coordination.TableCommand.Assign;
 import io.pekkoraft.coordination.TableResult.Status;
 import io.pekkoraft.layout.Limits;
 import io.pekkoraft.layout.MalformedBytesException;
+import io.pekkoraft.rules.FencingTokens;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,9 +14,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which session holds which name, the same on all members. Whether a session may be given a name,
- * or be deprived of it, is not for the table to know: {@link Grants} decides it, and this only sees
- * to it that of two contradicting decisions one takes effect.
+ * The state machine that records which session holds which name. {@link Grants} decides whether a
+ * session gets or loses a name; the table only ensures that of two contradicting decisions just one
+ * takes effect.
  *
  * <p>{@link #view} may be asked by any thread while commands are applied.
  */
@@ -41,8 +42,9 @@ public final class CoordinationTable implements StateMachine {
   }
 
   /**
-   * Bytes that are no command are refused on every member alike: whoever can propose must not be
-   * able to stop the group. A newer version of a command is not written before all members know it.
+   * Bytes that are no command are refused on every member alike: a client that can propose must not
+   * be able to stop the group. A newer version of a command is not written before all members know
+   * it.
    *
    * @return a {@link TableResult}
    */
@@ -79,21 +81,13 @@ public final class CoordinationTable implements StateMachine {
     if (present == null && entries.size() >= CoordinationLimits.MAX_TABLE_NAMES) {
       return new TableResult(Status.FULL, 0);
     }
-    lastToken = nextToken(index, assign);
+    // A command of version 1 has no time of day, so its token is its index.
+    lastToken = FencingTokens.next(lastToken, index, assign.proposedMicros());
     entries.put(
         assign.name(),
         new TableEntry(
             assign.name(), lastToken, assign.holder(), assign.owner(), assign.timeToLiveNanos()));
     return new TableResult(Status.DONE, lastToken);
-  }
-
-  /**
-   * Greater than all that this table has given, and also than those that it has forgotten, when the
-   * group was formed anew or members were put back to older copies of their data: time went on
-   * meanwhile. A command of version 1 has no time, and gets its index as it always did.
-   */
-  private long nextToken(long index, Assign assign) {
-    return Math.max(lastToken + 1, Math.max(index, assign.proposedMicros()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.rules.FencingTokens;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.Answer.Status;
 import java.util.Comparator;
@@ -173,8 +174,7 @@ final class Claims {
     while (lock.held.size() < lock.permits && !lock.queue.isEmpty()) {
       Map.Entry<Claimant, Claim> first = lock.queue.entrySet().iterator().next();
       Claim waited = first.getValue();
-      // Never back, though the group may be formed again: the time of day goes on.
-      lastToken = Math.max(Math.max(lastToken + 1, index), waited.proposedMicros);
+      lastToken = FencingTokens.next(lastToken, index, waited.proposedMicros);
       long end = Ends.after(nowNanos, waited.timeToLiveNanos);
       Claimant by = first.getKey();
       set(lock.queue, by, null);
