@@ -300,9 +300,7 @@ public final class BackedUpGroups {
         .reduce(
             anew,
             (one, other) ->
-                one.equals(other) || one.isReplacedBy(other)
-                    ? other.startedAnew(time, false)
-                    : one);
+                one.equals(other) || one.isReplacedBy(other) ? other.successor(time, false) : one);
   }
 
   private static NodeState state(GroupDirectory directory, StoredBackup backup) throws IOException {

@@ -8,8 +8,8 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
 /**
- * Looks at all held leases of a system, so that a lapse is told where no message can tell it: a
- * holder that is cut off learns only from its own clock that its time is over.
+ * Checks all held leases of an actor system, and reports those that have lapsed. No message can do
+ * that: a holder that is cut off learns only from its own clock that its time is over.
  */
 final class HeldLeases implements Extension {
   /**

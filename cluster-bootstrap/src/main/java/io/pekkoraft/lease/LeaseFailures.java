@@ -6,7 +6,10 @@ import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** What a lease's caller is told when it cannot be told yes or no: of which lease, and why. */
+/**
+ * The exceptions for a lease operation that cannot be answered with yes or no. Each names the lease
+ * and the reason.
+ */
 final class LeaseFailures {
   private final LeaseSettings settings;
 

@@ -7,9 +7,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Under which name the coordination group knows a lease. Pekko makes lease names of anything, such
- * as the names that users give their shards; the group takes printable ASCII only, and not too
- * long.
+ * Maps the name of a lease to its name in the coordination group. Pekko builds lease names from
+ * arbitrary text, such as the names of shards; the group takes only printable ASCII of a limited
+ * length.
  */
 final class LeaseNames {
   private static final String PREFIX = "lease/";

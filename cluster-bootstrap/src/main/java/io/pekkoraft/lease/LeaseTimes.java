@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigException;
 import io.pekkoraft.coordination.CoordinationLimits;
 import java.time.Duration;
 
-/** What a lease's durations must be like. {@code reference.conf} explains each key. */
+/** Validates the durations of a lease. {@code reference.conf} explains each key. */
 final class LeaseTimes {
   private static final String TIME_TO_LIVE = "heartbeat-timeout";
   private static final String OPERATION_TIMEOUT = "lease-operation-timeout";

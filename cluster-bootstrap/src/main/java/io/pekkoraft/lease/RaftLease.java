@@ -265,7 +265,9 @@ public final class RaftLease extends Lease {
     acquisition.succeed();
   }
 
-  /** Our own name, of another session: an earlier life of ours, whose lease nobody renews. */
+  /**
+   * Our own name, of another session: an earlier run of this process, whose lease nobody renews.
+   */
   private CompletionStage<?> refused(Acquisition acquisition, String owner) {
     long pause = Math.min(TimeUnit.MILLISECONDS.toNanos(200), timeoutNanos / 10);
     boolean mayBeOver = remaining(acquisition) > 2 * pause;

@@ -30,7 +30,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One member's meters: hears what it decides, and is given its status now and then. */
+/** The meters of one member. They are updated from its events, and periodically from its status. */
 final class GroupMeters implements NodeObserver {
   private static final String PREFIX = "pekko.raft.";
 

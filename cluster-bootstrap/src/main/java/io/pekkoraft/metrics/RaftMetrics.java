@@ -63,7 +63,10 @@ public final class RaftMetrics {
             .scheduleAtFixedRate(LOOK_EVERY, LOOK_EVERY, metrics::look, system.executionContext());
   }
 
-  /** A member that starts anew, as one that lost its disk does, goes on with the same meters. */
+  /**
+   * A member that returns as a new one, such as after the loss of its disk, goes on with the same
+   * meters.
+   */
   private NodeObserver observe(GroupIdentity group, NodeId self) {
     return groups.computeIfAbsent(
         group.group(), name -> new GroupMeters(registry, cluster, name, self.toString()));

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the configuration file. The library takes all for UTF-8, and puts a replacement character
- * where it is not: a directory's name would become another one.
+ * Reads the configuration file, and refuses one that is not UTF-8. Typesafe Config would put
+ * replacement characters in, and so silently change the name of a directory.
  */
 public final class ConfigurationFile {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFile.class);

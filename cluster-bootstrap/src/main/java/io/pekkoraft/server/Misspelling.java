@@ -1,6 +1,6 @@
 package io.pekkoraft.server;
 
-/** Tells a slip of the keyboard from another word. */
+/** Recognises a likely typing error of a known word. */
 final class Misspelling {
   private static final int SLIPS = 2;
 

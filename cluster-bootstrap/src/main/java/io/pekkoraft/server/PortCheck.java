@@ -8,10 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 
-/**
- * Looks whether a port can be listened at, before anything is started that would fail in its
- * middle.
- */
+/** Checks that a port is free, before anything is started that would fail halfway without it. */
 public final class PortCheck {
   private PortCheck() {}
 

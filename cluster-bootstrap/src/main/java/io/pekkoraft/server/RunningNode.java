@@ -45,8 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node of the runnable kind: a {@link RaftMember} with a key-value store and structures, and HTTP
- * before it.
+ * A running server: a {@link RaftMember} with a key-value store and structures, behind HTTP.
  *
  * <p>HTTP answers from the start; until the group is formed it says what is missing.
  */

@@ -8,10 +8,11 @@ import java.util.function.Consumer;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * This process's standing with the leader of the coordination group: what it holds, and whether it
- * may act on it now. One per actor system; lives as long. Safe to use from any thread; nothing
- * blocks. Callbacks are called one at a time, in the order of the events, so one that blocks delays
- * the later ones. It does not delay stages, singletons or the renewal of leases.
+ * This process's session with the leader of the coordination group: which names it holds, and
+ * whether it may act on them now. Each actor system has one for as long as it runs. It is safe to
+ * use from any thread, and no method blocks. Callbacks are called one at a time, in the order of
+ * the events, so one that blocks delays the later ones. It does not delay stages, singletons or the
+ * renewal of leases.
  */
 @DoNotInherit
 public interface Session {
@@ -54,7 +55,8 @@ public interface Session {
     void lost(long token);
 
     /**
-     * The lease is over, the assignment is not: pause. A hint; the gate is {@link Session#holds}.
+     * The lease is over, the assignment is not: pause. This is a hint; {@link Session#holds}
+     * decides.
      */
     void lapsed(long token);
 

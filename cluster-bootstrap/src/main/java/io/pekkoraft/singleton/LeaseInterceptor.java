@@ -20,15 +20,15 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outermost layer of an instance: lets it do something only if it may act at this instant. The
- * start, each message, each timer and each signal wait here, in order, until then; only {@link
- * PostStop} and {@link PreRestart} pass always. Lives in the instance's actor.
+ * The outermost layer of a singleton's instance, which lets it run only while its lease is valid.
+ * Otherwise its start, messages, timers and signals wait here, in order; only {@link PostStop} and
+ * {@link PreRestart} always pass. It runs in the instance's actor.
  *
  * <p>A timer that has fired waits as the message it is: it comes although one before it cancels it.
  */
 final class LeaseInterceptor<M> extends BehaviorInterceptor<Object, M> {
 
-  /** What the tenure says to the gate; never reaches the application. */
+  /** What the tenure says to the interceptor; never reaches the application. */
   enum Command implements NotInfluenceReceiveTimeout, DeadLetterSuppression {
     /** It may act again; or so it seemed: look. */
     OPEN,
@@ -46,7 +46,7 @@ final class LeaseInterceptor<M> extends BehaviorInterceptor<Object, M> {
   private final BooleanSupplier mayAct;
   private final Optional<M> stopMessage;
   private final Runnable onClosed;
-  private final SingletonCounters tally;
+  private final SingletonCounters counters;
   private final ActorContext<Object> context;
   private final MessageBuffer waiting;
   private @Nullable PreStartTarget<M> startWhenOpen;
@@ -58,21 +58,21 @@ final class LeaseInterceptor<M> extends BehaviorInterceptor<Object, M> {
       Optional<M> stopMessage,
       int bufferSize,
       Runnable onClosed,
-      SingletonCounters tally) {
+      SingletonCounters counters) {
     super(Object.class);
     this.context = context;
     this.mayAct = mayAct;
     this.stopMessage = stopMessage;
     this.onClosed = onClosed;
-    this.tally = tally;
+    this.counters = counters;
     waiting = new MessageBuffer(bufferSize, LeaseInterceptor::isDroppable, this::dropped);
   }
 
   /**
    * @param mayAct read just before each act, in the instance's actor
    * @param stopMessage given to the behaviour at {@link Command#STOP}; empty: it is stopped
-   * @param onClosed called when something has to wait: whoever knows when the gate is open again
-   *     shall say {@link Command#OPEN}
+   * @param onClosed called when something has to wait: the party that learns when the lease is
+   *     valid again shall say {@link Command#OPEN}
    */
   static <M> Behavior<Object> around(
       Behavior<M> behavior,
@@ -80,13 +80,13 @@ final class LeaseInterceptor<M> extends BehaviorInterceptor<Object, M> {
       Optional<M> stopMessage,
       int bufferSize,
       Runnable onClosed,
-      SingletonCounters tally) {
+      SingletonCounters counters) {
     return Behaviors.setup(
         context ->
             Behaviors.intercept(
                 () ->
                     new LeaseInterceptor<>(
-                        context, mayAct, stopMessage, bufferSize, onClosed, tally),
+                        context, mayAct, stopMessage, bufferSize, onClosed, counters),
                 behavior));
   }
 
@@ -152,7 +152,7 @@ final class LeaseInterceptor<M> extends BehaviorInterceptor<Object, M> {
 
   private Behavior<M> keep(Object arrived) {
     boolean first = !someWait();
-    tally.kept(1); // Before an older one is dropped for it, which whoever looks may see.
+    counters.kept(1); // Before an older one is dropped for it: an observer may see the drop.
     waiting.add(arrived);
     if (first) {
       onClosed.run();
@@ -197,7 +197,7 @@ final class LeaseInterceptor<M> extends BehaviorInterceptor<Object, M> {
     }
     if (first instanceof Signal == ofSignal) {
       waiting.poll();
-      tally.kept(-1);
+      counters.kept(-1);
       sendTurn();
       return deliver.apply(first);
     }
@@ -237,12 +237,12 @@ final class LeaseInterceptor<M> extends BehaviorInterceptor<Object, M> {
   }
 
   private void dropped(Object message) {
-    tally.kept(-1);
-    tally.dropped(message, "in the paused instance", context.getSelf());
+    counters.kept(-1);
+    counters.dropped(message, "in the paused instance", context.getSelf());
   }
 
   private void tooLate(Object message) {
-    tally.kept(-1);
+    counters.kept(-1);
     if (!(message instanceof Signal) && message != Command.STOP) {
       ActorRef<Object> deadLetters = context.getSystem().deadLetters();
       deadLetters.tell(message);

@@ -30,7 +30,7 @@ public final class RaftSingleton implements Extension {
   private final Map<String, Started> started = new HashMap<>();
 
   private record Started(
-      RaftSingletonSettings settings, ActorRef<Object> proxy, SingletonCounters tally) {}
+      RaftSingletonSettings settings, ActorRef<Object> proxy, SingletonCounters counters) {}
 
   RaftSingleton(ActorSystem<?> system, Session session) {
     this.system = system;
@@ -98,12 +98,12 @@ public final class RaftSingleton implements Extension {
     String sessionName = "singleton/" + name;
     // As Pekko's own singletons: not on the dispatcher that the application may keep busy.
     DispatcherSelector dispatcher = DispatcherSelector.fromConfig(INTERNAL_DISPATCHER);
-    SingletonCounters tally =
+    SingletonCounters counters =
         new SingletonCounters(name, system, TimeAndChance.of(system)::monotonicNanos);
     int bufferSize = settings.bufferSize();
     ActorRef<Object> proxy =
         system.systemActorOf(
-            SingletonProxy.create(name, bufferSize, tally),
+            SingletonProxy.create(name, bufferSize, counters),
             "pekko-raft-singleton-proxy-" + name,
             dispatcher);
     session.watch(sessionName, location -> proxy.tell(new SingletonProxy.Located(location)));
@@ -111,18 +111,18 @@ public final class RaftSingleton implements Extension {
       ActorRef<SingletonHost.Command> host =
           UserGuardian.spawn(
               system,
-              SingletonHost.create(singleton, sessionName, session, proxy, bufferSize, tally),
+              SingletonHost.create(singleton, sessionName, session, proxy, bufferSize, counters),
               "pekko-raft-singleton-host-" + name,
               dispatcher);
       session.offer(sessionName, new SingletonHost.Told(host));
-      tally.isOffered();
+      counters.isOffered();
     }
-    return new Started(settings, proxy, tally);
+    return new Started(settings, proxy, counters);
   }
 
   /** The singleton as this process sees it now; empty if it was never given to {@link #init}. */
   public synchronized Optional<SingletonStatus> status(String name) {
-    return Optional.ofNullable(started.get(name)).map(one -> one.tally().status());
+    return Optional.ofNullable(started.get(name)).map(one -> one.counters().status());
   }
 
   /** How Pekko finds the extension. */

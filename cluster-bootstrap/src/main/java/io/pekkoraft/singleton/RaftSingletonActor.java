@@ -38,7 +38,7 @@ public final class RaftSingletonActor<M> {
   }
 
   /**
-   * @param behavior started anew whenever this process is assigned the name
+   * @param behavior started again whenever this process is assigned the name
    * @param name as for an actor; at most 200 characters
    * @throws IllegalArgumentException if the name cannot be one
    */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What happens to one singleton in this process, counted. Safe to use from any thread. */
+/** Counts what happens to one singleton in this process. Safe to use from any thread. */
 final class SingletonCounters {
   private static final Logger LOG = LoggerFactory.getLogger(RaftSingleton.class);
   private static final long QUIET_AFTER_WARNING_NANOS = 10_000_000_000L;

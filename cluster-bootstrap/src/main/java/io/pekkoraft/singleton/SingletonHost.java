@@ -13,8 +13,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hosts a singleton that this process offers to host: has a {@link Tenure} for each token that it
- * is assigned, never two whose instances run at the same time.
+ * Hosts a singleton that this process has offered to host. It starts a {@link Tenure} for each
+ * token that it is assigned, and never lets the instances of two tenures run at the same time.
  */
 final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
 
@@ -62,7 +62,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       Session session,
       ActorRef<Object> proxy,
       int bufferSize,
-      SingletonCounters tally) {
+      SingletonCounters counters) {
     return Behaviors.setup(
         context ->
             new SingletonHost<>(
@@ -70,7 +70,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
                 singleton,
                 sessionName,
                 session,
-                new Tenure.Local(context.getSelf(), proxy, bufferSize, session::reason, tally)));
+                new Tenure.Local(context.getSelf(), proxy, bufferSize, session::reason, counters)));
   }
 
   @Override
@@ -105,8 +105,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     token = assigned;
     running = true;
     handingOver = false;
-    // Before the instance runs: it may ask, and so may whoever hears from it.
-    local.tally().hosts(OptionalLong.of(assigned));
+    // Before the instance runs: it may ask, and so may an actor that hears from it.
+    local.counters().hosts(OptionalLong.of(assigned));
     ActorRef<Object> started =
         getContext()
             .spawn(
@@ -156,7 +156,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
   private Behavior<Command> onOver(long over) {
     if (over == token && running) {
       running = false;
-      local.tally().hosts(OptionalLong.empty());
+      local.counters().hosts(OptionalLong.empty());
       if (handingOver) {
         session.released(sessionName, over);
       }

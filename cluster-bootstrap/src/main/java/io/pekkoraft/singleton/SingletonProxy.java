@@ -12,8 +12,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes messages for a singleton and sends each, as it is and once, to where the name acts; keeps
- * them while nobody is known to act. Never goes back to an older tenure.
+ * Forwards each message for a singleton, unchanged and once, to the acting instance, and buffers
+ * messages while none is known. It never goes back to an older tenure.
  */
 final class SingletonProxy extends AbstractBehavior<Object> {
 
@@ -24,22 +24,22 @@ final class SingletonProxy extends AbstractBehavior<Object> {
   record Ended(long token) {}
 
   private final String name;
-  private final SingletonCounters tally;
+  private final SingletonCounters counters;
   private final MessageBuffer buffer;
   private long newestToken;
   private boolean newestEnded;
   private @Nullable ActorRef<Object> tenure;
 
   private SingletonProxy(
-      ActorContext<Object> context, String name, int bufferSize, SingletonCounters tally) {
+      ActorContext<Object> context, String name, int bufferSize, SingletonCounters counters) {
     super(context);
     this.name = name;
-    this.tally = tally;
+    this.counters = counters;
     buffer = new MessageBuffer(bufferSize, message -> true, this::dropped);
   }
 
-  static Behavior<Object> create(String name, int bufferSize, SingletonCounters tally) {
-    return Behaviors.setup(context -> new SingletonProxy(context, name, bufferSize, tally));
+  static Behavior<Object> create(String name, int bufferSize, SingletonCounters counters) {
+    return Behaviors.setup(context -> new SingletonProxy(context, name, bufferSize, counters));
   }
 
   @Override
@@ -55,7 +55,7 @@ final class SingletonProxy extends AbstractBehavior<Object> {
     if (tenure != null) {
       tenure.tell(message);
     } else {
-      tally.buffered(1);
+      counters.buffered(1);
       buffer.add(message);
     }
     return this;
@@ -83,7 +83,7 @@ final class SingletonProxy extends AbstractBehavior<Object> {
     ActorRef<Object> found =
         ActorRefResolver.get(getContext().getSystem()).resolveActorRef(location.actorPath());
     tenure = found;
-    tally.actsAt(location.actorPath());
+    counters.actsAt(location.actorPath());
     getContext()
         .getLog()
         .info(
@@ -93,7 +93,7 @@ final class SingletonProxy extends AbstractBehavior<Object> {
             buffer.size());
     buffer.drainTo(
         message -> {
-          tally.buffered(-1);
+          counters.buffered(-1);
           found.tell(message);
         });
   }
@@ -109,12 +109,12 @@ final class SingletonProxy extends AbstractBehavior<Object> {
 
   private void forget(String why) {
     tenure = null;
-    tally.actsAt(null);
+    counters.actsAt(null);
     getContext().getLog().info("Singleton '{}': {}; messages wait until somebody acts", name, why);
   }
 
   private void dropped(Object message) {
-    tally.buffered(-1);
-    tally.dropped(message, "in the proxy", getContext().getSelf());
+    counters.buffered(-1);
+    counters.dropped(message, "in the proxy", getContext().getSelf());
   }
 }

@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  */
 final class Tenure<M> extends AbstractBehavior<Object> {
 
-  /** What the host, the gate and the timers say; all other messages are for the instance. */
+  /** What the host, the interceptor and the timers say; all other messages are for the instance. */
   enum Command {
     /** Something may have changed about the lease: look. */
     LOOK,
@@ -70,7 +70,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       ActorRef<Object> proxy,
       int bufferSize,
       Supplier<String> whyNot,
-      SingletonCounters tally) {}
+      SingletonCounters counters) {}
 
   private Tenure(
       ActorContext<Object> context,
@@ -95,7 +95,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
                 singleton.stopMessage(),
                 local.bufferSize(),
                 () -> self.tell(Command.LOOK),
-                local.tally()),
+                local.counters()),
             "instance",
             singleton.props());
     context.watch(instance);
@@ -125,7 +125,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     } else if (waiting.isEmpty() && mayAct.getAsBoolean()) {
       instance.tell(message);
     } else {
-      local.tally().kept(1); // Before an older one is dropped for it, which whoever looks may see.
+      local.counters().kept(1); // Before an older one is dropped: an observer may see the drop.
       waiting.add(message);
       look();
     }
@@ -162,7 +162,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   private void pause() {
     if (!paused) {
       paused = true;
-      local.tally().paused();
+      local.counters().paused();
       getContext()
           .getLog()
           .warn(
@@ -178,7 +178,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   private void resume() {
     if (paused) {
       paused = false;
-      local.tally().resumed();
+      local.counters().resumed();
       getContext()
           .getLog()
           .info(
@@ -189,7 +189,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     instance.tell(LeaseInterceptor.Command.OPEN);
     waiting.drainTo(
         message -> {
-          local.tally().kept(-1);
+          local.counters().kept(-1);
           instance.tell(message);
         });
   }
@@ -289,13 +289,13 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     local.proxy().tell(new SingletonProxy.Ended(token));
     waiting.drainTo(
         message -> {
-          local.tally().kept(-1);
+          local.counters().kept(-1);
           local.proxy().tell(message);
         });
   }
 
   private void dropped(Object message) {
-    local.tally().kept(-1);
-    local.tally().dropped(message, "for the paused instance", getContext().getSelf());
+    local.counters().kept(-1);
+    local.counters().dropped(message, "for the paused instance", getContext().getSelf());
   }
 }

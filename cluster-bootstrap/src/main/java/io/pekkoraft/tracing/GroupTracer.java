@@ -47,7 +47,7 @@ final class GroupTracer implements RequestTracer {
         : begin(part, SpanKind.SERVER, TraceContext.read(context));
   }
 
-  /** Whoever does not record what it does itself has nothing recorded here either. */
+  /** A caller that does not record its own span gets none recorded here either. */
   private RequestTrace begin(Part part, SpanKind kind, Context parent) {
     if (!Span.fromContext(parent).getSpanContext().isSampled()) {
       return RequestTrace.NONE;

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a span is named to other processes: its {@code traceparent} and, if it has one that is not
- * too long, a space and its {@code tracestate}, both as W3C Trace Context has them.
+ * The text that identifies a span to other processes: its W3C {@code traceparent}, followed by a
+ * space and its {@code tracestate} if it has one that is not too long.
  */
 final class TraceContext {
   private static final int MAX_STATE_LENGTH = 512;

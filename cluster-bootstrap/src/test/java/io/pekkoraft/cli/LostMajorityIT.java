@@ -10,12 +10,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two of four disks are lost, and somebody does what the manual says, word by word. */
 @Tag("extended")
 class LostMajorityIT {
-  private static final String ANEW = "Start anew";
+  private static final String RECOVERY = "Start anew";
 
   @TempDir Path home;
 
   @Test
-  void the_commands_of_the_manual_start_the_group_anew() throws Exception {
+  void the_commands_of_the_manual_recover_the_group() throws Exception {
     try (Manual manual = new Manual("docs/operations/lost-majority.md", home)) {
       try (Tool cluster = manual.begin("bin/run-cluster --nodes 4")) {
         cluster.awaitSaid("==> leader: ");
@@ -26,12 +26,12 @@ class LostMajorityIT {
       manual.type("mkdir copies && cp -Rp data/a data/c copies && rm -r data/b data/d");
       manual.means("bin/raft recover", "echo yes | bin/raft recover");
 
-      assertThat(manual.type(ANEW, "bin/raft recover data/a"))
+      assertThat(manual.type(RECOVERY, "bin/raft recover data/a"))
           .contains("group 'kv', members: a, b, c, d", "goes on from a");
-      manual.begin(ANEW, "bin/run-node a").awaitSaid("HTTP at");
-      manual.type(ANEW, "mv data/c data/c.kept");
-      manual.begin(ANEW, "bin/run-node c --join").awaitSaid("HTTP at");
-      assertThat(manual.type(ANEW, "bin/raft add c")).endsWith("c votes");
+      manual.begin(RECOVERY, "bin/run-node a").awaitSaid("HTTP at");
+      manual.type(RECOVERY, "mv data/c data/c.kept");
+      manual.begin(RECOVERY, "bin/run-node c --join").awaitSaid("HTTP at");
+      assertThat(manual.type(RECOVERY, "bin/raft add c")).endsWith("c votes");
       assertThat(manual.type("curl -s --retry 20 http://127.0.0.1:8083/kv/greeting"))
           .endsWith("greeting");
 

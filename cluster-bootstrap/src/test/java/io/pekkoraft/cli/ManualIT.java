@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever types what the manual says gets what it promises. */
+/** The commands of the manual do what it promises. */
 @Tag("extended")
 class ManualIT {
   private static final String MEMBERS = "docs/operations/members.md";
@@ -43,7 +43,7 @@ class ManualIT {
       cluster.awaitSaid("==> leader: ");
       manual.means("mvn ", "true "); // this build
       manual.type(tryIt, "mvn -B -ntp verify");
-      manual.means("curl ", "curl -s --retry 20 "); // a busy machine elects anew
+      manual.means("curl ", "curl -s --retry 20 "); // a busy machine elects again
       manual.type(tryIt, "curl -X PUT --data-binary hello http://127.0.0.1:8081/kv/greeting");
       assertThat(manual.type(tryIt, "curl http://127.0.0.1:8082/kv/greeting")).endsWith("hello");
       assertThat(manual.type(tryIt, "bin/load")).contains("are on each of the 3 nodes");
@@ -276,7 +276,7 @@ class ManualIT {
   }
 
   @Test
-  void a_group_begins_anew_with_a_backup_by_the_commands_of_the_manual() throws Exception {
+  void a_group_is_restored_from_a_backup_by_the_commands_of_the_manual() throws Exception {
     try (Manual manual = new Manual(BACKUP, directory.resolve("backup"))) {
       Tool cluster = manual.begin("bin/run-cluster");
       cluster.awaitSaid("==> leader: ");

@@ -82,7 +82,7 @@ class RaftLeaseTest {
   }
 
   @Test
-  void an_earlier_life_of_the_owner_is_waited_for() throws Exception {
+  void an_earlier_run_of_the_owner_is_waited_for() throws Exception {
     CompletableFuture<Boolean> acquired = acquire();
     next(session.acquiring).answer().complete(new Acquired.HeldBy("owner"));
     next(session.acquiring).answer().complete(new Acquired.HeldBy("owner"));
@@ -91,7 +91,7 @@ class RaftLeaseTest {
   }
 
   @Test
-  void an_earlier_life_is_waited_for_no_longer_than_an_operation_may_take() throws Exception {
+  void an_earlier_run_is_waited_for_no_longer_than_an_operation_may_take() throws Exception {
     RaftLease hasty =
         lease("heartbeat-timeout = 10s, heartbeat-interval = 1s, lease-operation-timeout = 1s");
     CompletableFuture<Boolean> acquired = hasty.acquire().toCompletableFuture();

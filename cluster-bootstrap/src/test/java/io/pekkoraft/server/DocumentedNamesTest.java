@@ -23,7 +23,7 @@ class DocumentedNamesTest {
   private static final CommandLine RAFT = new CommandLine(new RaftCommand());
   private static final Config PACKAGED = ConfigFactory.defaultReference();
 
-  /** Whoever uses these sections chooses the names in them. */
+  /** The user chooses the names in these sections. */
   private static final Pattern OPEN =
       Pattern.compile("pekko\\.(actor\\.serialization-bindings|management\\.health-checks)\\..*");
 

@@ -36,9 +36,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whoever has written a configuration, a script or a unit file for this library keeps it: {@code
- * offered-settings.conf} of each release, in {@code src/test/compatibility}, lists what they can
- * have used. {@code HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes.
+ * Existing configurations, scripts and unit files keep working: {@code offered-settings.conf} of
+ * each release, in {@code src/test/compatibility}, lists what they can have used. {@code
+ * HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes.
  */
 class OfferedSettingsTest {
   private static final Path ROOT = Path.of("..");
@@ -48,7 +48,7 @@ class OfferedSettingsTest {
   private static final Config OFFERED = read("f2333219/offered-settings.conf");
 
   /** Defaults of the first release that did harm. Each key is still there. */
-  private static final Set<String> MENDED =
+  private static final Set<String> CORRECTED =
       Set.of("pekko-raft.persistence.journal.recovery-event-timeout"); // a long opening failed
 
   /** Limits that allow more than they did in the first release. */
@@ -64,7 +64,7 @@ class OfferedSettingsTest {
   @Test
   void each_key_has_the_default_that_it_had() {
     Config packaged = ConfigFactory.defaultReference();
-    assertThat(changed(FIRST, packaged, key -> MENDED.contains(key) || isRaised(key, packaged)))
+    assertThat(changed(FIRST, packaged, key -> CORRECTED.contains(key) || isRaised(key, packaged)))
         .isEmpty();
     assertThat(changed(OFFERED, packaged, key -> false)).isEmpty();
   }

@@ -16,11 +16,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** How an instance behind a gate starts again, and ends. */
-class GateEndTest extends GateFixture {
+/** How an instance behind a lease interceptor starts again, and ends. */
+class InterceptorEndTest extends InterceptorFixture {
   private static final ActorTestKit KIT = newKit();
 
-  GateEndTest() {
+  InterceptorEndTest() {
     super(KIT);
   }
 
@@ -30,7 +30,7 @@ class GateEndTest extends GateFixture {
   }
 
   @Test
-  void restarting_by_supervision_works_inside_the_gate() {
+  void restarting_by_supervision_works_inside_the_interceptor() {
     Behavior<String> failing =
         Behaviors.supervise(
                 Behaviors.<String>setup(
@@ -154,6 +154,6 @@ class GateEndTest extends GateFixture {
     kit.stop(instance);
     heard.expectMessage("stopped");
     assertThat(deadLetters.receiveMessage().message()).isEqualTo("too late");
-    await(() -> assertThat(tally.status().kept()).isZero());
+    await(() -> assertThat(counters.status().kept()).isZero());
   }
 }

@@ -14,21 +14,21 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** An instance behind a gate, and a lease in the test's hands. */
-abstract class GateFixture {
+/** An instance behind a lease interceptor, and a lease in the test's hands. */
+abstract class InterceptorFixture {
   final ActorTestKit kit;
   final TestProbe<String> heard;
-  final SingletonCounters tally;
+  final SingletonCounters counters;
   final AtomicInteger closings = new AtomicInteger();
   volatile boolean mayAct = true;
 
   /**
    * @param kit of the test class
    */
-  GateFixture(ActorTestKit kit) {
+  InterceptorFixture(ActorTestKit kit) {
     this.kit = kit;
     heard = kit.createTestProbe(String.class);
-    tally = new SingletonCounters("one", kit.system(), System::nanoTime);
+    counters = new SingletonCounters("one", kit.system(), System::nanoTime);
   }
 
   static ActorTestKit newKit() {
@@ -51,7 +51,7 @@ abstract class GateFixture {
       Optional<String> stopMessage,
       int bufferSize) {
     return LeaseInterceptor.around(
-        behavior, lease, stopMessage, bufferSize, closings::incrementAndGet, tally);
+        behavior, lease, stopMessage, bufferSize, closings::incrementAndGet, counters);
   }
 
   final Behavior<String> say(String text) {
@@ -85,7 +85,7 @@ abstract class GateFixture {
   }
 
   final void awaitKept(int count) {
-    await(() -> assertThat(tally.status().kept()).isGreaterThanOrEqualTo(count));
+    await(() -> assertThat(counters.status().kept()).isGreaterThanOrEqualTo(count));
   }
 
   final void await(Runnable assertion) {

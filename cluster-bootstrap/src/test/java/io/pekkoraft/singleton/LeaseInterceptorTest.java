@@ -21,8 +21,8 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** What passes an instance's gate, and when. */
-class LeaseInterceptorTest extends GateFixture {
+/** What passes an instance's interceptor, and when. */
+class LeaseInterceptorTest extends InterceptorFixture {
   private static final ActorTestKit KIT = newKit();
 
   LeaseInterceptorTest() {
@@ -87,7 +87,7 @@ class LeaseInterceptorTest extends GateFixture {
       heard.expectMessage("message " + i);
     }
     heard.expectMessage("last");
-    assertThat(tally.status().kept()).isZero();
+    assertThat(counters.status().kept()).isZero();
   }
 
   @Test
@@ -105,7 +105,7 @@ class LeaseInterceptorTest extends GateFixture {
     heard.expectMessage("message 1");
     await(() -> assertThat(closings).hasValue(2)); // The third has had its turn.
     heard.expectNoMessage(Duration.ofMillis(50));
-    assertThat(tally.status().kept()).isEqualTo(2);
+    assertThat(counters.status().kept()).isEqualTo(2);
   }
 
   @Test
@@ -156,7 +156,7 @@ class LeaseInterceptorTest extends GateFixture {
     watched.tell("stop");
     awaitKept(2);
     instance.tell("after it"); // There is room for one message: the oldest makes place.
-    await(() -> assertThat(tally.status().dropped()).isEqualTo(1));
+    await(() -> assertThat(counters.status().dropped()).isEqualTo(1));
     mayAct = true;
     instance.tell(LeaseInterceptor.Command.OPEN);
     heard.expectMessage("it has stopped");
@@ -164,7 +164,7 @@ class LeaseInterceptorTest extends GateFixture {
   }
 
   @Test
-  void the_gate_stays_outermost_when_the_behaviour_changes() {
+  void the_interceptor_stays_outermost_when_the_behaviour_changes() {
     ActorRef<Object> instance = spawn(changing(0), 10);
     instance.tell("a");
     heard.expectMessage("0 a");
@@ -249,8 +249,8 @@ class LeaseInterceptorTest extends GateFixture {
     for (int i = 0; i < 5; i++) {
       instance.tell("message " + i);
     }
-    await(() -> assertThat(tally.status().dropped()).isEqualTo(3));
-    assertThat(tally.status().kept()).isEqualTo(2);
+    await(() -> assertThat(counters.status().dropped()).isEqualTo(3));
+    assertThat(counters.status().kept()).isEqualTo(2);
     mayAct = true;
     instance.tell(LeaseInterceptor.Command.OPEN);
     heard.expectMessage("message 3");

@@ -149,8 +149,8 @@ class TenureTest {
     offer().handOver(7);
     heard.expectMessage("7 stop, please");
     proxy.tell("two");
-    ActorRef<Object> door = door(7); // As a proxy of another node that does not know yet.
-    door.tell("three");
+    ActorRef<Object> tenure = tenure(7); // As a proxy of another node that does not know yet.
+    tenure.tell("three");
     await(() -> assertThat(status().buffered()).isEqualTo(2));
     instanceOf(7).tell("stop");
     heard.expectMessage("7 stopped");
@@ -158,7 +158,7 @@ class TenureTest {
     heard.expectMessage("9 started");
     heard.expectMessage("9 two");
     heard.expectMessage("9 three");
-    door.tell("very late");
+    tenure.tell("very late");
     heard.expectMessage("9 very late");
   }
 
@@ -348,7 +348,7 @@ class TenureTest {
     return session.offered(NAME);
   }
 
-  private ActorRef<Object> door(long token) {
+  private ActorRef<Object> tenure(long token) {
     return resolve("/user/pekko-raft-singleton-host-one/" + token);
   }
 

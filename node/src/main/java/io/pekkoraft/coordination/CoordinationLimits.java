@@ -2,7 +2,7 @@ package io.pekkoraft.coordination;
 
 import java.nio.charset.StandardCharsets;
 
-/** What a name may look like, and how much there may be. Checked where things enter. */
+/** The rules for names, and the limits on their number. They are checked where input enters. */
 public final class CoordinationLimits {
   /** Characters of a name. */
   public static final int MAX_NAME_CHARACTERS = 255;

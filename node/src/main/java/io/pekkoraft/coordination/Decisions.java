@@ -9,7 +9,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a leader has decided in its term and has not seen applied yet: one decision a name. */
+/**
+ * The decisions that a leader has proposed in its term and has not seen applied yet, at most one
+ * for each name.
+ */
 final class Decisions {
   /** Changes nothing; no token is so high. */
   private static final Remove BARRIER = new Remove("!", 1L << 61);

@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side: answers sessions, and decides who is to hold what. It grants nothing itself: a
- * session holds a name when the table says so and a leader told it lately.
+ * The leader's side of the protocol: it answers the pings of sessions, and decides who is to hold
+ * which name. A decision alone grants nothing. A session holds a name only if the table says so and
+ * a leader has confirmed it recently.
  *
  * <p>Why no two sessions act under a name at a time, as long as clocks run within the drift bound:
  *
@@ -64,7 +65,7 @@ public final class Grants {
   private @Nullable TableView plannedView;
 
   /**
-   * @param table what this member has applied: read anew for each answer
+   * @param table what this member has applied: read again for each answer
    * @param startedNanos now
    */
   public Grants(GrantsSettings settings, Supplier<TableView> table, long startedNanos) {
@@ -144,7 +145,7 @@ public final class Grants {
       return new Answer(null, List.of());
     }
     List<TableProposal> proposals = proposals(nowNanos);
-    // Whoever is deprived of something by these proposals is withheld from now on.
+    // A session that these proposals deprive of a name gets no pong from now on.
     Pong pong =
         decisions.isWithheld(ping.session())
             ? null

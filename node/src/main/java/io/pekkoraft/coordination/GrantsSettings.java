@@ -3,7 +3,7 @@ package io.pekkoraft.coordination;
 import io.pekkoraft.rules.LeaderLease;
 
 /**
- * What the leader's side needs to know.
+ * The settings of {@link Grants}, the leader's side of the protocol.
  *
  * @param electionTimeoutNanos of this member
  * @param driftBound of the group

@@ -26,7 +26,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session's side: what it wants, what it holds, and for how long it may act on it.
+ * The session's side of the protocol: which names it wants, which it holds, and for how long it may
+ * act on them.
  *
  * <p>{@link #holds} may be asked by any thread; all else is for one thread at a time. Times are the
  * session's own clock. Events are in the order in which they happened.
@@ -43,7 +44,7 @@ public final class Holding {
   private @Nullable Pong newest;
   private @Nullable Long lastSentNanos;
 
-  /** Replaced as a whole, never changed: the gate reads it on any thread. */
+  /** Replaced as a whole, never changed: {@link #holds} reads it on any thread. */
   private volatile Map<String, Lease> held = Map.of();
 
   public Holding(SessionId id) {
@@ -51,11 +52,12 @@ public final class Holding {
   }
 
   /**
-   * @param endedLives earlier lives of the same name that are certainly over, a few
+   * @param endedBootIds the boot ids of a few earlier runs under the same name that have certainly
+   *     ended
    */
-  public Holding(SessionId id, List<Long> endedLives) {
+  public Holding(SessionId id, List<Long> endedBootIds) {
     this.id = id;
-    this.needs = new Needs(id, endedLives);
+    this.needs = new Needs(id, endedBootIds);
   }
 
   public SessionId id() {
@@ -154,7 +156,7 @@ public final class Holding {
     needs.leave();
   }
 
-  /** Nothing is held any more, whoever asks. */
+  /** From now on no caller is told that a name is held. */
   public void end() {
     held = Map.of();
   }
@@ -189,7 +191,7 @@ public final class Holding {
       return List.of();
     }
     if (!isNewest(pong)) {
-      return isOfAnotherPast(pong, nowNanos) ? beginAnew() : List.of();
+      return isOfAnotherPast(pong, nowNanos) ? beginNewSession() : List.of();
     }
     // First what is over: a lease that was found lapsed must not come back unnoticed.
     List<HoldingEvent> events = new ArrayList<>(tick(nowNanos));
@@ -255,7 +257,7 @@ public final class Holding {
   }
 
   /**
-   * True if the group was formed anew, or put back to older data: its terms and counters begin
+   * True if the group was formed again, or put back to older data: its terms and counters begin
    * again, so that for long only answers come that seem to be old.
    */
   private boolean isOfAnotherPast(Pong pong, long nowNanos) {
@@ -265,8 +267,8 @@ public final class Holding {
         && held.values().stream().noneMatch(lease -> lease.isValid(nowNanos));
   }
 
-  /** In another life, to which no late answer of the old group belongs. */
-  private List<HoldingEvent> beginAnew() {
+  /** Takes another boot id, so that late answers of the old group are ignored. */
+  private List<HoldingEvent> beginNewSession() {
     List<HoldingEvent> events = new ArrayList<>();
     new TreeMap<>(held).values().forEach(lease -> lost(lease, events));
     held = Map.of();

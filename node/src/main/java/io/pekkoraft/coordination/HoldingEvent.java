@@ -2,7 +2,7 @@ package io.pekkoraft.coordination;
 
 import io.pekkoraft.coordination.Wishes.Instance;
 
-/** What a session has to tell its users. */
+/** An event that a session reports to its users. */
 public sealed interface HoldingEvent {
   String name();
 

@@ -77,7 +77,7 @@ final class KnownSession {
     SessionId first = new SessionId(session.name(), Long.MIN_VALUE);
     SessionId last = new SessionId(session.name(), Long.MAX_VALUE);
     return known.subMap(first, true, last, true).values().stream()
-        .anyMatch(other -> other.wishes.endedLives().contains(session.life()));
+        .anyMatch(other -> other.wishes.endedBootIds().contains(session.life()));
   }
 
   /** Where it acts under this very grant, or null. */

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** How many names each session has that can be given some: who is next, and who has too many. */
+/**
+ * Counts the names of each session that can take more, to find the session that gets the next name
+ * and the one that has too many.
+ */
 final class NameDistribution {
   private final List<KnownSession> receivers = new ArrayList<>();
   private final Map<SessionId, Integer> counts = new HashMap<>();

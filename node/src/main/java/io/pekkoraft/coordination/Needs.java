@@ -23,7 +23,7 @@ final class Needs {
   private static final int OFFER_OVERHEAD = 48;
 
   private final String home;
-  private final List<Long> endedLives;
+  private final List<Long> endedBootIds;
   private final NavigableSet<String> offers = new TreeSet<>();
   private final NavigableSet<String> watching = new TreeSet<>();
   private final NavigableMap<String, Instance> acting = new TreeMap<>();
@@ -35,9 +35,9 @@ final class Needs {
   private boolean leaving;
   private long revision = 1;
 
-  Needs(SessionId session, List<Long> endedLives) {
+  Needs(SessionId session, List<Long> endedBootIds) {
     this.home = session.name();
-    this.endedLives = endedLives;
+    this.endedBootIds = endedBootIds;
   }
 
   long revision() {
@@ -58,7 +58,7 @@ final class Needs {
         List.copyOf(watching),
         asked,
         leaving,
-        endedLives);
+        endedBootIds);
   }
 
   /**

@@ -4,7 +4,7 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session is alive.
+ * A session's heartbeat to the leader.
  *
  * @param sentNanos when, on its own clock; grows from ping to ping
  * @param revision of its wishes; from 1

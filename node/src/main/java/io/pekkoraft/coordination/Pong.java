@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A leader's answer to a {@link Ping}.
  *
- * @param session whom it is for: another life at the same address must not take it
+ * @param session whom it is for: another run of the process at the same address must not take it
  * @param term in which the sender leads
  * @param counter grows from pong to pong of a term, from the {@link #firstCounter} of the epoch
  * @param echoNanos {@link Ping#sentNanos} of what is answered

@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names that their holders are asked to hand over, so that they are spread evenly: one at a time,
- * as each move stops an instance.
+ * Asks holders to hand names over until the names are spread evenly. It moves one name at a time,
+ * because each move stops an instance.
  */
 final class Rebalancing {
   private record Asked(long token, long sinceNanos) {}

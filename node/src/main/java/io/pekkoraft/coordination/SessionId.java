@@ -3,17 +3,18 @@ package io.pekkoraft.coordination;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * A process that may hold names: another life of the same process is another session.
+ * Identifies one run of a process that may hold names. After a restart, the process has another
+ * session.
  *
  * @param name where it is, as {@code pekko://system@host:port}
- * @param life drawn at random when it starts; never 0
+ * @param life the boot id, drawn at random when the process starts; never 0
  */
 @ApiMayChange
 public record SessionId(String name, long life) implements Comparable<SessionId> {
   public SessionId {
     if (name.isEmpty() || life == 0) {
       throw new IllegalArgumentException(
-          "a session has a name and a life, not " + name + ", " + life);
+          "a session has a name and a boot id, not " + name + ", " + life);
     }
   }
 

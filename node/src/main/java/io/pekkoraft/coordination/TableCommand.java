@@ -3,8 +3,8 @@ package io.pekkoraft.coordination;
 import io.pekkoraft.layout.MalformedBytesException;
 
 /**
- * What changes the {@link CoordinationTable}. Both compare the token that the name has now with the
- * one that is expected, and do nothing if it is another.
+ * A command of the {@link CoordinationTable}. Each names the token that it expects the name to
+ * have, and does nothing if the name has another one.
  */
 public sealed interface TableCommand {
   String name();

@@ -3,8 +3,8 @@ package io.pekkoraft.coordination;
 import java.util.List;
 
 /**
- * All that a session wants, and says of itself. The leader keeps it in memory only, and every
- * session tells it again to a new leader.
+ * The names that a session wants, and the facts that it reports about itself. The leader keeps them
+ * in memory only, so each session sends them again to a new leader.
  *
  * @param offers names it is ready to host
  * @param released what the table may still say it holds, but it has stopped and never uses again
@@ -12,8 +12,8 @@ import java.util.List;
  * @param watching names whose instance it wants to know
  * @param acquiring leases it asks for
  * @param leaving true if it shall be given nothing more
- * @param endedLives earlier lives of this process, under the same name, that are certainly over:
- *     nobody acts on what they held
+ * @param endedBootIds the boot ids of earlier runs of this process, under the same name, that are
+ *     certainly over: nobody acts on what they held
  */
 public record Wishes(
     List<String> offers,
@@ -22,7 +22,7 @@ public record Wishes(
     List<String> watching,
     List<Acquisition> acquiring,
     boolean leaving,
-    List<Long> endedLives) {
+    List<Long> endedBootIds) {
 
   static final Wishes NONE =
       new Wishes(List.of(), List.of(), List.of(), List.of(), List.of(), false, List.of());
@@ -34,7 +34,7 @@ public record Wishes(
     acting = List.copyOf(acting);
     watching = List.copyOf(watching);
     acquiring = List.copyOf(acquiring);
-    endedLives = List.copyOf(endedLives);
+    endedBootIds = List.copyOf(endedBootIds);
   }
 
   /** A name as it was given once. */

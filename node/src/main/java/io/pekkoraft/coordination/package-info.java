@@ -5,8 +5,8 @@
  * <p>The words:
  *
  * <ul>
- *   <li>A <em>session</em> is one life of a process, as the leader knows it. It speaks in pings,
- *       and is answered in pongs. {@code Holding} is its own side, {@code Grants} the leader's.
+ *   <li>A <em>session</em> is one run of a process, as the leader knows it. It speaks in pings, and
+ *       is answered in pongs. {@code Holding} is its own side, {@code Grants} the leader's.
  *   <li>Its <em>wishes</em> are all that it wants and says of itself. {@code Needs} collects them.
  *   <li>A name is <em>offered</em> by sessions that are ready to host it, and <em>assigned</em> to
  *       one of them; or it is <em>acquired</em> for an owner that asked for it.

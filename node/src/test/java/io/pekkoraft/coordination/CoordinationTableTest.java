@@ -22,7 +22,7 @@ class CoordinationTableTest {
   private final CoordinationTable table = new CoordinationTable();
 
   @Test
-  void a_name_goes_to_whoever_knows_its_token() {
+  void a_name_is_assigned_by_a_command_that_knows_its_token() {
     assertThat(apply(5, new Assign("x", 0, A, "", 0))).isEqualTo(new TableResult(Status.DONE, 5));
     assertThat(apply(6, new Assign("x", 0, B, "", 0)))
         .isEqualTo(new TableResult(Status.OTHER_TOKEN, 5));
@@ -123,7 +123,7 @@ class CoordinationTableTest {
   }
 
   @Test
-  void a_table_that_begins_anew_gives_greater_tokens_than_the_one_before() throws IOException {
+  void a_new_table_gives_greater_tokens_than_the_one_before() throws IOException {
     give(5, 1_000_000);
     byte[] backup = snapshot(table);
     long last = give(6, 3_000_000);

@@ -40,18 +40,18 @@ class GivingTest {
 
   /** As a client does that runs on while the members are emptied. */
   @Test
-  void a_session_joins_a_group_that_was_formed_anew_and_counts_its_terms_from_the_beginning() {
+  void a_session_joins_a_group_that_was_formed_again_and_counts_its_terms_from_the_beginning() {
     a.offer("x");
     world.run(300, a);
     assertThat(world.holds(a, "x")).isTrue();
     SessionId before = a.id();
-    CoordinationWorld anew = new CoordinationWorld();
-    anew.now = world.now + 1_000;
-    anew.lead(1);
-    assertThat(anew.run(7_000, a)).isEmpty();
+    CoordinationWorld formedAgain = new CoordinationWorld();
+    formedAgain.now = world.now + 1_000;
+    formedAgain.lead(1);
+    assertThat(formedAgain.run(7_000, a)).isEmpty();
     assertThat(a.id()).isEqualTo(before);
-    assertThat(anew.run(1_000, a)).anyMatch(Assigned.class::isInstance);
-    assertThat(anew.holds(a, "x")).isTrue();
+    assertThat(formedAgain.run(1_000, a)).anyMatch(Assigned.class::isInstance);
+    assertThat(formedAgain.holds(a, "x")).isTrue();
     assertThat(a.id()).isNotEqualTo(before);
   }
 
@@ -130,7 +130,7 @@ class GivingTest {
   }
 
   @Test
-  void whoever_is_leaving_is_given_nothing() {
+  void a_session_that_is_leaving_is_given_nothing() {
     a.offer("x");
     a.leave();
     world.run(300, a, b);

@@ -130,9 +130,7 @@ class HoldingTest {
   private static long firstCounterOfRestoreAt(long second) {
     CoordinationWorld world = new CoordinationWorld();
     world.epoch =
-        new GroupIdentity("c", "g", 7)
-            .startedAnew(Instant.ofEpochSecond(second), true)
-            .incarnation();
+        new GroupIdentity("c", "g", 7).successor(Instant.ofEpochSecond(second), true).incarnation();
     world.lead(RECOVERED);
     return Objects.requireNonNull(world.ask(session("b"))).counter();
   }
@@ -192,12 +190,12 @@ class HoldingTest {
   }
 
   @Test
-  void pongs_for_another_life_or_of_what_was_never_sent_are_ignored() {
+  void pongs_for_another_boot_id_or_of_what_was_never_sent_are_ignored() {
     holding.offer("x");
     assertThat(hear(1_001, 1, 1, 1_000, X)).isEmpty();
     ping(1_000);
-    Holding otherLife = new Holding(new SessionId(holding.id().name(), 2));
-    assertThat(holding.onPong(pong(otherLife, 1, 1, 1_000, 0, X), nanos(1_001))).isEmpty();
+    Holding otherRun = new Holding(new SessionId(holding.id().name(), 2));
+    assertThat(holding.onPong(pong(otherRun, 1, 1, 1_000, 0, X), nanos(1_001))).isEmpty();
     assertThat(hear(1_001, 1, 1, 1_001, X)).isEmpty();
     assertThat(hear(1_001, 1, 1, 1_000, X)).hasSize(1);
   }
@@ -212,7 +210,7 @@ class HoldingTest {
   }
 
   @Test
-  void whoever_leaves_takes_nothing_new() {
+  void a_session_that_leaves_takes_nothing_new() {
     holding.offer("x");
     holding.leave();
     ping(1_000);

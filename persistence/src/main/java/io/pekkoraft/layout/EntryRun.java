@@ -23,7 +23,7 @@ import java.util.List;
  * </pre>
  *
  * <p>Three bytes beside the payload of a small entry. Indexes are counted on. The chain hashes are
- * computed anew when it is read, where there is a payload, so a difference anywhere in the run, or
+ * computed again when it is read, where there is a payload, so a difference anywhere in the run, or
  * in what is said to stand before it, shows in the last one.
  */
 public final class EntryRun {

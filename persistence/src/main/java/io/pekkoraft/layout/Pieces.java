@@ -3,8 +3,8 @@ package io.pekkoraft.layout;
 import java.util.zip.CRC32C;
 
 /**
- * Bytes of which the long parts still stand in the arrays that they came in, so that they are
- * copied but once, to where they go. Nobody may change any of these arrays any more.
+ * A byte sequence whose long parts remain in their original arrays, so that they are copied only
+ * once, to their destination. Those arrays must not be changed afterwards.
  */
 public final class Pieces {
   private static final byte[][] NONE = {};

@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * What can be asked so that it takes effect once, however often it is asked, and whatever else
- * needs log time. The operation (1 byte), then its fields: counters, but for the key (text) and the
- * command (the rest).
+ * A request that takes effect once however often it is repeated, or another request that needs log
+ * time. Its bytes are the operation (1 byte), then its fields, which are counters except for the
+ * key (text) and the command (the rest).
  */
 public sealed interface SessionRequest {
   /** A key has at most so many bytes of UTF-8. */
@@ -61,7 +61,7 @@ public sealed interface SessionRequest {
     }
   }
 
-  /** A command that whoever has its key may ask again, until its time to live is over. */
+  /** A command that any client with its key may repeat, until its time to live is over. */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Keyed(String key, long timeToLiveNanos, byte[] command) implements SessionRequest {
     /**

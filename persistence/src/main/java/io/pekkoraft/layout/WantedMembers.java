@@ -5,7 +5,7 @@ import com.esotericsoftware.kryo.kryo5.io.Output;
 import io.pekkoraft.log.Configuration;
 
 /**
- * What a leader is asked for when the members are to change; no entry of the log.
+ * The bytes of a request to the leader for a membership change. It is not a log entry.
  *
  * @param expected the present members, as the one who asks knows them
  * @param wanted those that there shall be

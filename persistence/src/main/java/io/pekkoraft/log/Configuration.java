@@ -12,8 +12,8 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members, and whose votes and acknowledgements count (Raft 6). Whoever decides something does
- * not count voters: {@link #isMajority} and {@link #reachedByMajority} do.
+ * The members of a group, and whose votes and acknowledgements count (Raft 6). Other code does not
+ * count voters: it asks {@link #isMajority} and {@link #reachedByMajority}.
  *
  * <p>On its way from some voters to others a group is <em>joint</em>: then it takes a majority of
  * the old ones and one of the new ones to decide anything.
@@ -58,7 +58,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     this(voters, List.of(), learners);
   }
 
-  /** Whoever votes does not only learn. */
+  /** A voter is not also a learner. */
   private static List<Member> voting(List<Member> members) {
     for (int i = 0; i < members.size(); i++) {
       if (members.get(i).onlyLearns()) {
@@ -320,7 +320,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
 
   /**
    * These members without the voters that are {@link #replacedBy} the wanted ones, and with the
-   * wanted ones in the place of learners, which are not counted: so whoever looks finds what such a
+   * wanted ones in the place of learners, which are not counted: so an observer finds what such a
    * learner was. All of them if no majority of voters would stay.
    */
   public Configuration makingRoomFor(Configuration wanted) {

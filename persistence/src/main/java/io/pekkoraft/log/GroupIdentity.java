@@ -10,8 +10,8 @@ import org.apache.pekko.annotation.InternalApi;
  * @param cluster name of the cluster
  * @param group name of the group in it
  * @param incarnation random, drawn when the group was formed: a group formed again under the same
- *     names is another group. The lower half stays when a group is started anew after the loss of
- *     its majority, the upper half grows with the time of day
+ *     names is another group. The lower half stays when a group is recovered after the loss of its
+ *     majority, the upper half grows with the time of day
  */
 @ApiMayChange
 public record GroupIdentity(String cluster, String group, long incarnation) {
@@ -48,7 +48,7 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
    * @param isFirst whether this incarnation was drawn at a formation, so that it holds no time
    */
   @InternalApi
-  public GroupIdentity startedAnew(Instant time, boolean isFirst) {
+  public GroupIdentity successor(Instant time, boolean isFirst) {
     long upper = incarnation >>> UPPER;
     long second = Math.floorMod(time.getEpochSecond(), PERIOD);
     long growth;

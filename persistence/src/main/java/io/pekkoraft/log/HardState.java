@@ -6,8 +6,8 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must be durable before any answer that depends on it: Figure 2's currentTerm and votedFor,
- * and what a member owes to others over all its lives.
+ * The state that must be durable before any answer that depends on it: Figure 2's currentTerm and
+ * votedFor, and the promises that a member must keep across restarts.
  *
  * @param term latest term this node has seen
  * @param votedFor whom it voted for in that term, if anyone
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param needsReadmission true once this member has learnt that it lost what it had acknowledged:
  *     from then on it neither votes nor acknowledges nor leads
  * @param starts the newest start that this member knows of itself and of each other one, if any has
- *     started anew since the group was formed
+ *     restarted since the group was formed
  */
 @ApiMayChange
 public record HardState(
@@ -35,7 +35,7 @@ public record HardState(
     starts = List.copyOf(starts);
   }
 
-  /** Of a group in which nobody has started anew. */
+  /** Of a group in which no member has restarted. */
   public HardState(
       long term, @Nullable NodeId votedFor, long holdOffNanos, boolean needsReadmission) {
     this(term, votedFor, holdOffNanos, needsReadmission, List.of());
@@ -76,7 +76,7 @@ public record HardState(
         term, votedFor, holdOffNanos, needsReadmission, newest.subList(from, newest.size()));
   }
 
-  /** Number of the newest start of this member that is known; 0 if it has never started anew. */
+  /** Number of the newest start of this member that is known; 0 if it has never restarted. */
   public long startOf(NodeId member, long incarnation) {
     for (MemberStart start : starts) {
       if (start.member().equals(member) && start.incarnation() == incarnation) {

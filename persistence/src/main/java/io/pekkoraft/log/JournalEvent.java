@@ -25,7 +25,7 @@ public sealed interface JournalEvent {
    *
    * @param hardState restated in full, so that nothing before the newest batch is needed to know
    *     term and vote
-   * @param snapshot a snapshot received from the leader with which the log starts anew, or null
+   * @param snapshot a snapshot received from the leader that replaces the log so far, or null
    * @param truncateFrom first index to remove before appending; 0 for none
    * @param entries to append, contiguous
    */

@@ -39,10 +39,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The persistent actor behind a {@link Journal}: one {@code persist} at a time, one event a batch,
- * no state but what compaction needs. Whatever goes wrong with what it stores is told to the {@link
- * Journal.Listener} once, and then it stops: an exception that left it would make its parent start
- * it again in silence.
+ * The persistent actor behind a {@link Journal}. It persists one batch at a time, each as one
+ * event, and keeps only the state that compaction needs. It reports a storage failure to the {@link
+ * Journal.Listener} once and then stops, because an exception would make its parent restart it
+ * silently.
  *
  * <p>Compaction: the descriptor is saved as a Pekko snapshot <em>at the sequence number of the last
  * batch that it replaces</em>, then events up to there are deleted, so that the log's tail above

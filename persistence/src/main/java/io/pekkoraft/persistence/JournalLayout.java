@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *                +4  truncate from (counter)
  *                +8  index before the first entry (counter), term of the first entry (counter),
  *                    chain hash before the first entry (8 bytes), run of entries
- *                +16 nanoseconds that this member may have promised to hold off (counter)
+ *                +16 nanoseconds of leader stickiness that it may have promised (counter)
  *                +32 this member needs readmission; no field
  *                +64 starts: count; for each member, incarnation (8 bytes), newest start
  * 3 snapshot   founded (as in 1, without the type), snapshot

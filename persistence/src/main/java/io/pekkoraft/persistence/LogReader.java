@@ -13,7 +13,9 @@ import org.apache.pekko.persistence.JournalProtocol.ReplayedMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads a part of the log back from the journal while that goes on being written; once. */
+/**
+ * Reads one part of the log back from the journal, which may be written meanwhile, and then stops.
+ */
 final class LogReader extends AbstractActor {
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
 

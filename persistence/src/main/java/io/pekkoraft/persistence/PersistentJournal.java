@@ -62,7 +62,7 @@ public final class PersistentJournal implements Journal {
         parent.actorOf(props(settings, listener).withDispatcher(dispatcher), name));
   }
 
-  /** Its actor, for whoever watches it: it tells of failures itself, but not if it is stopped. */
+  /** Its actor, to be watched: it reports failures itself, but not that it was stopped. */
   public ActorRef actor() {
     return actor;
   }

@@ -5,7 +5,10 @@ import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.store.EventsLostException;
 
-/** What is said of a member that has lost what it had promised, wherever that is noticed. */
+/**
+ * Recognises and describes the failures after which a member has lost what it had acknowledged, and
+ * must be admitted again as a new member.
+ */
 public final class Readmission {
   /** What an operator can do. */
   public static final String WHAT_HELPS =

@@ -14,8 +14,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what a journal replays, and refuses it unless it is this node's and whole: whose it is
- * is said first, no event is missing, and the log that the batches make has no hole.
+ * Collects the events that a journal replays, and refuses them unless they are this node's and
+ * complete: the first event names the owner, no event is missing, and the resulting log has no
+ * hole.
  */
 public final class RecoveryCheck {
   private final String persistenceId;

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Which batches the journal still holds, and up to where each needs the log to be kept. */
+/**
+ * Tracks the batches that the journal still holds, and the highest log index that depends on each.
+ * Compaction and {@link LogReader} find their batches here.
+ */
 final class RetainedBatches {
 
   /** So many batches are read back at a time, at most. */
@@ -51,7 +54,7 @@ final class RetainedBatches {
   void add(long sequenceNr, LogBatch batch) {
     SnapshotDescriptor snapshot = batch.snapshot();
     if (snapshot != null) {
-      // The log starts anew: nothing above it in earlier batches counts any more.
+      // The snapshot replaces the log: nothing above it in earlier batches counts any more.
       clamp(snapshot.index());
       replacedIndex = snapshot.index();
     }
@@ -106,7 +109,7 @@ final class RetainedBatches {
    * Where the log stands from an entry on: that one, the next, and as many more as there is room
    * for.
    *
-   * @return null if the log does not go so far, or began anew behind that entry
+   * @return null if the log does not go so far, or a received snapshot has replaced that entry
    */
   @Nullable Span holding(long index, long maxBytes) {
     int first = firstBeyond(index - 1);

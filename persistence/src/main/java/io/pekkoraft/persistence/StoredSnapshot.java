@@ -4,7 +4,8 @@ import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.log.SnapshotDescriptor;
 
 /**
- * What the journal's Pekko snapshot holds: no state, only where it is.
+ * The content of the journal's Pekko snapshot: not the state itself, but the descriptor of its
+ * file.
  *
  * @param founded the journal's first event, restated because that event is deleted
  * @param snapshot the newest snapshot of the state machine

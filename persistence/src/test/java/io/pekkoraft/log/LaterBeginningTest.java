@@ -27,10 +27,10 @@ class LaterBeginningTest {
     for (int i = 0; i < 10_000; i++) {
       GroupIdentity formed = formed();
       Duration step = Duration.ofSeconds(1 + random.nextInt(1 << random.nextInt(26)));
-      GroupIdentity first = formed.startedAnew(NOW, true);
-      GroupIdentity ofFirst = first.startedAnew(NOW.plus(step), false);
-      GroupIdentity ofFormed = formed.startedAnew(NOW.plus(step.multipliedBy(2)), true);
-      GroupIdentity ofFirstAgain = first.startedAnew(NOW.plus(step.multipliedBy(3)), false);
+      GroupIdentity first = formed.successor(NOW, true);
+      GroupIdentity ofFirst = first.successor(NOW.plus(step), false);
+      GroupIdentity ofFormed = formed.successor(NOW.plus(step.multipliedBy(2)), true);
+      GroupIdentity ofFirstAgain = first.successor(NOW.plus(step.multipliedBy(3)), false);
       replaces(first, formed);
       replaces(ofFirst, first);
       replaces(ofFormed, ofFirst);
@@ -43,9 +43,9 @@ class LaterBeginningTest {
   void the_later_beginning_wins_across_the_end_of_a_period_in_2038() {
     for (int i = 0; i < 1_000; i++) {
       GroupIdentity formed = formed();
-      GroupIdentity before = formed.startedAnew(Instant.parse("2038-01-01T00:00:00Z"), true);
+      GroupIdentity before = formed.successor(Instant.parse("2038-01-01T00:00:00Z"), true);
       for (String time : new String[] {"2038-02-01T00:00:00Z", "2054-01-01T00:00:00Z"}) {
-        GroupIdentity after = formed.startedAnew(Instant.parse(time), true);
+        GroupIdentity after = formed.successor(Instant.parse(time), true);
         replaces(after, before);
         replaces(after, formed);
       }
@@ -56,9 +56,9 @@ class LaterBeginningTest {
   void a_group_replaces_the_one_that_it_starts_from_whatever_the_clock_says() {
     for (int i = 0; i < 10_000; i++) {
       GroupIdentity formed = formed();
-      GroupIdentity first = formed.startedAnew(NOW, true);
+      GroupIdentity first = formed.successor(NOW, true);
       Instant wrong = NOW.minusSeconds(random.nextInt(1 << random.nextInt(31)));
-      GroupIdentity second = first.startedAnew(wrong, false);
+      GroupIdentity second = first.successor(wrong, false);
       replaces(second, first);
       replaces(second, formed);
     }
@@ -72,8 +72,8 @@ class LaterBeginningTest {
       long growth = (1L + random.nextInt(1 << 20)) << 32;
       GroupIdentity old = new GroupIdentity("shop", "kv", formed.incarnation() + growth);
       replaces(old, formed);
-      replaces(formed.startedAnew(NOW, true), old);
-      replaces(old.startedAnew(NOW, false), old);
+      replaces(formed.successor(NOW, true), old);
+      replaces(old.successor(NOW, false), old);
     }
   }
 }

@@ -25,7 +25,7 @@ class JournalOnOurStoresTest {
     List<LogBatch> written = new ArrayList<>();
     List<SnapshotDescriptor> asked = new ArrayList<>();
     long keptIndex = 0;
-    for (int life = 0; life < 4; life++) {
+    for (int run = 0; run < 4; run++) {
       ActorSystem system = OurStores.system(directory);
       try {
         HearingNode node = new HearingNode();
@@ -34,10 +34,10 @@ class JournalOnOurStoresTest {
                 system,
                 "journal",
                 "pekko.actor.default-dispatcher",
-                OurStores.settings(life == 0),
+                OurStores.settings(run == 0),
                 node);
         RecoveredLog recovered = (RecoveredLog) node.next();
-        assertThat(recovered.fresh()).isEqualTo(life == 0);
+        assertThat(recovered.fresh()).isEqualTo(run == 0);
         SnapshotDescriptor found = recovered.snapshot();
         // What was confirmed is there; what was asked for after that may be.
         assertThat(found == null ? 0 : found.index()).isGreaterThanOrEqualTo(keptIndex);

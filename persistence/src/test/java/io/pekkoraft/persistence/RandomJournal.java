@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's life as its journal sees it: appends, truncations above the commit index, received
+ * A node's history as its journal sees it: appends, truncations above the commit index, received
  * snapshots, votes; drawn from a seed.
  */
 final class RandomJournal {

@@ -92,7 +92,7 @@ public final class StatusPage {
     }
   }
 
-  /** Answers a {@code GET}, wherever it is mounted; soon, whoever does not answer. */
+  /** Answers a {@code GET}, wherever it is mounted. A silent member does not delay it for long. */
   public CompletionStage<HttpResponse> handle(HttpRequest request) {
     if (request.getUri().rawQueryString().orElse("").equals(GROUPS)) {
       return groups.look().thenApply(StatusPage::json);

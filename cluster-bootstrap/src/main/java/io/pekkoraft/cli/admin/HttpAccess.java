@@ -25,8 +25,8 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a tool shows to nodes, and which of them it trusts: files that variables name. Safe to use
- * from any thread.
+ * The credentials that a command presents to nodes, and the authorities that it trusts. Environment
+ * variables name their files. Safe to use from any thread.
  */
 public final class HttpAccess {
   /** As the node itself has it: with both on one machine, one variable does for both. */

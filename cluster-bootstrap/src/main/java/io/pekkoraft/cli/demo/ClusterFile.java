@@ -38,7 +38,7 @@ public final class ClusterFile {
   private static final String FIRST_TEXT =
       """
       # Written by bin/run-cluster; the same for all nodes. reference.conf explains each key.
-      # Settings that you add stay; the list of members is written anew.
+      # Settings that you add stay; the list of members is written again.
       pekko-raft.node {
         cluster = local
         members = [

@@ -3,7 +3,7 @@ package io.pekkoraft.cli.demo;
 import java.nio.file.Path;
 
 /**
- * What people type next, as it works for their cluster.
+ * The commands that the demo suggests to the user, adapted to the running cluster.
  *
  * @param data the cluster's directory
  */

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What of a cluster's data and ports somebody has.
+ * Finds the data directories and ports of a demo cluster that another process is using.
  *
  * @param what for people
  * @param nodes those that have it, as far as they answer
@@ -61,7 +61,7 @@ record Occupied(List<String> what, List<NodeStatus> nodes) {
     return new Occupied(what, nodes);
   }
 
-  /** How to end whoever has it. */
+  /** How to end the process that has it. */
   String remedy() {
     String pids =
         nodes.stream()

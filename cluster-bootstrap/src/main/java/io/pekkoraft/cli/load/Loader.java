@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Writes keys, many at a time, until each is acknowledged: at least once. Goes on over changes of
  * leader and nodes that die, by asking another node.
  *
- * <p>All nodes get their share: when one dies, few writes have to connect anew, and to nodes that
+ * <p>All nodes get their share: when one dies, few writes have to connect again, and to nodes that
  * have served some before.
  */
 public final class Loader {
@@ -42,7 +42,7 @@ public final class Loader {
       CompletableFuture.delayedExecutor(
           PAUSE.toMillis(),
           TimeUnit.MILLISECONDS,
-          // Not the common pool: whoever waits for a load may hold its only thread.
+          // Not the common pool: a caller that waits for a load may hold its only thread.
           Executors.newCachedThreadPool(Loader::daemon));
 
   private final List<NodeClient> nodes;

@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Looks on a node, and on that one alone, whether all is there that was acknowledged. */
+/** Checks that one node's own state has all the keys that were acknowledged. */
 public final class Verification {
   private Verification() {}
 

@@ -60,7 +60,7 @@ public final class RecoverCommand extends RebuildCommand {
       }
       lost.describe().forEach(console::say);
       console.say("");
-      console.say("plan: '" + lost.node() + "' starts these groups anew, as their only member");
+      console.say("plan: '" + lost.node() + "' recovers these groups, as their only member");
       console.say(
           target == null
               ? "  its present data directory is kept as " + lost.kept()

@@ -55,7 +55,7 @@ public final class RecoveredGroup {
    * @param term the first term of the new group, from {@link #termAfter}
    */
   public static GroupIdentity identity(GroupIdentity before, long term, Instant time) {
-    return before.startedAnew(time, term == TERMS);
+    return before.successor(time, term == TERMS);
   }
 
   /** Above all that a member of the earlier group can reach that was at {@code newest}. */

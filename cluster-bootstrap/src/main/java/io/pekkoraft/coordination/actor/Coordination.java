@@ -22,7 +22,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts this process's part of the coordination: a session, and beside a member its coordinator.
+ * Starts this process's part of the coordination: a session and, if the process has a member of the
+ * coordination group, a coordinator.
  */
 public final class Coordination {
   private static final String DISPATCHER = "pekko-raft.dispatcher";
@@ -49,8 +50,8 @@ public final class Coordination {
    *     pekko://system@host:port}; asked by any thread. Members that join later are learned from
    *     these
    * @param hosted null in a client
-   * @param begin told the session before it begins; returns earlier lives of this process, under
-   *     the same name, that are certainly over
+   * @param begin told the session before it begins; returns the boot ids of earlier runs of this
+   *     process, under the same name, that are certainly over
    * @return the session; it lives as long as the actor system
    * @throws IllegalStateException if the system's remoting would lose messages; says what to set
    */

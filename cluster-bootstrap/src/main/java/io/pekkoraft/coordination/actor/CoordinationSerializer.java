@@ -87,7 +87,7 @@ public final class CoordinationSerializer extends FrameSerializer {
     writeAll(output, wishes.watching(), CoordinationSerializer::writeName);
     writeAll(output, wishes.acquiring(), CoordinationSerializer::writeAcquisition);
     Fields.writeBoolean(output, wishes.leaving());
-    writeAll(output, wishes.endedLives(), Output::writeLong);
+    writeAll(output, wishes.endedBootIds(), Output::writeLong);
   }
 
   private static Ping readPing(Input input) {

@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives {@link Grants} beside a member of the coordination group: answers pings while that member
- * leads, and proposes what is decided. One on each member, at the same path everywhere; it hears
- * {@link Ping}s of sessions, and what it tells itself.
+ * Runs {@link Grants} beside a member of the coordination group. While that member leads, it
+ * answers the {@link Ping}s of sessions and proposes the decisions. Every member has one, at the
+ * same path.
  */
 final class CoordinatorActor extends AbstractBehavior<Object> {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorActor.class);

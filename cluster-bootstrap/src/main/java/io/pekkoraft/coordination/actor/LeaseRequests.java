@@ -18,8 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests for leases that wait for an answer, each with its deadline. Guarded by its session; what
- * is to be told to users is handed out, to be run without the session's lock.
+ * The requests for leases that wait for an answer, each with its deadline. The session's lock
+ * guards them. Notifications of users are returned to the caller, which runs them outside that
+ * lock.
  */
 final class LeaseRequests {
   private record Waiter(

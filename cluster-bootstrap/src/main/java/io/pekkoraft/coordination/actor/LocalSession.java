@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link Session} of a running actor system. Its state is guarded by its lock; {@link SessionActor}
- * brings pongs and time, sends pings, and runs what users are to be told, without the lock.
+ * The {@link Session} of a running actor system. A lock guards its state. {@link SessionActor}
+ * feeds it pongs and timer ticks, sends its pings, and notifies its users outside the lock.
  */
 final class LocalSession implements Session {
   static final String ENDED = "the actor system is ending";
@@ -61,18 +61,18 @@ final class LocalSession implements Session {
   private volatile boolean answered;
 
   /**
-   * @param endedLives of this process, as {@link Holding} wants them
+   * @param endedBootIds the boot ids of this process's earlier runs, as {@link Holding} wants them
    * @param clock monotonic, in nanoseconds; read by any thread
    * @param nudge told that there is something to say; any thread
    */
   LocalSession(
       SessionId id,
-      List<Long> endedLives,
+      List<Long> endedBootIds,
       CoordinationSettings settings,
       LongSupplier clock,
       Runnable nudge) {
     this.settings = settings;
-    this.holding = new Holding(id, endedLives);
+    this.holding = new Holding(id, endedBootIds);
     this.leases = new LeaseRequests(holding);
     this.clock = clock;
     this.nudge = nudge;

@@ -4,8 +4,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The coordination group as this process's member knows it. A leftover of another restore or
- * recovery may coordinate at a listed address, and its grants would make a second holder.
+ * The coordination group as this process's member knows it. It is used to ignore a coordinator that
+ * is left over from before a restore or recovery, whose grants would create a second holder.
  *
  * @param epoch of the own member; 0 while it is unknown
  * @param isMemberAt whether the own member's log has a member at this address

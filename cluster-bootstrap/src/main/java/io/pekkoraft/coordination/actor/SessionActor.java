@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Speaks for a {@link LocalSession}: pings the leading coordinator every interval, or all of them
- * while it does not know which one leads. It also asks them who the members are, so that it finds a
- * leader that joined after this process was configured. At the same path in every process; it hears
- * {@link CoordinatorReply}s of coordinators, and what it is told here.
+ * The actor of a {@link LocalSession}, at the same path in every process. It pings the leading
+ * coordinator at every interval, or all coordinators while it does not know the leader, and
+ * receives their {@link CoordinatorReply}s. It also asks them who the members are, so that it finds
+ * a leader that joined after this process was configured.
  */
 final class SessionActor extends AbstractBehavior<Object> {
   private static final Logger LOG = LoggerFactory.getLogger(SessionActor.class);

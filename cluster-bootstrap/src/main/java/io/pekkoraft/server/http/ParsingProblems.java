@@ -10,8 +10,8 @@ import org.apache.pekko.http.scaladsl.model.StatusCodes;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 
 /**
- * Answers what is so malformed that it does not get as far as {@link HttpApi}. Made by Pekko, by
- * its name.
+ * Answers requests that are too malformed to reach {@link HttpApi}. Pekko creates it by its class
+ * name.
  */
 public final class ParsingProblems extends ParsingErrorHandler {
 

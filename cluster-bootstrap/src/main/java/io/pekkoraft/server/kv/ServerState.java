@@ -18,8 +18,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the runnable node keeps: a key-value store, and structures. As long as there are no
- * structures a snapshot is that of the store alone; else a byte, 2, then theirs, then the store's.
+ * The state machine of the runnable node: a key-value store, and structures. While there are no
+ * structures, a snapshot is that of the store alone. Otherwise it is the byte 2, the snapshot of
+ * the structures, and that of the store.
  */
 public final class ServerState implements StateMachine, SessionUsage {
   /** A snapshot of the store begins with 1. */

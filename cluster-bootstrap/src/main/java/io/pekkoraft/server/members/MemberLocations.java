@@ -6,7 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Where members are, beside what the group knows. */
+/**
+ * The HTTP addresses and transports of the members, which the group's configuration does not hold.
+ */
 public interface MemberLocations {
   /** The field that marks a witness. */
   String WITNESS = "witness";

@@ -252,7 +252,7 @@ public final class Members {
 
   // --- who leads
 
-  /** Hands the leadership over, to whoever is best prepared if {@code to} is empty. */
+  /** Hands the leadership over, to the best-prepared member if {@code to} is empty. */
   public CompletionStage<MembersResponse> transfer(String to) {
     NodeId target;
     try {

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a request.
+ * The result of a request to show or change the members.
  *
  * @param outcome why it was not done, a fixed word for programs; empty if it was
  * @param done {@link #NOT_DONE} if it certainly had no effect, {@link #MAY_BE_DONE}, or {@link

@@ -5,7 +5,7 @@ import io.pekkoraft.api.Explanation.Change;
 import java.util.List;
 import java.util.Map;
 
-/** Why a member is as it is, as for JSON: what {@code GET /why} answers. */
+/** The JSON body of {@code GET /why}, which explains the state of a member. */
 public final class WhyBody {
   public static final String SUMMARY = "summary";
   public static final String MEMBERS = "members";

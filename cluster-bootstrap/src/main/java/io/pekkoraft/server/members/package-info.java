@@ -1,6 +1,6 @@
 /**
- * What people and scripts see of a group's members, and how they change them, whatever carries
- * their words. Start with {@link io.pekkoraft.server.members.Members}.
+ * Shows and changes the members of a group for people and scripts, independently of the transport.
+ * Start with {@link io.pekkoraft.server.members.Members}.
  */
 @InternalApi
 @NullMarked

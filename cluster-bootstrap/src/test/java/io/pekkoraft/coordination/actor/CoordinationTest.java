@@ -74,7 +74,7 @@ class CoordinationTest {
     processes.kill(victim);
     Host next = awaitHolder(others);
     assertThat(next.token).isGreaterThan(token);
-    LOG.warn("assigned anew after {} ms", (next.assignedNanos - death) / 1_000_000);
+    LOG.warn("assigned again after {} ms", (next.assignedNanos - death) / 1_000_000);
     assertThat(holder.holds()).isFalse();
   }
 
@@ -156,7 +156,7 @@ class CoordinationTest {
   }
 
   @Test
-  void whoever_leaves_hands_over_and_its_names_are_held_elsewhere() {
+  void a_process_that_leaves_hands_over_and_its_names_are_held_elsewhere() {
     List<Host> hosts = offerEverywhere("x");
     Host holder = awaitHolder(hosts);
     long token = holder.token;

@@ -5,7 +5,10 @@ import io.pekkoraft.singleton.RaftSingletonActor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** After: rests on the leases of a majority, and the table refuses whoever is over. */
+/**
+ * After: rests on the leases of a majority, and the table refuses an instance that has been
+ * replaced.
+ */
 public final class WithRaftSingleton {
   private WithRaftSingleton() {}
 

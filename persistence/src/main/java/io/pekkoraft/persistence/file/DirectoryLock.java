@@ -40,8 +40,8 @@ final class DirectoryLock {
   }
 
   /**
-   * Keeps out whoever would write, for somebody who only reads: takes no more than permission to
-   * read the lock file, which has to be there.
+   * A lock for a reader, which keeps writers out: takes no more than permission to read the lock
+   * file, which has to be there.
    */
   static DirectoryLock acquireShared(Path directory) throws IOException {
     return acquire(directory, true);

@@ -145,7 +145,7 @@ public final class DirectoryStorage implements Storage {
     }
   }
 
-  /** Whoever created the directory may have been killed before that was durable. */
+  /** The process that created the directory may have been killed before that was durable. */
   private static void flushParent(Path directory, Flush flush) throws IOException {
     Path parent = directory.getParent();
     try {

@@ -112,7 +112,7 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Reads a part, so that it can be sent; {@link #partReader} is for whoever reads more than one.
+   * Reads a part, so that it can be sent; {@link #partReader} is for reading several.
    *
    * @return the bytes from {@code offset} on, at most {@code maxBytes}; none at or beyond the end,
    *     or if the file is gone

@@ -6,9 +6,9 @@ import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads snapshot files part by part, to be sent. A chunk is verified as a whole, and then kept
- * until a part of another one is asked for: whoever reads a file in order reads each byte once. To
- * be used by one reader at a time.
+ * Reads snapshot files part by part, for sending. A chunk is verified as a whole, and then kept
+ * until a part of another one is requested, so reading a file in order reads each byte once. To be
+ * used by one reader at a time.
  */
 public final class SnapshotPartReader {
   private final SnapshotFiles files;

@@ -3,7 +3,7 @@ package io.pekkoraft.persistence.tool;
 import io.pekkoraft.log.SnapshotDescriptor;
 
 /**
- * The snapshot that a member's log goes on from: without its file no start takes the member.
+ * The snapshot from which a member's log continues. The member cannot start without its file.
  *
  * @param group the name of its group
  */

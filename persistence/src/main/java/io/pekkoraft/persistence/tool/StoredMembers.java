@@ -38,8 +38,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is stored of the members of a process, its parts judged together by the rules of a start:
- * whether log and descriptor join, and which snapshot file is needed.
+ * Checks the stored members of a process by the rules of a start: whether each log joins its
+ * snapshot descriptor, and which snapshot file it needs.
  */
 final class StoredMembers {
   private static final JournalSerializer SERIALIZER = new JournalSerializer();

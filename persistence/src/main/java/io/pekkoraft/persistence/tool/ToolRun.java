@@ -253,10 +253,10 @@ final class ToolRun {
             + "). If the log is not elsewhere (pekko-raft.persistence.journal.directory, or another"
             + " pekko-raft.journal-plugin), it is lost, and a start refuses the member"
             + " (NEEDS_READMISSION): put the directory back from where it was moved to. The others"
-            + " go on without this member; this version cannot admit it anew");
+            + " go on without this member; this version cannot admit it again");
   }
 
-  /** Whoever keeps the directories of several nodes in one is tempted to name that one. */
+  /** A user who keeps the directories of several nodes in one may name that one by mistake. */
   private static String dataDirectoriesIn(Path directory) throws IOException {
     try (Stream<Path> below = Files.list(directory)) {
       List<String> found =

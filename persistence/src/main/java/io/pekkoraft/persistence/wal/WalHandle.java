@@ -9,7 +9,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Where the store of a directory is found, also after it was opened again. Safe for any thread. */
+/**
+ * The current store of a directory, which changes when the store is reopened. Safe for any thread.
+ */
 public final class WalHandle {
   /** How to open the store; blocks while it is verified. */
   @FunctionalInterface
@@ -52,7 +54,7 @@ public final class WalHandle {
     return opened.store();
   }
 
-  /** Opens the store anew, after the old one is closed; one that is sound is left as it is. */
+  /** Opens the store again, after the old one is closed; one that is sound is left as it is. */
   public synchronized WalStore reopen() {
     WalStore old = opened.store();
     if (old != null && old.ended() == null) {

@@ -145,7 +145,7 @@ public final class WalStores implements Extension {
     try (Storage files = provider(settings).open(settings.directory())) {
       String suffix = SetAsideFiles.all(files);
       LOG.warn(
-          "Write-ahead log [{}] begins anew: the files of the old one are kept, and end in {}",
+          "Write-ahead log [{}] starts empty: the files of the old one are kept, and end in {}",
           settings.directory(),
           suffix);
     } catch (IOException failure) {

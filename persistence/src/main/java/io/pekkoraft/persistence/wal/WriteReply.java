@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.Promise;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Where the outcome of a request to write goes, once, on any thread. */
+/** Delivers the outcome of a write request, once, from any thread. */
 interface WriteReply {
 
   /**

@@ -94,7 +94,7 @@ class DirectoryStorageTest {
     assertThat(mode(parent.resolve("one"))).isEqualTo("rwx------");
   }
 
-  /** Whoever created it may have been killed before the flush; it is there, but not durable. */
+  /** Its creator may have been killed before the flush; it is there, but not durable. */
   @Test
   void a_directory_that_is_there_is_made_durable_too() throws IOException {
     Path one = Files.createDirectory(parent.resolve("one"));

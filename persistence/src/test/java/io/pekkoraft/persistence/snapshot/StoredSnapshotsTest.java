@@ -262,7 +262,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void a_directory_that_is_refused_is_given_up_so_that_it_can_be_opened_when_it_is_mended()
+  void a_directory_that_is_refused_is_given_up_so_that_it_can_be_opened_when_it_is_fixed()
       throws IOException {
     Path link = directory.resolve("link");
     Files.createSymbolicLink(link, directory);

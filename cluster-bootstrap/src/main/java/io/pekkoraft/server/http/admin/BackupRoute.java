@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code POST /snapshot} has the state machine write a snapshot; {@code GET /backup} is a backup of
- * the group. Both cost as much as there is state, so they are for whoever may have a command
- * skipped. A backup needs a majority, unless it is asked for with {@code ?consistency=local}.
+ * the group. Both cost as much as there is state, so they need the same permission as skipping a
+ * command. A backup needs a majority, unless it is asked for with {@code ?consistency=local}.
  */
 public final class BackupRoute {
   public static final String SNAPSHOT = "/snapshot";

@@ -25,7 +25,7 @@ import org.apache.pekko.util.ByteString;
  *   <li>{@code POST /members}: {@code {"id":"d"}} makes one a voter, and with {@code "votes":false}
  *       a learner; {@code {"expected":[...],"members":[...]}} names all of them
  *   <li>{@code DELETE /members/ID}
- *   <li>{@code POST /transfer?to=ID}, or to whoever is best prepared
+ *   <li>{@code POST /transfer?to=ID}, or without {@code to} to the best-prepared member
  * </ul>
  *
  * <p>All but the first only if that is switched on, and from the machine itself or with a token.
@@ -80,7 +80,7 @@ public final class MembersRoute {
       }
       String to = parameters.get("to");
       return parameters.size() > 1 || to == null || to.isEmpty()
-          ? malformed("it is /transfer?to=ID, or /transfer alone: to whoever is best prepared")
+          ? malformed("it is /transfer?to=ID, or /transfer alone: to the best-prepared member")
           : members.transfer(to);
     }
     if (path.startsWith(ONE)) {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code POST /skip?index=INDEX&hash=HASH}: has a command skipped on all members. It changes what
- * clients were told is done, so it is for whoever shows the node's token, or can log in to a
- * machine of the group: asked from another address it is refused.
+ * clients were told is done, so the caller must show the node's token, or send it from the node's
+ * own machine.
  */
 public final class SkipRoute {
   public static final String PATH = "/skip";

@@ -63,7 +63,7 @@ public final class KeyReads {
                             : refused(((ReadOutcome.Refused) outcome).why(), consistency)));
   }
 
-  /** Whoever waits for more than there is learns how far this node is. */
+  /** A client that waits for an index that is not applied yet learns how far this node is. */
   private HttpResponse refused(Outcome why, ReadConsistency consistency) {
     return why instanceof Outcome.TimedOut late
             && consistency instanceof ReadConsistency.NotBefore bound

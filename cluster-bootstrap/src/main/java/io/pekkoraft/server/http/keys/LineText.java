@@ -5,9 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URLEncoder;
 
 /**
- * Text in a line, as it was typed but for what would end the line or a field, and what a reader of
- * form-encoded text takes for something else: {@code %}, {@code +} and control characters are
- * percent-encoded.
+ * Escapes text for a line of output. {@code %}, {@code +} and control characters are
+ * percent-encoded, because they would end the line or a field, or be misread as form encoding.
  */
 final class LineText {
   private LineText() {}

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code GET /kv/KEY?consistency=} may say: the one thing that a key may have behind it. */
+/** Parses {@code GET /kv/KEY?consistency=}, the only parameter that may follow a key. */
 public final class ConsistencyParameter {
   private static final String NAME = "consistency=";
   private static final Pattern AT_MOST = Pattern.compile("at-most:([0-9]{1,9})(ms|s)");

@@ -17,8 +17,8 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * The header by which a client says that a write is the same as one that it has sent before, to
- * whichever node: it takes effect once.
+ * The header by which a client marks a write as a repetition of one that it has sent to any node,
+ * so that it takes effect once.
  *
  * @param text empty if there is none
  */

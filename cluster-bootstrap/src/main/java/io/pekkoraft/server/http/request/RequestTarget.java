@@ -12,9 +12,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request asks for, letter by letter. Pekko's {@code Uri} has removed the segments {@code .}
- * and {@code ..} from a path, also if they were percent-encoded; but a key may have them, and what
- * is left would be another key.
+ * The path of a request, exactly as it was sent. Pekko's {@code Uri} removes the segments {@code .}
+ * and {@code ..}, even if they are percent-encoded; but a key may contain them, and would become
+ * another key.
  *
  * @param path decoded; in a path a plus is a plus
  * @param query what follows the first question mark that was not encoded, as it is; null if there

@@ -11,7 +11,8 @@ import io.pekkoraft.structures.Structures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node behind the HTTP server, which answers before the node does. Safe to use from any thread.
+ * The node behind the HTTP server. The server answers requests before the node has started. Safe to
+ * use from any thread.
  */
 public interface ServedNode extends MemberLocations {
 

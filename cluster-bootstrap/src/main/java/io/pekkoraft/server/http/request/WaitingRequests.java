@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Requests that wait for a majority. A server that ends closes their connections; before that they
- * are told that nobody knows what becomes of them.
+ * The requests that wait for a majority. Before a stopping server closes their connections, it
+ * tells them that their outcome is unknown.
  */
 public final class WaitingRequests {
   private static final Outcome UNKNOWN =

@@ -23,7 +23,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Asks the group's structures, and makes responses of what they say. */
+/** Calls the group's structures, and turns their answers into HTTP responses. */
 final class StructureCalls {
   private final Duration timeout;
   private final WaitingRequests waiting;

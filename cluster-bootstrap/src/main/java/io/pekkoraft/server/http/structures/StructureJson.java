@@ -15,7 +15,7 @@ import java.util.Set;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a step over several keys of a map from JSON. */
+/** Reads an atomic update of several keys of a map from JSON. */
 public final class StructureJson {
   private static final byte[] NO_BYTES = {};
 

@@ -40,7 +40,7 @@ public final class FileWindow {
     return position + length <= start + filled ? (int) (position - start) : -1;
   }
 
-  /** Forgets what was read, so that all of it is read from the file anew. */
+  /** Forgets what was read, so that all of it is read from the file again. */
   public void clear() {
     filled = 0;
   }

@@ -1,8 +1,8 @@
 package io.pekkoraft.persistence.wal.format;
 
 /**
- * The memory that all files of a log are read through when it is opened, so that reading costs no
- * more than its largest batch takes, however many files there are. Not thread-safe.
+ * The buffer through which all files of a log are read when it is opened. So the memory for reading
+ * depends on the largest batch, and not on the number of files. Not thread-safe.
  */
 public final class ReadBuffer {
   private byte[] bytes = RecordFormat.NO_BYTES;

@@ -7,11 +7,11 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the sectors of a segment that were not written from those that were. In a new segment those
- * that were not are zeros. A recycled one still holds what its file held before; of that, behind
- * its header, it keeps a checksum for each sector: its stamp ({@code docs/format.md}, "Stamps"). A
- * sector that is zeros or as stamped looks unwritten; the header of a batch counts those of its
- * sectors that look so although they were written.
+ * Tells the unwritten sectors of a segment from the written ones. In a new segment they are zeros.
+ * A recycled segment still holds the file's former content, so it keeps a checksum of each former
+ * sector, the stamp, behind its header ({@code docs/format.md}, "Stamps"). A sector looks unwritten
+ * if it is zeros or matches its stamp; a batch header counts the batch's sectors that happen to
+ * look so.
  *
  * <p>Reads its table when it is first asked for. Not thread-safe.
  */

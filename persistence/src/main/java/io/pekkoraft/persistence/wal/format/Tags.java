@@ -7,7 +7,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 
-/** The tags of an event as they stand in its record: for each its length (2 bytes), its text. */
+/**
+ * The layout of an event's tags in its record: for each tag its length (2 bytes), then its text.
+ */
 final class Tags {
   private static final int MAX_TAG_BYTES = 0xFFFF;
   private static final int LENGTH_BYTES = 2;

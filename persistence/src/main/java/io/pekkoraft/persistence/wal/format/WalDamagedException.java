@@ -1,8 +1,8 @@
 package io.pekkoraft.persistence.wal.format;
 
 /**
- * Bytes that had been written and flushed are not what they were. Nothing is cut off and nothing is
- * served: acknowledged events may be gone.
+ * Bytes that were written and flushed have changed. Acknowledged events may be gone, so the damage
+ * is never cut off like a torn write.
  */
 public final class WalDamagedException extends WalException {
   private static final long serialVersionUID = 1L;

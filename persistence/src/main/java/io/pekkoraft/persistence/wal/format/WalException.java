@@ -2,7 +2,10 @@ package io.pekkoraft.persistence.wal.format;
 
 import org.jspecify.annotations.Nullable;
 
-/** Whatever the write-ahead log refuses or fails with. The subclasses say what and what to do. */
+/**
+ * The base class of all refusals and failures of the write-ahead log. The subclasses say what
+ * happened and what to do.
+ */
 public abstract class WalException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

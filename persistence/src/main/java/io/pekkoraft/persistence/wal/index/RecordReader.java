@@ -6,7 +6,10 @@ import io.pekkoraft.persistence.wal.format.SegmentFormat;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import java.io.IOException;
 
-/** Reads the record that the index says stands somewhere, and believes nothing. */
+/**
+ * Reads a record at the location that the index gives, and verifies that it is intact and the
+ * expected one.
+ */
 public final class RecordReader {
   private RecordReader() {}
 

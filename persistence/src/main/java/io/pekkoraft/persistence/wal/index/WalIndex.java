@@ -96,7 +96,7 @@ public final class WalIndex {
     lost.add(persistenceId);
   }
 
-  /** Forgets who has lost something: all of it is stated anew. */
+  /** Forgets who has lost something: all of it is stated again. */
   public synchronized void forgetLost() {
     lost.clear();
   }

@@ -168,7 +168,7 @@ public final class LogInspection {
 
   /**
    * The same, also of a log whose store file is lost or damaged: the segments say whose they are.
-   * No start opens such a log; whoever saves what is left of a group reads it.
+   * No start opens such a log; it is read to recover a group.
    *
    * @throws WalException if nothing is left
    */

@@ -7,7 +7,7 @@ import io.pekkoraft.persistence.wal.index.WalIndex;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What the records of a log, taken in order, add up to. Used when a store is opened. */
+/** Builds the index from the records of a log, taken in order. Recovery and salvage both use it. */
 public final class LogFold {
   private final WalIndex index = new WalIndex();
   private final Set<Long> expectedSegments = new HashSet<>();

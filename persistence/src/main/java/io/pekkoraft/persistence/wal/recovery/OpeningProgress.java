@@ -1,6 +1,6 @@
 package io.pekkoraft.persistence.wal.recovery;
 
-/** How far the opening of a log is, for whoever wonders why nothing starts. Safe for any thread. */
+/** The progress of opening a log, so that a slow start can be explained. Safe for any thread. */
 public final class OpeningProgress {
   private volatile String state = "its directory is being opened";
 

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * What opening found.
+ * The result of reading a log when it is opened.
  *
  * @param end the durable end of the log
  * @param segment the segment to go on in

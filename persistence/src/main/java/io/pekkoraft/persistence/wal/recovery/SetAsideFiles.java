@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Files that were a log's and are kept for who wants to look. Where nothing but them is left, the
- * log has lost all that it held.
+ * Files that were taken out of a log and are kept for inspection. If a directory holds nothing
+ * else, the log has lost everything.
  */
 public final class SetAsideFiles {
   /** So that a disk that loses everything again and again does not fill up. */

@@ -3,8 +3,8 @@ package io.pekkoraft.persistence.wal.store;
 import java.io.IOException;
 
 /**
- * A batch could not be written, as a rule for want of space: a file system that copies on write
- * takes some for each. Nothing of it was to be flushed yet, so the log is what it was before.
+ * A batch could not be written, usually because the disk is full: a copy-on-write file system needs
+ * new space for every write. Nothing of the batch was flushed, so the log is unchanged.
  */
 final class NotWrittenException extends IOException {
   private static final long serialVersionUID = 1L;

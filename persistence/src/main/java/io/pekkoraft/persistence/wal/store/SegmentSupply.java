@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes segments: of the file of a dropped one if there is one to spare, otherwise of zeros. Used
- * by background tasks, one at a time.
+ * Creates segments: from the file of a dropped segment if there is a spare one, and otherwise
+ * filled with zeros. Used by background tasks, one at a time.
  */
 final class SegmentSupply {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSupply.class);

@@ -45,7 +45,7 @@ final class WalWriter {
   private final Runnable run = this::run;
   private final ReentrantLock lock = new ReentrantLock();
   private final PendingBatch batch;
-  private final WriteBacklog gate;
+  private final WriteBacklog backlog;
 
   /** How much waited when the writer last let others go first; 0 if it did not. */
   private long seenBytes;
@@ -70,21 +70,21 @@ final class WalWriter {
     this.index = index;
     this.log = log;
     this.batch = new PendingBatch(storage.describe(), index);
-    this.gate = new WriteBacklog(settings.maxQueuedBytes());
+    this.backlog = new WriteBacklog(settings.maxQueuedBytes());
     this.housekeeping = new Housekeeping(settings, storage, index, this);
     this.nextSegment = new NextSegment(settings, storage, this, log);
   }
 
   /** Queues an operation. It is completed on the writer's executor, or at once if that is over. */
   void submit(WalOperation operation) {
-    gate.added(operation.bytes());
+    backlog.added(operation.bytes());
     queue.add(operation);
     schedule();
   }
 
   /** Runs a task that submits something, at once or when few enough bytes wait for the disk. */
   void whenRoom(Runnable task) {
-    gate.run(task);
+    backlog.run(task);
     if (ended() != null) {
       schedule();
     }
@@ -107,7 +107,7 @@ final class WalWriter {
   }
 
   private void run() {
-    long bytes = gate.bytes();
+    long bytes = backlog.bytes();
     if (bytes > seenBytes && bytes < settings.maxBatchBytes()) {
       seenBytes = bytes;
       execute();
@@ -152,10 +152,10 @@ final class WalWriter {
     } catch (NotWrittenException full) {
       waitingForSegment = false;
       refuse(full);
-      gate.open();
+      backlog.open();
       return;
     }
-    gate.open();
+    backlog.open();
     housekeeping.afterBatch(log.segment());
     nextSegment.prepareAhead();
   }
@@ -176,7 +176,7 @@ final class WalWriter {
     while (next != null && (batch.isEmpty() || bytes + next.bytes() <= settings.maxBatchBytes())) {
       queue.remove();
       if (isRefused(next)) {
-        gate.removed(next.bytes());
+        backlog.removed(next.bytes());
         next.complete(new WalFullException(storage.describe(), nextSegment.lack()));
       } else {
         bytes += next.bytes();
@@ -212,7 +212,7 @@ final class WalWriter {
       refusing = false;
     }
     for (WalOperation operation : batch.operations()) {
-      gate.removed(operation.bytes());
+      backlog.removed(operation.bytes());
       operation.complete(null);
     }
     batch.reset();
@@ -266,7 +266,7 @@ final class WalWriter {
     try {
       for (WalOperation operation : operations) {
         if (all || operation.isRefusedWhenFull()) {
-          gate.removed(operation.bytes());
+          backlog.removed(operation.bytes());
           operation.complete(full);
         } else {
           batch.add(operation);
@@ -325,7 +325,7 @@ final class WalWriter {
     }
   }
 
-  /** Latches the store: from now on everything fails, until the process starts anew. */
+  /** Latches the store: from now on everything fails, until the process restarts. */
   void fail(Throwable cause) {
     lock.lock();
     try {
@@ -355,7 +355,7 @@ final class WalWriter {
     }
     batch.reset();
     notices.clear();
-    gate.openForAll();
+    backlog.openForAll();
     for (WalOperation next = queue.poll(); next != null; next = queue.poll()) {
       next.complete(reason);
     }
@@ -390,7 +390,7 @@ final class WalWriter {
 
   WalCounters counters() {
     return new WalCounters(
-        log.flushes(), log.flushNanos(), batches.get(), events.get(), log.bytes(), gate.bytes());
+        log.flushes(), log.flushNanos(), batches.get(), events.get(), log.bytes(), backlog.bytes());
   }
 
   /** Ends writing, with a mark if all is well; whatever still waits fails. */

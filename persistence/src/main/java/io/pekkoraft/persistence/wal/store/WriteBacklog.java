@@ -5,9 +5,8 @@ import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the bytes that wait for the disk: what comes when there are enough is kept as the task
- * that would add them, and runs when some were written. All tasks run in the order in which they
- * came.
+ * Bounds the bytes that wait for the disk. At the limit, a task that would add more is held back
+ * until some are written. All tasks run in the order of their arrival.
  */
 final class WriteBacklog {
   private final long limit;

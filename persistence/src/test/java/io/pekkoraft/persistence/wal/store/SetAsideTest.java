@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A log begins anew where another one cannot be opened. */
+/** An empty log is started where another one cannot be opened. */
 class SetAsideTest {
   private static MemoryStorage withoutStoreFile() {
     LogFixture log = new LogFixture();
@@ -31,13 +31,13 @@ class SetAsideTest {
 
     before.forEach(
         (name, bytes) -> assertThat(storage.durable()).containsEntry(name + ".set-aside-1", bytes));
-    LogFixture anew = new LogFixture(storage);
-    assertThat(anew.store.lost()).containsExactly("");
-    assertThatThrownBy(() -> anew.replay("a")).isInstanceOf(EventsLostException.class);
-    anew.run();
-    anew.store.neverUsed("b", new LogFixture.Result());
-    anew.run();
-    assertThat(anew.write("b", 1, "new").succeeded()).isTrue();
+    LogFixture fresh = new LogFixture(storage);
+    assertThat(fresh.store.lost()).containsExactly("");
+    assertThatThrownBy(() -> fresh.replay("a")).isInstanceOf(EventsLostException.class);
+    fresh.run();
+    fresh.store.neverUsed("b", new LogFixture.Result());
+    fresh.run();
+    assertThat(fresh.write("b", 1, "new").succeeded()).isTrue();
 
     Map<String, byte[]> files = new HashMap<>(storage.durable());
     files.keySet().removeIf(SetAsideFiles::isOne); // as somebody does who has looked

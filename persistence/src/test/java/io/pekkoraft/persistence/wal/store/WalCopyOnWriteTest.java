@@ -64,43 +64,43 @@ class WalCopyOnWriteTest {
 
   /** The disk is full now and then, for seals, catalogues and marks too, and the power goes. */
   @Test
-  void it_is_survived_at_every_write_of_a_long_life() {
+  void it_is_survived_at_every_write_of_a_long_run() {
     for (long seed = 1; seed <= 20; seed++) {
       liveLong(new SplittableRandom(seed));
     }
   }
 
   private static void liveLong(SplittableRandom random) {
-    LogFixture life = new LogFixture(new MemoryStorage().copyOnWrite());
+    LogFixture running = new LogFixture(new MemoryStorage().copyOnWrite());
     List<String> confirmed = new ArrayList<>();
     int refused = 0;
     for (int step = 0; step < 300; step++) {
       if (random.nextInt(3) == 0) {
         boolean full = random.nextInt(3) > 0;
-        life.storage.limitSpace(full ? random.nextInt(20) * 512L : Long.MAX_VALUE);
+        running.storage.limitSpace(full ? random.nextInt(20) * 512L : Long.MAX_VALUE);
       }
       int number = confirmed.size() + 1;
       String text = "x".repeat(random.nextInt(3000));
-      LogFixture.Result result = life.write("a", number, text);
-      assertThat(life.store.ended()).isNull();
+      LogFixture.Result result = running.write("a", number, text);
+      assertThat(running.store.ended()).isNull();
       if (result.succeeded()) {
         confirmed.add(number + " " + text);
       } else if (result.isDone()) {
         assertThat(result.failure()).isInstanceOf(WalFullException.class);
         refused++;
       } else {
-        life.storage.limitSpace(Long.MAX_VALUE);
-        life.fireTimers();
+        running.storage.limitSpace(Long.MAX_VALUE);
+        running.fireTimers();
         assertThat(result.succeeded()).isTrue();
         confirmed.add(number + " " + text);
       }
       if (random.nextInt(10) == 0) {
-        life.fireTimers();
+        running.fireTimers();
       }
       if (random.nextInt(20) == 0) {
-        assertThat(LogFixture.reopened(life.storage.durable()).replay("a"))
+        assertThat(LogFixture.reopened(running.storage.durable()).replay("a"))
             .containsExactlyElementsOf(confirmed);
-        assertThat(LogFixture.reopened(life.storage.content()).replay("a"))
+        assertThat(LogFixture.reopened(running.storage.content()).replay("a"))
             .containsExactlyElementsOf(confirmed);
       }
     }

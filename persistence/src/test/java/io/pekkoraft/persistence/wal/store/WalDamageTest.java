@@ -178,7 +178,7 @@ class WalDamageTest {
   }
 
   @Test
-  void a_batch_of_another_life_at_the_same_place_is_refused() {
+  void a_batch_of_another_history_at_the_same_place_is_refused() {
     Map<String, byte[]> start = someLog(true);
     LogFixture one = LogFixture.reopened(start);
     one.write("a", 3, "this");

@@ -158,9 +158,9 @@ class WalDamagedSegmentsTest {
     while (!isOfSegment(whole, at)) {
       at -= BatchHeader.SECTOR;
     }
-    byte[] mended = changed.clone();
-    System.arraycopy(whole, at, mended, at, whole.length - at);
-    return mended;
+    byte[] repaired = changed.clone();
+    System.arraycopy(whole, at, repaired, at, whole.length - at);
+    return repaired;
   }
 
   private static byte[] bytes(Map<String, byte[]> files, String name) {

@@ -186,23 +186,23 @@ class WalLimitsTest {
   @Test
   void a_failed_store_is_opened_again_with_all_of_it_verified() {
     MemoryStorage storage = new MemoryStorage();
-    List<LogFixture> lives = new ArrayList<>();
+    List<LogFixture> runs = new ArrayList<>();
     WalHandle handle =
         new WalHandle(
             () -> {
-              LogFixture life = new LogFixture(storage);
-              lives.add(life);
-              return new WalHandle.Opened(life.store, null);
+              LogFixture run = new LogFixture(storage);
+              runs.add(run);
+              return new WalHandle.Opened(run.store, null);
             });
-    lives.get(0).write("a", 1, "one");
-    assertThat(handle.reopen()).as("a sound store stays").isSameAs(lives.get(0).store);
+    runs.get(0).write("a", 1, "one");
+    assertThat(handle.reopen()).as("a sound store stays").isSameAs(runs.get(0).store);
 
     storage.failFlushAfter(0);
-    assertThat(lives.get(0).write("a", 2, "two").succeeded()).isFalse();
-    assertThat(handle.reopen()).isSameAs(lives.get(1).store);
-    assertThat(handle.store()).isSameAs(lives.get(1).store);
+    assertThat(runs.get(0).write("a", 2, "two").succeeded()).isFalse();
+    assertThat(handle.reopen()).isSameAs(runs.get(1).store);
+    assertThat(handle.store()).isSameAs(runs.get(1).store);
     // Its flush had failed, yet it was read: then it is durable, or it may not be replayed.
-    assertThat(lives.get(1).replay("a")).containsExactly("1 one", "2 two");
-    assertThat(lives.get(1).write("a", 3, "three").succeeded()).isTrue();
+    assertThat(runs.get(1).replay("a")).containsExactly("1 one", "2 two");
+    assertThat(runs.get(1).write("a", 3, "three").succeeded()).isTrue();
   }
 }

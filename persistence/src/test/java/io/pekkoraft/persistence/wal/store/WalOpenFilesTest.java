@@ -35,8 +35,8 @@ class WalOpenFilesTest {
           new CountedStorage(
               TracedStorage.empty()
                   .with((call, number) -> seen.getAndIncrement() == nth ? Fate.FAILED : Fate.DONE));
-      for (int life = 0; life < 2; life++) {
-        work(storage, life);
+      for (int run = 0; run < 2; run++) {
+        work(storage, run);
         assertThat(storage.open).as("files open after call %s failed", nth).isEmpty();
         assertThat(storage.isGivenUp).as("call %s", nth).isTrue();
       }
@@ -45,7 +45,7 @@ class WalOpenFilesTest {
     assertThat(calls).isGreaterThan(500);
   }
 
-  private static void work(CountedStorage storage, int life) throws IOException {
+  private static void work(CountedStorage storage, int run) throws IOException {
     SteppedStore log;
     storage.isGivenUp = false;
     try {
@@ -54,9 +54,9 @@ class WalOpenFilesTest {
       return;
     }
     List<Long> replayed = new ArrayList<>();
-    write(log, "quiet", life + 1);
+    write(log, "quiet", run + 1);
     for (int i = 1; i <= WRITES; i++) {
-      int number = life * WRITES + i;
+      int number = run * WRITES + i;
       write(log, "busy", number);
       log.store().deleteTo("busy", number - 5, told -> {});
       log.run();
