@@ -1,6 +1,6 @@
 package io.pekkoraft.coordination;
 
-import io.pekkoraft.rules.LeaderLease;
+import io.pekkoraft.rules.ClockDrift;
 
 /**
  * The settings of {@link Grants}, the leader's side of the protocol.
@@ -21,7 +21,7 @@ public record GrantsSettings(
 
   /** The handler grace on a leader's clock, which may be fast. */
   long graceNanos() {
-    return handlerGraceNanos + (long) (handlerGraceNanos * driftBound);
+    return ClockDrift.onFastClockNanos(handlerGraceNanos, driftBound);
   }
 
   /** How long a new leader waits for the sessions to find it before their silence counts. */
@@ -36,6 +36,6 @@ public record GrantsSettings(
 
   /** How long a session may use a lease after its ping, on its own clock. */
   long validNanos(long timeToLiveNanos) {
-    return LeaderLease.durationNanos(timeToLiveNanos, driftBound);
+    return ClockDrift.atLeastNanos(timeToLiveNanos, driftBound);
   }
 }

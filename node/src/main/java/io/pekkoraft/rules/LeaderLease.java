@@ -10,7 +10,7 @@ public final class LeaderLease {
 
   /** H (1 - d) / (1 + d): the voter's clock may be fast and the leader's slow. */
   public static long durationNanos(long holdOffNanos, double driftBound) {
-    return (long) (holdOffNanos * (1 - driftBound) / (1 + driftBound));
+    return ClockDrift.atLeastNanos(holdOffNanos, driftBound);
   }
 
   /**

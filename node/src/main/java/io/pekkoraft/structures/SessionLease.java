@@ -2,7 +2,7 @@ package io.pekkoraft.structures;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
-import io.pekkoraft.rules.LeaderLease;
+import io.pekkoraft.rules.ClockDrift;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -61,7 +61,7 @@ final class SessionLease {
     this.session = session;
     this.timeToLive = timeToLive;
     this.provenUntilNanos = time.monotonicNanos();
-    long certainNanos = LeaderLease.durationNanos(timeToLive.toNanos(), driftBound(system));
+    long certainNanos = ClockDrift.atLeastNanos(timeToLive.toNanos(), driftBound(system));
     this.proofNanos = (long) (certainNanos * RELIED_ON);
     this.pauseNanos = Math.min(timeToLive.toNanos() / PULSES, proofNanos / (PULSES - 1));
   }

@@ -1,6 +1,7 @@
 package io.pekkoraft.role.read;
 
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.rules.ClockDrift;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +72,7 @@ final class Freshness {
     if (proof == null) {
       return null;
     }
-    double drift = node.settings().driftBound();
-    double nanos = (node.monotonicNanos() - proof.atNanos()) * (1 + drift) / (1 - drift);
-    return Duration.ofNanos((long) Math.ceil(nanos));
+    long elapsed = node.monotonicNanos() - proof.atNanos();
+    return Duration.ofNanos(ClockDrift.atMostNanos(elapsed, node.settings().driftBound()));
   }
 }
