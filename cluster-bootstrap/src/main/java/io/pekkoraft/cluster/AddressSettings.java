@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster;
 
 import java.time.Duration;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * How this process learns where the members are.
@@ -8,6 +9,7 @@ import java.time.Duration;
  * @param askInterval how often those are asked who have not said who they are
  * @param clusterRole only members of the Cluster with this role are asked; empty: all
  */
+@InternalApi
 public record AddressSettings(
     From from, Duration askInterval, Discovery discovery, String clusterRole) {
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Starts the groups of a process anew after they have lost their majority: from the newest log that
@@ -31,6 +32,7 @@ import java.util.function.LongSupplier;
  *
  * <p>The new data directory is written beside the old one, in which nothing changes.
  */
+@InternalApi
 public final class LostMajority implements AutoCloseable {
   private final List<Survivor> survivors;
   private final List<LostGroup> groups;

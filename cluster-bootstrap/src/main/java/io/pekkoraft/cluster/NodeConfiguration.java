@@ -7,6 +7,7 @@ import io.pekkoraft.role.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param readmitsItself true if a member that lost what it had stored comes back as a new one
  * @param learner true if it is to learn only, in groups that it joins
  */
+@InternalApi
 public record NodeConfiguration(
     @Nullable NodeId id,
     String cluster,

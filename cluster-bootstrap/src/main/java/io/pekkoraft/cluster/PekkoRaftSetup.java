@@ -3,8 +3,10 @@ package io.pekkoraft.cluster;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.ExtensionSetup;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Put into an actor system's setup, it replaces {@link PekkoRaft} there: for tests. */
+@InternalApi
 public final class PekkoRaftSetup extends ExtensionSetup<PekkoRaft> {
 
   /**

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.slf4j.Slf4jLogger;
 import org.apache.pekko.japi.JavaPartialFunction;
@@ -24,6 +25,7 @@ import scala.runtime.BoxedUnit;
  * looks for this system without its name is told it. A message without a serializer is named with
  * what to do about it. Made by Pekko, from {@code pekko.loggers}.
  */
+@InternalApi
 public final class RemotingLogger extends Slf4jLogger {
   private static final Logger LOG = logger();
 

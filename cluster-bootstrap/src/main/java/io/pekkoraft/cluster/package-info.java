@@ -3,9 +3,7 @@
  * io.pekkoraft.cluster.PekkoRaft}, its configuration, the data directory, and where the members
  * are. Start at {@link io.pekkoraft.cluster.PekkoRaft}.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.cluster;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

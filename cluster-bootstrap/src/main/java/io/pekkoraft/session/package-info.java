@@ -3,9 +3,7 @@
  * it: {@link io.pekkoraft.session.Session}. It is implemented in {@code
  * io.pekkoraft.coordination.actor}.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.session;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,10 @@
 package io.pekkoraft.coordination;
 
 import java.nio.charset.StandardCharsets;
+import org.apache.pekko.annotation.InternalApi;
 
 /** The rules for names, and the limits on their number. They are checked where input enters. */
+@InternalApi
 public final class CoordinationLimits {
   /** Characters of a name. */
   public static final int MAX_NAME_CHARACTERS = 255;

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #view} may be asked by any thread while commands are applied.
  */
+@InternalApi
 public final class CoordinationTable implements StateMachine {
   private final Object lock = new Object();
   private NavigableMap<String, TableEntry> entries = new TreeMap<>();

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Used by one thread at a time. Times are the clock of {@link Leadership}.
  */
+@InternalApi
 public final class Grants {
   /** A session that holds nothing is forgotten after so many election timeouts of silence. */
   private static final int FORGET_AFTER = 20;

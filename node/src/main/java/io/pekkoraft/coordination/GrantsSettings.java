@@ -1,6 +1,7 @@
 package io.pekkoraft.coordination;
 
 import io.pekkoraft.rules.ClockDrift;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The settings of {@link Grants}, the leader's side of the protocol.
@@ -12,6 +13,7 @@ import io.pekkoraft.rules.ClockDrift;
  *     true time
  * @param rebalanceAfterNanos how long names may be spread unevenly before one is moved
  */
+@InternalApi
 public record GrantsSettings(
     long electionTimeoutNanos,
     double driftBound,

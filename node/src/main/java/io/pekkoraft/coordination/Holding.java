@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #holds} may be asked by any thread; all else is for one thread at a time. Times are the
  * session's own clock. Events are in the order in which they happened.
  */
+@InternalApi
 public final class Holding {
   /** After so many of a leader's leases without one of its answers there is another past. */
   private static final int SILENT_LEASES = 20;

@@ -1,8 +1,10 @@
 package io.pekkoraft.coordination;
 
 import io.pekkoraft.coordination.Wishes.Instance;
+import org.apache.pekko.annotation.InternalApi;
 
 /** An event that a session reports to its users. */
+@InternalApi
 public sealed interface HoldingEvent {
   String name();
 

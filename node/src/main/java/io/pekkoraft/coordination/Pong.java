@@ -2,6 +2,7 @@ package io.pekkoraft.coordination;
 
 import io.pekkoraft.coordination.Wishes.Instance;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A leader's answer to a {@link Ping}.
@@ -20,6 +21,7 @@ import java.util.List;
  * @param instances where watched names act, with an empty path if nowhere; what is not yet known is
  *     left out
  */
+@InternalApi
 public record Pong(
     SessionId session,
     long term,

@@ -1,11 +1,13 @@
 package io.pekkoraft.coordination;
 
 import io.pekkoraft.layout.MalformedBytesException;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A command of the {@link CoordinationTable}. Each names the token that it expects the name to
  * have, and does nothing if the name has another one.
  */
+@InternalApi
 public sealed interface TableCommand {
   String name();
 

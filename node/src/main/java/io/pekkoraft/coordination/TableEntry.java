@@ -1,5 +1,7 @@
 package io.pekkoraft.coordination;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * Who holds a name.
  *
@@ -7,6 +9,7 @@ package io.pekkoraft.coordination;
  * @param owner who wants it, as users know it; may be empty
  * @param timeToLiveNanos 0 for a chained lease
  */
+@InternalApi
 public record TableEntry(
     String name, long token, SessionId holder, String owner, long timeToLiveNanos) {
 

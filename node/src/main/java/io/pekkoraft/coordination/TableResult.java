@@ -1,12 +1,14 @@
 package io.pekkoraft.coordination;
 
 import io.pekkoraft.layout.MalformedBytesException;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * What the table answers to a command.
  *
  * @param token that the name has now; 0 if nobody holds it
  */
+@InternalApi
 public record TableResult(Status status, long token) {
 
   /** How a command ended. */

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /** The whole table after one of its commands. Never changes; any thread may read it. */
+@InternalApi
 public final class TableView {
   private final NavigableMap<String, TableEntry> entries;
   private final Map<SessionId, List<TableEntry>> byHolder = new HashMap<>();

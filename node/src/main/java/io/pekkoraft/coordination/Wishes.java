@@ -1,6 +1,7 @@
 package io.pekkoraft.coordination;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The names that a session wants, and the facts that it reports about itself. The leader keeps them
@@ -15,6 +16,7 @@ import java.util.List;
  * @param endedBootIds the boot ids of earlier runs of this process, under the same name, that are
  *     certainly over: nobody acts on what they held
  */
+@InternalApi
 public record Wishes(
     List<String> offers,
     List<Grant> released,

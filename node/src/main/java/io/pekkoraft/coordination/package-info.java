@@ -18,9 +18,7 @@
  *   <li>A <em>tenure</em> is the time from a grant until the session has released or lost it.
  * </ul>
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.coordination;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Stands for election in a new term (Raft 5.2). Its own vote counts, and it leads, only once that
@@ -23,6 +24,7 @@ import java.util.TreeMap;
  * term is heard, {@link PreCandidate} when the time is over: no term is burnt without a sign that
  * it could be won.
  */
+@InternalApi
 public final class Candidate extends Role {
   private final Set<NodeId> granted = new HashSet<>();
   private final Map<NodeId, VoteVerdict> refused = new TreeMap<>();

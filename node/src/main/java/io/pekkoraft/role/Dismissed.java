@@ -8,6 +8,7 @@ import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.role.identity.DuplicateProcessException;
 import io.pekkoraft.state.RaftEvent;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Has learnt that it lost what it had acknowledged, or that another process of its name stays.
@@ -16,6 +17,7 @@ import java.util.List;
  *
  * <p>From {@link Follower}. Next: {@link Failed}.
  */
+@InternalApi
 public final class Dismissed extends Role {
   private final RuntimeException why;
 

@@ -5,6 +5,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Takes no part: no acknowledgement, no vote, no leadership. Its storage failed, or its process is
@@ -13,6 +14,7 @@ import java.util.List;
  * <p>From any role. The last one of this life: only a restart, which reads and verifies the journal
  * anew, leads out.
  */
+@InternalApi
 public final class Failed extends Role {
   private final String reason;
   private final Throwable cause;

@@ -26,6 +26,7 @@ import io.pekkoraft.role.request.Forwarding;
 import io.pekkoraft.rules.AppendRule;
 import io.pekkoraft.state.RaftEvent;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Next: {@link PreCandidate} when no leader has been heard for an election timeout, {@link
  * Candidate} when the leader hands its leadership over.
  */
+@InternalApi
 public final class Follower extends Role {
   private final ElectionTimer timer;
   private final FollowerReads reads;

@@ -27,6 +27,7 @@ import io.pekkoraft.state.RaftEvent;
 import io.pekkoraft.state.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Appends commands, replicates them, and commits what a majority has on disk (Raft 5.3, 5.4). It
@@ -35,6 +36,7 @@ import java.util.List;
  * <p>From {@link Candidate}. Next: {@link Follower} when a newer term is heard, as after a
  * leadership transfer, or the quorum is lost.
  */
+@InternalApi
 public final class Leader extends Role {
   private static final byte[] NOTHING = {};
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Asks the others whether an election could be won, changing nothing on any of them (thesis 9.6).
@@ -27,6 +28,7 @@ import java.util.TreeMap;
  * won. Next: {@link Candidate} when a majority would vote for us, {@link Follower} when a leader
  * speaks or a newer term is seen, itself with a new round when this one runs out.
  */
+@InternalApi
 public final class PreCandidate extends Role {
   private final Set<NodeId> granted = new HashSet<>();
   private final Map<NodeId, VoteVerdict> refused = new TreeMap<>();

@@ -4,6 +4,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.state.LogRecovery;
 import io.pekkoraft.state.NodeState;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Waits for the journal; takes no part before it knows what it has promised.
@@ -11,6 +12,7 @@ import io.pekkoraft.state.NodeState;
  * <p>The first role of every life. Next: {@link Follower}, or {@link Failed} if the journal cannot
  * be read.
  */
+@InternalApi
 public final class Recovering extends Role {
 
   public Recovering(Subsystems subsystems) {

@@ -34,6 +34,7 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A handler that can change the role returns the role that takes the next message. {@link
  * PeerDispatch} and {@link CommandDispatch} list which handler gets which message.
  */
+@InternalApi
 public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   final Subsystems subsystems;
   final NodeContext node;

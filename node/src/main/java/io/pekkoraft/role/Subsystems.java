@@ -26,12 +26,14 @@ import io.pekkoraft.role.snapshot.SnapshotReceiver;
 import io.pekkoraft.role.snapshot.StallDetector;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Builds and connects the parts of a member that outlive a role, and passes on the events that
  * concern several of them. Only the roles hold this class: each part gets its collaborators by its
  * constructor, from its own package or a lower one.
  */
+@InternalApi
 public final class Subsystems {
   private final NodePorts ports;
   final NodeContext node;

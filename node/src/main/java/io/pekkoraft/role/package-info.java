@@ -8,9 +8,7 @@
  * stands on {@link io.pekkoraft.role.context.NodePorts}: an actor in production, virtual time in
  * simulations.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.role;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

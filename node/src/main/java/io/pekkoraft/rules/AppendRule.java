@@ -6,11 +6,13 @@ import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftLog;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * What a follower does with a run of the leader's entries (Raft 5.3; Figure 2, AppendEntries, 2 to
  * 4).
  */
+@InternalApi
 public final class AppendRule {
   private AppendRule() {}
 

@@ -3,11 +3,13 @@ package io.pekkoraft.rules;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * How far the state machine may go, given the entries that have a command skipped: from the
  * position of such an entry on, the state is the one of a history without that command.
  */
+@InternalApi
 public final class ApplyRule {
   private ApplyRule() {}
 

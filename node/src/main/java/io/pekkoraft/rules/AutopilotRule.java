@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Who is replaced becomes a learner: if it comes back, it is the next standby.
  */
+@InternalApi
 public final class AutopilotRule {
   /** Each time that a member did not keep the leadership doubles the time, up to so often. */
   private static final int MOST_DOUBLINGS = 6;

@@ -3,8 +3,10 @@ package io.pekkoraft.rules;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.state.NodeState;
 import java.util.function.ToLongFunction;
+import org.apache.pekko.annotation.InternalApi;
 
 /** How far a leader may commit (Raft 5.3, 5.4.2). */
+@InternalApi
 public final class CommitRule {
   private CommitRule() {}
 

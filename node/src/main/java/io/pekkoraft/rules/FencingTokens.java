@@ -1,6 +1,9 @@
 package io.pekkoraft.rules;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /** The rule by which locks, leases and singletons get their fencing tokens. */
+@InternalApi
 public final class FencingTokens {
   private FencingTokens() {}
 

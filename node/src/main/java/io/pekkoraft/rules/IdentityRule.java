@@ -5,11 +5,13 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Whether a message is from a member of this group and meant for this very start of this very node.
  * Asked before all else.
  */
+@InternalApi
 public final class IdentityRule {
   private IdentityRule() {}
 

@@ -8,12 +8,14 @@ import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.VoteReply;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Whether a disk is older than what its member has promised, as with an old copy of the data
  * directory. Both are a term and an index: in one term nobody but its leader changes a member's
  * log, and never what the member has acknowledged; a later term may have cut it.
  */
+@InternalApi
 public final class LossRule {
   private static final int LIFE_BITS = 20;
 

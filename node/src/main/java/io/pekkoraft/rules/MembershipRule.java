@@ -8,6 +8,7 @@ import io.pekkoraft.state.NodeState;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Asked again for the same, from whatever step, it goes on there.
  */
+@InternalApi
 public final class MembershipRule {
   private MembershipRule() {}
 

@@ -11,8 +11,10 @@ import io.pekkoraft.state.RaftLog;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Whether a leader appends an entry that has a command skipped on all members. */
+@InternalApi
 public final class SkipRule {
   private SkipRule() {}
 

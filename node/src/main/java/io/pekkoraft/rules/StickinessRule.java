@@ -1,6 +1,7 @@
 package io.pekkoraft.rules;
 
 import io.pekkoraft.log.NodeId;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Leases rest on it. A change of term does not reset it; the leader that was heard is itself
  * exempt, but not from what was promised to others.
  */
+@InternalApi
 public final class StickinessRule {
   private StickinessRule() {}
 

@@ -4,8 +4,10 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Compares a message's term with the node's, once, before anything else (Raft 5.1). */
+@InternalApi
 public final class TermRule {
   /**
    * No honest member gets here: a term at or above it would block the group for ever if it were

@@ -4,8 +4,10 @@ import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.state.NodeState;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Who gets a vote; asked for votes and pre-votes alike (Raft 5.2, 5.4.1; thesis 9.6). */
+@InternalApi
 public final class VoteRule {
   private VoteRule() {}
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Steers the number of voters towards {@link AutopilotSettings#voters}, one member at a time: a
@@ -21,6 +22,7 @@ import java.util.function.Function;
  * for a while whenever a member is readmitted or an operator replaces one, and those changes end at
  * the right number by themselves.
  */
+@InternalApi
 public final class VoterCountRule {
   private VoterCountRule() {}
 

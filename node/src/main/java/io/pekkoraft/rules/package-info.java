@@ -3,9 +3,7 @@
  * Servers"): pure, named, each answering with a verdict that is logged, counted and tested. Start
  * with {@link io.pekkoraft.rules.VoteRule}.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.rules;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

@@ -9,11 +9,13 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.BatchFold;
 import io.pekkoraft.persistence.RecoveredLog;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Reads from a journal the events that lead to where the node stopped: at most one term, one vote,
  * one snapshot and the entries that are left, whatever was truncated or replaced on the way there.
  */
+@InternalApi
 public final class LogRecovery {
   private LogRecovery() {}
 

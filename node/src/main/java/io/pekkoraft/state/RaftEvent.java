@@ -5,8 +5,10 @@ import io.pekkoraft.log.MemberStart;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /** A fact about a node; {@link NodeState#apply} is the only way to change its state. */
+@InternalApi
 public sealed interface RaftEvent {
 
   /** A newer term was seen or begun; nobody has this node's vote in it yet. */

@@ -2,9 +2,7 @@
  * What a node knows (Raft, Figure 2, "State"): {@link io.pekkoraft.state.NodeState} is the fold of
  * {@link io.pekkoraft.state.RaftEvent}s, live and at recovery alike.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.state;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

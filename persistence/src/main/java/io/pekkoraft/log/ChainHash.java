@@ -3,12 +3,14 @@ package io.pekkoraft.log;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The hash that chains an entry to all before it: XXH64 over the payload, seeded with the
  * predecessor's hash, and then mixed with index, term and kind. It finds damage and divergence; it
  * is no defence against a forger (members are trusted not to lie).
  */
+@InternalApi
 public final class ChainHash {
   /** The hash before the first entry. */
   public static final long EMPTY = 0;

@@ -1,8 +1,11 @@
 package io.pekkoraft.log;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * The one rule for names that come from configuration: they appear in paths, log lines and files.
  */
+@InternalApi
 public final class NameRules {
   private static final int MAX_LENGTH = 64;
 

@@ -4,9 +4,7 @@
  * <p>Start with {@link io.pekkoraft.log.LogEntry} and {@link
  * io.pekkoraft.log.JournalEvent.LogBatch}, the one event that a node persists.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.log;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * two groups can be formed of lists that share a node, whatever is lost, repeated, late or started
  * again, and a wiped node cannot help to form a second one.
  */
+@InternalApi
 public final class BootstrapDecider {
   private final Identity self;
   private final MemberList list;

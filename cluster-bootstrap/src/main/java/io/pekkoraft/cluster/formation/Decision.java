@@ -3,8 +3,10 @@ package io.pekkoraft.cluster.formation;
 import io.pekkoraft.cluster.formation.FormationEvent.Joins;
 import io.pekkoraft.cluster.formation.FormationState.Step;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /** What a node has to do next to get its group formed. */
+@InternalApi
 public sealed interface Decision {
 
   /**

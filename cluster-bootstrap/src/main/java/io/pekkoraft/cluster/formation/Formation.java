@@ -11,12 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How this process forms its group, finds it again, and tells others of it. What is said before
  * {@link #start} is heard after it.
  */
+@InternalApi
 public final class Formation {
 
   /** What the actor is told. */

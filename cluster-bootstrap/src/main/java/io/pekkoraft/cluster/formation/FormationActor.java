@@ -42,6 +42,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
@@ -60,6 +61,7 @@ import org.slf4j.LoggerFactory;
  * and keeps each {@link FormationEvent} before anybody hears of it. Lives as long as the process,
  * because whoever is still forming the group asks it.
  */
+@InternalApi
 public final class FormationActor
     extends EventSourcedBehavior<Command, FormationEvent, FormationState> {
 

@@ -1,8 +1,10 @@
 package io.pekkoraft.cluster.formation;
 
 import io.pekkoraft.cluster.formation.FormationState.Step;
+import org.apache.pekko.annotation.InternalApi;
 
 /** What a node keeps about the forming of its group, in the order in which it happens. */
+@InternalApi
 public sealed interface FormationEvent {
 
   /** The node will form this group and never another. The coordinator's promise is the proposal. */

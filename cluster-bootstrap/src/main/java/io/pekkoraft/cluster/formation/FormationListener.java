@@ -5,11 +5,13 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Hears how the forming of the group goes. Called in the formation's actor: implementations must
  * not block.
  */
+@InternalApi
 public interface FormationListener {
 
   /** What is still missing; called when it changes. */

@@ -17,12 +17,14 @@ import io.pekkoraft.layout.LogValues;
 import io.pekkoraft.layout.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Bytes of {@link FormationMessage} and {@link FormationEvent}, version 1. Each is a {@link Frame}
  * with the magic {@code 'F'}; its body starts with a byte that says what it is. Neither the
  * identifier nor a manifest may ever change: journals keep them.
  */
+@InternalApi
 public final class FormationSerializer extends FrameSerializer {
 
   private static final byte STATEMENT = 1;

@@ -5,6 +5,7 @@ import io.pekkoraft.cluster.formation.FormationEvent.Joined;
 import io.pekkoraft.cluster.formation.FormationEvent.Joins;
 import io.pekkoraft.cluster.formation.FormationEvent.Promised;
 import io.pekkoraft.cluster.formation.FormationEvent.Started;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param proposal what was promised or formed; null only in {@link Step#NEW}
  */
+@InternalApi
 public record FormationState(Step step, @Nullable Proposal proposal) {
 
   /**

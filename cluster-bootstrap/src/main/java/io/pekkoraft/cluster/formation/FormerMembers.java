@@ -4,11 +4,13 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Recognises a newcomer that was removed while it was still catching up. It does not know that it
  * was ever admitted, so it goes on asking to join. Safe to use from any thread.
  */
+@InternalApi
 public final class FormerMembers {
   private record Directory(NodeId id, long incarnation) {}
 

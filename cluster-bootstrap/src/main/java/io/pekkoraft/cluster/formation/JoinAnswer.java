@@ -1,5 +1,7 @@
 package io.pekkoraft.cluster.formation;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * The leader says what became of a process's wish to become a voter.
  *
@@ -8,5 +10,6 @@ package io.pekkoraft.cluster.formation;
  * @param answer why it does not vote yet, for people
  * @param isFinal true if it never will: a member of its name runs
  */
+@InternalApi
 public record JoinAnswer(Identity teller, long incarnation, String answer, boolean isFinal)
     implements FormationMessage {}

@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster.formation;
 
 import io.pekkoraft.log.Configuration;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A member says of which group it is one.
@@ -11,6 +12,7 @@ import io.pekkoraft.log.Configuration;
  * @param awaited true if a process of the asker's name was about to become a voter, when it was
  *     heard last
  */
+@InternalApi
 public record MembersReply(
     Identity teller, Proposal proposal, Configuration members, boolean awaited)
     implements FormationMessage {}

@@ -1,5 +1,7 @@
 package io.pekkoraft.cluster.formation;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * Asks who the members of the group are now: somebody who wants to become one, or a member that
  * hears no leader, and may have missed who can be it.
@@ -11,6 +13,7 @@ package io.pekkoraft.cluster.formation;
  * @param returns true if it voted before it lost its data directory
  * @param witness true if it keeps neither commands nor a state
  */
+@InternalApi
 public record MembersRequest(
     Identity asker, String address, boolean joins, boolean learns, boolean returns, boolean witness)
     implements FormationMessage {}

@@ -5,6 +5,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The group that is to be, and, once all its members have promised it, is.
@@ -12,6 +13,7 @@ import java.util.List;
  * @param group its names and the random incarnation drawn for it
  * @param configuration its first members, with the incarnations of their data directories
  */
+@InternalApi
 public record Proposal(GroupIdentity group, Configuration configuration) {
 
   /** True if the member is in it with this very data directory. */

@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster.formation;
 
 import io.pekkoraft.cluster.formation.FormationState.Step;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * All that one node tells another about the forming of their group. It says what is durable at its
@@ -12,6 +13,7 @@ import io.pekkoraft.cluster.formation.FormationState.Step;
  * @param state how far it is
  * @param question true if the sender wants to hear the receiver's
  */
+@InternalApi
 public record Statement(
     Identity sender, String address, MemberList list, FormationState state, boolean question)
     implements FormationMessage {

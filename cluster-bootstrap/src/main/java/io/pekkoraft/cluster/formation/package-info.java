@@ -7,9 +7,7 @@
  * io.pekkoraft.cluster.formation.BootstrapDecider}, which holds the rules; {@link
  * io.pekkoraft.cluster.formation.FormationActor} carries them out.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.cluster.formation;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

@@ -3,11 +3,13 @@ package io.pekkoraft.persistence.file;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Small text files that an operator can read, each with its checksum as the last line, which are
  * replaced as a whole: after a crash there is the old one or the new one.
  */
+@InternalApi
 public final class DurableText {
   /** The last line begins so. */
   public static final String CHECKSUM = "crc32c = ";

@@ -3,8 +3,10 @@ package io.pekkoraft.persistence.file;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.pekko.annotation.InternalApi;
 
 /** A symbolic link stands where a store has a directory or a file of its own. */
+@InternalApi
 public final class LinkRefusedException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -8,11 +8,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Opens directories. Named by class in the configuration ({@code storage-provider}), so it has a
  * public constructor without parameters; a test names its own to inject faults.
  */
+@InternalApi
 public interface StorageProvider {
 
   /**

@@ -2,11 +2,13 @@ package io.pekkoraft.persistence.file;
 
 import com.typesafe.config.Config;
 import java.nio.file.Path;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Where our stores keep their files: as configured, or in the process's data directory, which is
  * configured for the whole of pekko-raft.
  */
+@InternalApi
 public final class StoreDirectories {
   /** The key of the process's data directory. */
   public static final String DATA_DIR = "pekko-raft.node.data-dir";

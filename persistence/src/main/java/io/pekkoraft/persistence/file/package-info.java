@@ -4,9 +4,7 @@
  * the real one, tests and simulations bring others through {@link
  * io.pekkoraft.persistence.file.StorageProvider}.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.persistence.file;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;
