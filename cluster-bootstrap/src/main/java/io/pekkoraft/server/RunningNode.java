@@ -280,6 +280,11 @@ final class RunningNode implements ServedNode {
   }
 
   @Override
+  public String httpHost() {
+    return configuration.http().host();
+  }
+
+  @Override
   public String metrics() {
     return metrics.scrape();
   }

@@ -143,8 +143,9 @@ public final class HttpProtection {
    * The beginning of a command that administers a node, up to the path.
    *
    * @param http where the node serves HTTP; null if it does not know
+   * @param host at which it listens
    */
-  String curl(@Nullable String http) {
+  String curl(@Nullable String http, String host) {
     String address = http == null ? "127.0.0.1:PORT" : http;
     String port = address.substring(address.lastIndexOf(':') + 1);
     String credentials =
@@ -153,7 +154,15 @@ public final class HttpProtection {
             : asksClients ? "--cert CERTIFICATE --key KEY " : "";
     return "curl -X POST "
         + credentials
-        + (tls == null ? "'http://127.0.0.1:" + port : "'https://" + address);
+        + (tls == null ? "'http://" + inUrl(host) + ":" + port : "'https://" + address);
+  }
+
+  /** How a user of the node's machine reaches a node that listens at this host. */
+  private static String inUrl(String host) {
+    if (List.of("0.0.0.0", "::", "[::]").contains(host)) {
+      return "127.0.0.1";
+    }
+    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
   }
 
   /** What the node's addresses begin with. */

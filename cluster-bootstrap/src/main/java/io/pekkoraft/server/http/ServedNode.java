@@ -39,6 +39,11 @@ public interface ServedNode extends Whereabouts {
     return HttpProtection.none();
   }
 
+  /** The host at which it listens for HTTP, as configured. */
+  default String httpHost() {
+    return "127.0.0.1";
+  }
+
   /** What it measures of itself, as Prometheus reads it. */
   String metrics();
 }

@@ -46,8 +46,8 @@ final class StatusJson {
     body.put("autopilot", status.autopilot());
     StoppedApplying stopped = status.stopped();
     if (stopped != null) {
-      body.put(
-          "stopped", stopped(stopped, node.protection().curl(node.httpAddress(status.node()))));
+      String curl = node.protection().curl(node.httpAddress(status.node()), node.httpHost());
+      body.put("stopped", stopped(stopped, curl));
     }
     return Json.render(body);
   }

@@ -91,6 +91,22 @@ class HttpServerTest {
   }
 
   @Test
+  void the_request_that_skips_names_a_host_at_which_the_node_listens() throws IOException {
+    node.stopped = new StoppedApplying(17, -2, "no code", "skip it");
+    Map<String, String> named =
+        Map.of(
+            "10.0.0.1", "10.0.0.1",
+            "fd00::1", "[fd00::1]",
+            "[fd00::1]", "[fd00::1]",
+            "0.0.0.0", "127.0.0.1",
+            "::", "127.0.0.1");
+    for (Map.Entry<String, String> host : named.entrySet()) {
+      node.httpHost = host.getKey();
+      assertThat(ask("GET /status", "")).contains("curl -X POST 'http://" + host.getValue() + ":");
+    }
+  }
+
+  @Test
   void what_the_status_says_to_type_skips_the_command_that_stopped_applying() throws IOException {
     node.stopped = new StoppedApplying(17, -2, "no code", "skip it");
     String status = ask("GET /status", "");

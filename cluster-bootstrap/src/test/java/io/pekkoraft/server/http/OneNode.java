@@ -58,6 +58,7 @@ final class OneNode implements ServedNode, RaftGroup {
 
   private final Map<String, Once> once = new HashMap<>();
   volatile @Nullable StoppedApplying stopped;
+  volatile String httpHost = "127.0.0.1";
   volatile Duration offered = Duration.ZERO;
   volatile Configuration members =
       new Configuration(List.of(new Member(NodeId.of("a"), 1, "pekko://s@h:1")));
@@ -273,6 +274,11 @@ final class OneNode implements ServedNode, RaftGroup {
   @Override
   public String metrics() {
     return "index " + index + "\n";
+  }
+
+  @Override
+  public String httpHost() {
+    return httpHost;
   }
 
   @Override
