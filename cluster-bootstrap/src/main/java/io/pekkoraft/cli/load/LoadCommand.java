@@ -175,7 +175,7 @@ public final class LoadCommand extends Subcommand {
                       CATCHING_UP.toSeconds(),
                       new Commands(nodes.data()).runNode(node.name())));
         }
-        String problem = problem(node.client(), pairs, lastIndex);
+        String problem = problem(node.client(), pairs, lastIndex, CATCHING_UP);
         console.say(
             name
                 + ": "
@@ -198,9 +198,12 @@ public final class LoadCommand extends Subcommand {
   }
 
   /** Returns why a node does not have all keys; empty if it has them. */
-  private static String problem(NodeClient client, Map<String, byte[]> pairs, long lastIndex) {
-    if (!Verification.awaitApplied(client, lastIndex, CATCHING_UP)) {
-      return "has not applied index " + lastIndex + " within " + CATCHING_UP.toSeconds() + " s";
+  static String problem(
+      NodeClient client, Map<String, byte[]> pairs, long lastIndex, Duration patience) {
+    if (!Verification.awaitApplied(client, lastIndex, patience)) {
+      return client.status().isEmpty()
+          ? "does not answer at " + client.address()
+          : "has not applied index " + lastIndex + " within " + patience.toSeconds() + " s";
     }
     try {
       Verification.Result result = Verification.compare(client, pairs);
