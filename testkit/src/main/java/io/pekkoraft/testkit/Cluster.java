@@ -12,6 +12,17 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.client.Requests;
+import io.pekkoraft.testkit.client.SimulatedGroup;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.engine.WrittenLogs;
+import io.pekkoraft.testkit.fault.RandomFaults;
+import io.pekkoraft.testkit.fault.Recovery;
+import io.pekkoraft.testkit.fault.SwarmSetup;
+import io.pekkoraft.testkit.fault.SwarmWorld;
+import io.pekkoraft.testkit.workload.ApplicationState;
+import io.pekkoraft.testkit.workload.SimulatedState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +33,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,19 +70,20 @@ public final class Cluster extends MessagesInHand {
   /** For so long newcomers may catch up. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final Requests requests = new Requests(this);
   private final WrittenLogs logs;
 
-  Cluster(Simulation simulation) {
+  @InternalApi
+  public Cluster(Simulator simulation) {
     super(simulation);
     this.simulation = simulation;
     this.logs = new WrittenLogs(simulation);
-    Pictures.made(() -> Picture.of(simulation));
+    Pictures.made(() -> Picture.of(handle()));
   }
 
   /** A group none of whose members has started; its messages go as bytes. */
-  static Cluster through(Simulation simulation) {
+  static Cluster through(Simulator simulation) {
     Cluster cluster = new Cluster(simulation);
     UnaryOperator<Envelope> codec = SwarmSetup.codec();
     simulation.network().setWire(envelope -> cluster.leaves(codec.apply(envelope)));
@@ -85,8 +98,8 @@ public final class Cluster extends MessagesInHand {
   /** All members start at once. */
   public static Cluster of(int size, NodeSettings settings, long seed) {
     String replay = "a scenario of " + size + ", seed " + seed;
-    Cluster cluster = new Cluster(new Simulation(size, settings, 0, seed, replay));
-    cluster.simulation.nodes().forEach(SimulatedNode::start);
+    Cluster cluster = new Cluster(new Simulator(size, settings, 0, seed, replay));
+    cluster.simulation.nodes().forEach(SimulatedMember::start);
     return cluster;
   }
 
@@ -97,12 +110,16 @@ public final class Cluster extends MessagesInHand {
    */
   public static Cluster withWitnesses(int size, int witnesses) {
     String replay = "a scenario of " + size + ", " + witnesses + " of them witnesses";
-    Cluster cluster = new Cluster(new Simulation(size, witnesses, 0, SETTINGS, 0, 1, replay));
-    cluster.simulation.nodes().forEach(SimulatedNode::start);
+    Cluster cluster = new Cluster(new Simulator(size, witnesses, 0, SETTINGS, 0, 1, replay));
+    cluster.simulation.nodes().forEach(SimulatedMember::start);
     return cluster;
   }
 
   public Simulation simulation() {
+    return handle();
+  }
+
+  Simulator simulator() {
     return simulation;
   }
 
@@ -114,7 +131,7 @@ public final class Cluster extends MessagesInHand {
   /** All but these. */
   public List<String> others(String... names) {
     List<String> others = new ArrayList<>();
-    for (SimulatedNode node : simulation.nodes()) {
+    for (SimulatedMember node : simulation.nodes()) {
       if (!List.of(names).contains(node.id().value())) {
         others.add(node.id().value());
       }
@@ -182,7 +199,7 @@ public final class Cluster extends MessagesInHand {
         ELECTION_LIMIT,
         () -> {
           for (String name : names) {
-            if (node(name).isLeader() && term(name) == highestTerm()) {
+            if (member(name).isLeader() && term(name) == highestTerm()) {
               leader[0] = name;
               return true;
             }
@@ -193,12 +210,12 @@ public final class Cluster extends MessagesInHand {
   }
 
   public void awaitRole(String name, RaftStatus.Role role, long millis) {
-    await(name + " is " + role, Duration.ofMillis(millis), () -> node(name).kind() == role);
+    await(name + " is " + role, Duration.ofMillis(millis), () -> member(name).kind() == role);
   }
 
   /** Waits until a member has applied this entry, as it is after the state machine saw it. */
   public void awaitApplied(String name, long index) {
-    SimulatedNode node = node(name);
+    SimulatedMember node = member(name);
     await(
         name + " has applied " + index,
         Duration.ofSeconds(30),
@@ -219,7 +236,7 @@ public final class Cluster extends MessagesInHand {
    * @return what becomes of it, while time passes
    */
   public Operation propose(String name, byte[] command, Duration timeout) {
-    return simulation.propose(node(name), command, 0, timeout, outcome -> {});
+    return simulation.propose(member(name), command, 0, timeout, outcome -> {});
   }
 
   /**
@@ -229,7 +246,7 @@ public final class Cluster extends MessagesInHand {
    * is down, requests end by their timeouts.
    */
   public RaftGroup group(String name) {
-    return new SimulatedGroup(simulation, node(name), requests);
+    return new SimulatedGroup(simulation, member(name), requests);
   }
 
   /**
@@ -267,7 +284,7 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if the member is down, or has another kind of state machine
    */
   public <S extends StateMachine> S stateMachine(String name, Class<S> type) {
-    SimulatedState state = node(name).running().state();
+    SimulatedState state = member(name).running().state();
     if (state instanceof ApplicationState application && type.isInstance(application.machine())) {
       return type.cast(application.machine());
     }
@@ -279,7 +296,7 @@ public final class Cluster extends MessagesInHand {
   }
 
   public Operation propose(String name) {
-    return simulation.propose(node(name), 16, TIMEOUT);
+    return simulation.propose(member(name), 16, TIMEOUT);
   }
 
   /** Proposes and waits until it is committed. */
@@ -291,7 +308,7 @@ public final class Cluster extends MessagesInHand {
 
   /** Asks for a leadership transfer; see {@link TransferOperation#outcome}. */
   public TransferOperation transfer(String from, String to) {
-    return simulation.transfer(node(from), NodeId.of(to), TIMEOUT);
+    return simulation.transfer(member(from), NodeId.of(to), TIMEOUT);
   }
 
   // --- members
@@ -302,14 +319,14 @@ public final class Cluster extends MessagesInHand {
    * @return its name
    */
   public String join() {
-    SimulatedNode node = simulation.join();
+    SimulatedMember node = simulation.join();
     node.start();
     return node.id().value();
   }
 
   /** The same, for a witness. */
   public String joinAsWitness() {
-    SimulatedNode node = simulation.join(true);
+    SimulatedMember node = simulation.join(true);
     node.start();
     return node.id().value();
   }
@@ -333,7 +350,7 @@ public final class Cluster extends MessagesInHand {
   public MembersOperation changeMembers(
       String through, List<String> voters, List<String> learners) {
     return simulation.changeMembers(
-        node(through),
+        member(through),
         simulation.configuration(),
         new Configuration(members(voters), members(learners)),
         PATIENCE,
@@ -341,7 +358,7 @@ public final class Cluster extends MessagesInHand {
   }
 
   private List<Member> members(List<String> names) {
-    return names.stream().map(name -> node(name).member()).toList();
+    return names.stream().map(name -> member(name).member()).toList();
   }
 
   /** Waits until the members that were asked for are agreed on. */
@@ -360,12 +377,12 @@ public final class Cluster extends MessagesInHand {
   // --- faults
 
   public void cutOneWay(String from, String to) {
-    simulation.network().cutOneWay(node(from).index(), node(to).index());
+    simulation.network().cutOneWay(member(from).index(), member(to).index());
     simulation.noteWorld("cut " + from + " -> " + to);
   }
 
   public void cut(String one, String other) {
-    simulation.network().cut(node(one).index(), node(other).index());
+    simulation.network().cut(member(one).index(), member(other).index());
     simulation.noteWorld("cut " + one + " - " + other);
   }
 
@@ -398,8 +415,8 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if it is down already
    */
   public void crash(String name) {
-    node(name).running();
-    node(name).crash();
+    member(name).running();
+    member(name).crash();
   }
 
   /**
@@ -408,8 +425,8 @@ public final class Cluster extends MessagesInHand {
    * @param written whether a write on its way to the disk is there afterwards
    */
   public void crash(String name, boolean written) {
-    node(name).running().decideInFlight(written);
-    node(name).crash();
+    member(name).running().decideInFlight(written);
+    member(name).crash();
   }
 
   /**
@@ -418,12 +435,12 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if it runs
    */
   public void start(String name) {
-    node(name).start();
+    member(name).start();
   }
 
   /** Crashes a member if it runs, and starts it again. */
   public void restart(String name) {
-    node(name).crash();
+    member(name).crash();
     start(name);
   }
 
@@ -435,18 +452,18 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if the cluster was not made by a {@link RaftTestKit}
    */
   public void restart(String name, Supplier<? extends StateMachine> newStateMachine) {
-    simulation.workload().upgrade(node(name).id(), newStateMachine);
+    simulation.workload().upgrade(member(name).id(), newStateMachine);
     restart(name);
   }
 
   /** Stops a member's process, as a long pause of a virtual machine does: time goes on. */
   public void pause(String name) {
-    node(name).running();
-    node(name).pause();
+    member(name).running();
+    member(name).pause();
   }
 
   public void resume(String name) {
-    node(name).resume();
+    member(name).resume();
   }
 
   /**
@@ -457,7 +474,7 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if it has none: it leads, or takes no part
    */
   public void fireElectionTimer(String name) {
-    node(name).running().fireElectionTimer();
+    member(name).running().fireElectionTimer();
     simulation.elapse(Duration.ZERO);
   }
 
@@ -471,7 +488,7 @@ public final class Cluster extends MessagesInHand {
    */
   public void writeLog(String name, long... terms) {
     for (long term : terms) {
-      logs.add(node(name), term, null);
+      logs.add(member(name), term, null);
     }
   }
 
@@ -483,7 +500,7 @@ public final class Cluster extends MessagesInHand {
    */
   public void writeLog(String name, long term, List<byte[]> commands) {
     for (byte[] command : commands) {
-      logs.add(node(name), term, command);
+      logs.add(member(name), term, command);
     }
   }
 
@@ -493,7 +510,7 @@ public final class Cluster extends MessagesInHand {
    * @param vote null for nobody
    */
   public void writeTerm(String name, long term, @Nullable String vote) {
-    logs.setTerm(node(name), term, vote == null ? null : node(vote).id());
+    logs.setTerm(member(name), term, vote == null ? null : member(vote).id());
   }
 
   /**
@@ -503,7 +520,7 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if it runs, or has no entry outside of a snapshot
    */
   public void damage(String name) {
-    SimulatedNode node = node(name);
+    SimulatedMember node = member(name);
     if (node.isRunning() || !node.disk().damageLastEntry()) {
       throw new IllegalStateException(
           name + (node.isRunning() ? " runs" : " has no entry on its disk"));
@@ -518,25 +535,25 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if it runs
    */
   public void wipe(String name) {
-    node(name).wipe();
+    member(name).wipe();
   }
 
   /** What it writes from now on stays on its way to the disk. */
   public void holdWrites(String name) {
-    node(name).running().holdWrites();
+    member(name).running().holdWrites();
   }
 
   public void releaseWrites(String name) {
-    node(name).running().releaseWrites();
+    member(name).running().releaseWrites();
   }
 
   /** Its state machine does nothing more, until it is released or its process ends. */
   public void holdStateMachine(String name) {
-    node(name).running().hangStateMachine(true);
+    member(name).running().hangStateMachine(true);
   }
 
   public void releaseStateMachine(String name) {
-    node(name).running().hangStateMachine(false);
+    member(name).running().hangStateMachine(false);
   }
 
   /** Its disk takes so many times longer, from now on until its process ends. */
@@ -544,7 +561,7 @@ public final class Cluster extends MessagesInHand {
     if (factor < 1) {
       throw new IllegalArgumentException("a slow disk takes 1 time as long or more: " + factor);
     }
-    node(name).running().slowDisk(factor, Long.MAX_VALUE);
+    member(name).running().slowDisk(factor, Long.MAX_VALUE);
   }
 
   /**
@@ -552,7 +569,7 @@ public final class Cluster extends MessagesInHand {
    * it is {@link #restart restarted}.
    */
   public void failNextWrite(String name) {
-    node(name).running().failNextWrite();
+    member(name).running().failNextWrite();
   }
 
   /**
@@ -561,7 +578,7 @@ public final class Cluster extends MessagesInHand {
    * @param stored whether that write is on the disk nevertheless
    */
   public void failNextWrite(String name, boolean stored) {
-    node(name).running().decideInFlight(stored);
+    member(name).running().decideInFlight(stored);
     failNextWrite(name);
   }
 
@@ -604,7 +621,7 @@ public final class Cluster extends MessagesInHand {
   /** Who leads in the newest term, if anybody; null otherwise. */
   public @Nullable String leader() {
     for (String name : members()) {
-      if (node(name).isLeader() && term(name) == highestTerm()) {
+      if (member(name).isLeader() && term(name) == highestTerm()) {
         return name;
       }
     }
@@ -612,39 +629,39 @@ public final class Cluster extends MessagesInHand {
   }
 
   public boolean isRunning(String name) {
-    return node(name).isRunning();
+    return member(name).isRunning();
   }
 
   /** What a running member says about itself, as it would in production. */
   public RaftStatus status(String name) {
-    return node(name).status();
+    return member(name).status();
   }
 
   /** What this member's state machine has applied; 0 before the first entry. */
   public long appliedIndex(String name) {
-    return simulation.invariants().appliedIndex(node(name));
+    return simulation.invariants().appliedIndex(member(name));
   }
 
   /** This member may fail or raise an alarm from now on, without failing the run. */
   public void expectAlarm(String name) {
-    simulation.invariants().expectFailure(node(name));
+    simulation.invariants().expectFailure(member(name));
   }
 
   public List<String> alarms(String name) {
-    return simulation.invariants().alarms(node(name));
+    return simulation.invariants().alarms(member(name));
   }
 
   public RaftStatus.Role role(String name) {
-    return node(name).kind();
+    return member(name).kind();
   }
 
   public long term(String name) {
-    return node(name).state().term();
+    return member(name).state().term();
   }
 
   public long highestTerm() {
     return simulation.nodes().stream()
-        .filter(SimulatedNode::isRunning)
+        .filter(SimulatedMember::isRunning)
         .mapToLong(node -> node.state().term())
         .max()
         .orElse(0);

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 
 /** How often what happened: a run in which nothing goes wrong shows nothing. */
 @ApiMayChange
@@ -131,7 +132,8 @@ public final class Counters {
   }
 
   /** A step of this kind had something to strike at. */
-  void add(StepKind kind) {
+  @InternalApi
+  public void add(StepKind kind) {
     add(steps, kind, 1);
   }
 

@@ -9,6 +9,9 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.ProtocolState;
 import io.pekkoraft.machine.SessionSnapshot;
 import io.pekkoraft.machine.Witness;
+import io.pekkoraft.testkit.workload.BytesText;
+import io.pekkoraft.testkit.workload.OtherProcess;
+import io.pekkoraft.testkit.workload.StateMachineFailure;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Checks an application's {@link StateMachine} alone, without a cluster: that it does the same
@@ -124,7 +128,9 @@ public final class Determinism {
   }
 
   /** The same in the process that is asked for it. */
-  static List<byte[]> resultsAndStates(Class<? extends StateMachine> type, List<byte[]> commands) {
+  @InternalApi
+  public static List<byte[]> resultsAndStates(
+      Class<? extends StateMachine> type, List<byte[]> commands) {
     return new Determinism(() -> OtherProcess.newInstance(type), commands).resultsAndStates();
   }
 

@@ -2,6 +2,8 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.testkit.engine.EventQueue;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import org.apache.pekko.annotation.ApiMayChange;
 
@@ -10,11 +12,11 @@ import org.apache.pekko.annotation.ApiMayChange;
  */
 @ApiMayChange
 public final class HeldMessage<M extends PeerMessage> {
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final Envelope envelope;
   private final M message;
 
-  HeldMessage(Simulation simulation, Envelope envelope, M message) {
+  HeldMessage(Simulator simulation, Envelope envelope, M message) {
     this.simulation = simulation;
     this.envelope = envelope;
     this.message = message;

@@ -2,6 +2,7 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -13,12 +14,12 @@ import org.apache.pekko.annotation.ApiMayChange;
  */
 @ApiMayChange
 public final class Hold<M extends PeerMessage> {
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final Class<M> kind;
   private final String where;
   private final Predicate<Envelope> matches;
 
-  Hold(Simulation simulation, Class<M> kind, String where, Predicate<Envelope> filter) {
+  Hold(Simulator simulation, Class<M> kind, String where, Predicate<Envelope> filter) {
     this.simulation = simulation;
     this.kind = kind;
     this.where = where;

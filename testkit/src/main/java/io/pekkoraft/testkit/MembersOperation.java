@@ -5,24 +5,28 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.WantedMembers;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.OutcomeEncoding;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.util.function.Consumer;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /** A change of the members that was asked for, and what became of it. */
 @ApiMayChange
 public final class MembersOperation extends OperatorRequest {
   private final WantedMembers members;
-  private final Simulation simulation;
+  private final Simulator simulation;
   private Consumer<MembershipOutcome> then = outcome -> {};
 
-  MembersOperation(Simulation simulation, WantedMembers members) {
+  @InternalApi
+  public MembersOperation(Simulator simulation, WantedMembers members) {
     super(LogEntry.Kind.CONFIGURATION, members.toBytes());
     this.simulation = simulation;
     this.members = members;
   }
 
-  WantedMembers members() {
+  @InternalApi
+  public WantedMembers members() {
     return members;
   }
 
@@ -33,7 +37,8 @@ public final class MembersOperation extends OperatorRequest {
   }
 
   /** Tells somebody the outcome, once. */
-  void then(Consumer<MembershipOutcome> listener) {
+  @InternalApi
+  public void then(Consumer<MembershipOutcome> listener) {
     MembershipOutcome known = outcome();
     if (known == null) {
       then = listener;
@@ -43,7 +48,8 @@ public final class MembersOperation extends OperatorRequest {
   }
 
   @Override
-  void answered(Outcome outcome) {
+  @InternalApi
+  public void answered(Outcome outcome) {
     MembershipOutcome read = OutcomeEncoding.decodeMembership(outcome);
     simulation.noteWorld("the change of members ends: " + read);
     simulation.schedule(0, () -> simulation.invariants().members().ended(this, read));

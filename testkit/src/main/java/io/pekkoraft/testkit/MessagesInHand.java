@@ -5,29 +5,37 @@ import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
+import io.pekkoraft.testkit.engine.EventQueue;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.apache.pekko.annotation.InternalApi;
 
 /** The part of {@link Cluster} that holds, delays, loses, repeats and makes up messages. */
 abstract class MessagesInHand {
-  private final Simulation simulation;
+  private final Simulator simulation;
+  private final Simulation handle;
   private final List<Envelope> left = new ArrayList<>();
 
-  MessagesInHand(Simulation simulation) {
+  MessagesInHand(Simulator simulation) {
     this.simulation = simulation;
+    this.handle = new Simulation(simulation);
     simulation.network().setWire(this::leaves);
   }
 
   /** Notes what leaves a member. */
-  final Envelope leaves(Envelope envelope) {
+  @InternalApi
+  public final Envelope leaves(Envelope envelope) {
     left.add(envelope);
     return envelope;
   }
 
   /** All that has left a member since the start, lost or not, oldest first. */
-  final List<Envelope> left() {
+  @InternalApi
+  public final List<Envelope> left() {
     return left;
   }
 
@@ -35,16 +43,15 @@ abstract class MessagesInHand {
    * @throws IllegalArgumentException if there is no such member; it says which there are
    */
   public SimulatedNode node(String name) {
-    for (SimulatedNode node : simulation.nodes()) {
-      if (node.id().value().equals(name)) {
-        return node;
-      }
-    }
-    throw new IllegalArgumentException(
-        "there is no member "
-            + name
-            + ", but "
-            + simulation.nodes().stream().map(SimulatedNode::id).toList());
+    return handle.handleOf(member(name));
+  }
+
+  final SimulatedMember member(String name) {
+    return simulation.named(name);
+  }
+
+  final Simulation handle() {
+    return handle;
   }
 
   /** Keeps back all messages of this kind, from now on. */
@@ -58,12 +65,12 @@ abstract class MessagesInHand {
   }
 
   public <M extends PeerMessage> Hold<M> holdFrom(Class<M> kind, String from) {
-    NodeId sender = node(from).id();
+    NodeId sender = member(from).id();
     return hold(kind, " from " + from, envelope -> envelope.header().from().equals(sender));
   }
 
   public <M extends PeerMessage> Hold<M> holdTo(Class<M> kind, String to) {
-    NodeId receiver = node(to).id();
+    NodeId receiver = member(to).id();
     return hold(kind, " to " + to, envelope -> envelope.header().to().equals(receiver));
   }
 
@@ -73,8 +80,8 @@ abstract class MessagesInHand {
   }
 
   private Predicate<Envelope> between(String from, String to) {
-    NodeId sender = node(from).id();
-    NodeId receiver = node(to).id();
+    NodeId sender = member(from).id();
+    NodeId receiver = member(to).id();
     return envelope ->
         envelope.header().from().equals(sender) && envelope.header().to().equals(receiver);
   }
@@ -161,8 +168,8 @@ abstract class MessagesInHand {
 
   /** Delivers a message that nobody sent, in the name of a member's present life, now. */
   public void inject(String from, String to, PeerMessage message) {
-    SimulatedNode sender = node(from);
-    SimulatedNode receiver = node(to);
+    SimulatedMember sender = member(from);
+    SimulatedMember receiver = member(to);
     Header header =
         new Header(
             simulation.group(),

@@ -4,21 +4,24 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /** A client's command with a number of its own, and what became of it. */
 @ApiMayChange
 public final class Operation implements ClientRequest {
   /** In place of a number, where the same command may be another one's too. */
-  static final long NONE = 0;
+  @InternalApi public static final long NONE = 0;
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final long id;
-  private final SimulatedNode node;
+  private final SimulatedMember node;
   private final byte[] command;
   private final boolean timed;
   private final long onlyInTerm;
@@ -32,10 +35,11 @@ public final class Operation implements ClientRequest {
   /**
    * @param timed whether the leader says with it how late it is
    */
-  Operation(
-      Simulation simulation,
+  @InternalApi
+  public Operation(
+      Simulator simulation,
       long id,
-      SimulatedNode node,
+      SimulatedMember node,
       byte[] rest,
       boolean timed,
       long onlyInTerm,
@@ -52,12 +56,14 @@ public final class Operation implements ClientRequest {
   }
 
   /** What is proposed of an application's command. */
-  static byte[] numbered(long id, byte[] command) {
+  @InternalApi
+  public static byte[] numbered(long id, byte[] command) {
     return ByteBuffer.allocate(Long.BYTES + command.length).putLong(id).put(command).array();
   }
 
   /** The number that a command begins with; 0 if it is too short. */
-  static long idOf(byte[] command) {
+  @InternalApi
+  public static long idOf(byte[] command) {
     return command.length < Long.BYTES ? 0 : ByteBuffer.wrap(command).getLong();
   }
 
@@ -65,11 +71,13 @@ public final class Operation implements ClientRequest {
     return outcome instanceof Outcome.Committed;
   }
 
-  long id() {
+  @InternalApi
+  public long id() {
     return id;
   }
 
-  SimulatedNode node() {
+  @InternalApi
+  public SimulatedMember node() {
     return node;
   }
 
@@ -99,32 +107,38 @@ public final class Operation implements ClientRequest {
     throw new IllegalStateException("it has no result, for it was not committed: " + this);
   }
 
-  long committedIndex() {
+  @InternalApi
+  public long committedIndex() {
     return committedIndex;
   }
 
-  void committedAt(long index) {
+  @InternalApi
+  public void committedAt(long index) {
     committedIndex = index;
   }
 
   /** The highest index that any client had been told of when this one asked. */
-  long answeredBefore() {
+  @InternalApi
+  public long answeredBefore() {
     return answeredBefore;
   }
 
-  void askedAfter(long answeredIndex) {
+  @InternalApi
+  public void askedAfter(long answeredIndex) {
     answeredBefore = answeredIndex;
   }
 
   /** The client was told that it has no effect, now or later. */
-  boolean certainlyFailed() {
+  @InternalApi
+  public boolean certainlyFailed() {
     return outcome != null
         && !(outcome instanceof Outcome.Committed)
         && !(outcome instanceof Outcome.Indeterminate);
   }
 
   /** The gate keeps the deadline, whatever the node does. */
-  void deadline(Duration after) {
+  @InternalApi
+  public void deadline(Duration after) {
     complete(
         mayTakeEffect
             ? new Outcome.Indeterminate("no answer within " + after)

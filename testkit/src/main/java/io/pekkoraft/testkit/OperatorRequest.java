@@ -3,34 +3,36 @@ package io.pekkoraft.testkit;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /** What an operator asks a group for, and what became of it. */
-abstract class OperatorRequest implements ClientRequest {
+@InternalApi
+public abstract class OperatorRequest implements ClientRequest {
   private final LogEntry.Kind kind;
   private final byte[] payload;
   private boolean mayTakeEffect;
   private @Nullable Outcome answer;
 
-  OperatorRequest(LogEntry.Kind kind, byte[] payload) {
+  public OperatorRequest(LogEntry.Kind kind, byte[] payload) {
     this.kind = kind;
     this.payload = payload;
   }
 
   /** Called once. */
-  abstract void answered(Outcome outcome);
+  public abstract void answered(Outcome outcome);
 
   /** Null while it waits. */
-  final @Nullable Outcome answer() {
+  public final @Nullable Outcome answer() {
     return answer;
   }
 
   /** Whether a member has begun to work on it, and has not answered yet. */
-  final boolean isUnderWay() {
+  public final boolean isUnderWay() {
     return mayTakeEffect && answer == null;
   }
 
-  final void deadline() {
+  public final void deadline() {
     complete(
         mayTakeEffect
             ? new Outcome.Indeterminate("no answer in time")

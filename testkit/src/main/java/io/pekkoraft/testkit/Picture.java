@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.PictureListener;
 import io.pekkoraft.testkit.picture.Page;
 import io.pekkoraft.testkit.picture.Recorder;
 import io.pekkoraft.testkit.picture.Recording;
@@ -37,9 +38,7 @@ public final class Picture {
    * @param maxSteps how many steps are kept
    */
   public static Picture of(Simulation simulation, int maxSteps) {
-    PictureListener listener = new PictureListener(simulation, maxSteps);
-    simulation.listen(listener);
-    return new Picture(listener);
+    return new Picture(PictureListener.attach(simulation.simulator(), maxSteps));
   }
 
   /** Of whatever is recorded already. */

@@ -1,11 +1,13 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.Simulator;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,12 @@ public final class Pictures {
         name,
         () -> run.apply(simulation -> {}),
         made -> run.apply(simulation -> made.set(Picture.of(simulation))));
+  }
+
+  /** The same for a run that uses the engine directly. */
+  @InternalApi
+  public static <T> T ofSimulator(String name, Function<Consumer<Simulator>, T> run) {
+    return of(name, prepare -> run.apply(simulator -> prepare.accept(new Simulation(simulator))));
   }
 
   /**

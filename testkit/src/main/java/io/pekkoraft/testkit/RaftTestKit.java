@@ -7,6 +7,10 @@ import com.typesafe.config.ConfigValue;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.host.SettingsReader;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.workload.ApplicationState;
+import io.pekkoraft.testkit.workload.BytesText;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -248,18 +252,18 @@ public final class RaftTestKit {
     for (double rate : clocks.values()) {
       worst = Math.max(worst, Math.abs(rate - 1));
     }
-    Simulation simulation = new Simulation(members, settings, worst, seed, how);
+    Simulator simulation = new Simulator(members, settings, worst, seed, how);
     if (drift == 0) {
       simulation.nodes().forEach(node -> node.clock().runAt(1, 0));
     }
     Cluster cluster = Cluster.through(simulation);
-    clocks.forEach((member, rate) -> cluster.node(member).clock().runAt(rate, 0));
+    clocks.forEach((member, rate) -> cluster.member(member).clock().runAt(rate, 0));
     simulation.workload().runApplicationOf(id -> newState(id.value()));
     simulation.workload().describeBy(words);
     if (commands != null) {
       simulation.workload().proposeBesides(commands);
     }
-    simulation.nodes().forEach(SimulatedNode::start);
+    simulation.nodes().forEach(SimulatedMember::start);
     return cluster;
   }
 

@@ -1,29 +1,10 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.api.StoppedApplying;
-import io.pekkoraft.log.Configuration;
-import io.pekkoraft.log.HardState;
-import io.pekkoraft.log.JournalEvent.Founded;
-import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.Feature;
-import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.role.NodeSettings;
-import io.pekkoraft.role.Recovering;
-import io.pekkoraft.role.Role;
-import io.pekkoraft.role.Subsystems;
-import io.pekkoraft.role.context.NodeIdentity;
 import io.pekkoraft.state.NodeState;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.SplittableRandom;
-import org.apache.pekko.actor.typed.Behavior;
+import io.pekkoraft.testkit.engine.SimulatedMember;
 import org.apache.pekko.annotation.ApiMayChange;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A member on its machine. The machine has a disk and a clock that outlive crashes; the process has
@@ -31,400 +12,64 @@ import org.jspecify.annotations.Nullable;
  */
 @ApiMayChange
 public final class SimulatedNode {
-  private final Simulation simulation;
-  private final int index;
-  private Member member;
-  private SimulatedDisk disk;
-  private final SimulatedDatabase database = new SimulatedDatabase();
-  private final SimulatedClock clock;
-  private NodeSettings settings;
-  private final Deque<EventQueue.Event> backlog = new ArrayDeque<>();
+  private final SimulatedMember member;
 
-  private @Nullable SimulatedProcess process;
-  private @Nullable Subsystems runtime;
-  private @Nullable Role role;
-  private boolean damaged;
-
-  /** By the incarnation that had it. */
-  private final Map<Long, SimulatedDisk> lost = new HashMap<>();
-
-  private boolean knowsItsLoss;
-  private boolean paused;
-  private long pausedNanos;
-
-  SimulatedNode(
-      Simulation simulation, int index, Member member, SimulatedDisk disk, SimulatedClock clock) {
-    this.simulation = simulation;
-    this.index = index;
+  SimulatedNode(SimulatedMember member) {
     this.member = member;
-    this.disk = disk;
-    this.clock = clock;
-    this.settings = simulation.settings();
   }
 
-  int index() {
-    return index;
+  SimulatedMember member() {
+    return member;
   }
 
   public NodeId id() {
     return member.id();
   }
 
-  Member member() {
-    return member;
-  }
-
-  SimulatedDisk disk() {
-    return disk;
-  }
-
-  SimulatedDatabase database() {
-    return database;
-  }
-
-  SimulatedClock clock() {
-    return clock;
-  }
-
-  /** What the present life, or the last one, was started with. */
-  NodeSettings settings() {
-    return settings;
-  }
-
-  long electionTimeoutNanos() {
-    return settings.electionTimeout().toNanos();
-  }
-
-  /** Of its data directory; another than the group knows if the disk was lost. */
-  long incarnation() {
-    return member.incarnation();
-  }
-
-  /** True if it takes no part any more, whatever happens, until it is admitted anew. */
-  boolean isOut() {
-    Member known = simulation.configuration().member(id());
-    return damaged || hasLost(known == null ? incarnation() : known.incarnation());
-  }
-
-  /** Whether this incarnation of it takes no part any more. */
-  boolean hasLost(long incarnation) {
-    return lost.containsKey(incarnation)
-        || ((damaged || knowsItsLoss) && incarnation == incarnation());
-  }
-
-  /**
-   * What the votes and acknowledgements rest on that count by these members; of a disk that was
-   * lost, which gives no more.
-   */
-  SimulatedDisk promised(Configuration members) {
-    Member known = members.member(id());
-    SimulatedDisk former = lost.get(known == null ? incarnation() : known.incarnation());
-    return former == null ? disk : former;
-  }
-
-  boolean isDamaged() {
-    return damaged;
-  }
-
-  /** What is on disk cannot be read from now on. Only while it does not run. */
-  void damaged() {
-    damaged = true;
-    simulation.note(this, "its log is damaged");
-  }
-
-  /** What its own clock shows now. */
-  long localNanos() {
-    return clock.at(simulation.nowNanos());
-  }
-
-  /** Whether this member takes another one for one that understands it, as it does itself. */
-  boolean speaksBy(Feature feature, NodeId to) {
-    return runtime != null && runtime.node().isUnderstoodBy(to, feature);
-  }
-
-  // --- the process
-
-  /** Starts a new life. */
+  /** Starts a new process, with what is on the disk. */
   public void start() {
-    if (process != null) {
-      throw new IllegalStateException(id() + " runs already");
-    }
-    settings = simulation.settingsOfNextLife(this);
-    long life = simulation.random().nextLong() | 1;
-    if (simulation.workload().mayLoseState(this)) {
-      loseState(new SplittableRandom(life));
-    }
-    SimulatedProcess started = new SimulatedProcess(simulation, this, life);
-    process = started;
-    simulation.invariants().started(this, life);
-    simulation.note(this, "starts");
-    NodeIdentity identity =
-        new NodeIdentity(
-            simulation.group(),
-            id(),
-            member.incarnation(),
-            life,
-            simulation.founding(),
-            member.witness());
-    Subsystems fresh =
-        new Subsystems(identity, settings, simulation.tampering().portsFor(this, started));
-    runtime = fresh;
-    role = new Recovering(fresh);
-    simulation.tell(listener -> listener.processChanged(this));
-    if (damaged) {
-      simulation.invariants().expectFailure(this);
-    }
-    started.recover();
-    simulation.processStarted(this);
+    member.start();
   }
 
-  /** Its database may be lost, or be an older copy than its log, if another member can help. */
-  private void loseState(SplittableRandom random) {
-    if (database.newest() != null && random.nextInt(4) == 0 && isHeldWithout(this)) {
-      simulation.note(this, "finds an older database");
-      simulation.counters().add(Counters.Kind.STATE_OLDER);
-      database.lose(random.nextInt(1, 6));
-    }
-  }
-
-  /** Whether all that this member has lost with its database would be gone with that disk. */
-  boolean needsStateOf(SimulatedNode other) {
-    return other != this && database.isOlder() && !isHeldWithout(other);
-  }
-
-  private boolean isHeldWithout(SimulatedNode other) {
-    return simulation.nodes().stream()
-        .filter(node -> node != this && node != other && !node.isOut() && !node.member().witness())
-        .anyMatch(node -> node.disk.lastIndex() >= disk.snapshotIndex());
-  }
-
-  /** Ends the process at once; what the disk has not got is gone, but for the toss of a coin. */
+  /** Ends the process at once. The seed decides whether a write in flight reaches the disk. */
   public void crash() {
-    SimulatedProcess dying = process;
-    if (dying == null) {
-      return;
-    }
-    simulation.counters().add(Counters.Kind.CRASH);
-    simulation.note(this, "crashes");
-    SimulatedTransport lane = dying.lane();
-    if (lane != null) {
-      lane.end();
-    }
-    dying.crash();
-    process = null;
-    runtime = null;
-    role = null;
-    paused = false;
-    backlog.forEach(simulation::tellMissed);
-    backlog.clear();
-    simulation.tell(listener -> listener.processChanged(this));
-  }
-
-  /**
-   * The disk of a member that is down is lost, and its data directory is made anew: with another
-   * incarnation.
-   */
-  void wipe() {
-    if (isRunning()) {
-      throw new IllegalStateException(id() + " runs");
-    }
-    simulation.note(this, "loses its disk");
-    lost.putIfAbsent(incarnation(), disk);
-    damaged = false;
-    knowsItsLoss = false;
-    long incarnation = member.incarnation() + 1_000;
-    member = new Member(id(), incarnation, member.address(), member.witness());
-    disk =
-        new SimulatedDisk(
-            new Founded(simulation.group(), id(), incarnation, simulation.founding()));
-    simulation.invariants().wiped(this);
-  }
-
-  /** Whether it runs on an older copy of its disk. */
-  boolean hasOlderCopy() {
-    return lost.containsKey(incarnation());
-  }
-
-  /** True once its disk has said that this member lost what it had acknowledged. */
-  boolean knowsItsLoss() {
-    return knowsItsLoss;
-  }
-
-  void stored(HardState hardState) {
-    knowsItsLoss |= hardState.needsReadmission();
-  }
-
-  /**
-   * An older copy of the disk of a member that is down is put in the place of its newest one: what
-   * was acknowledged since is lost.
-   */
-  void putBack(SimulatedDisk copy) {
-    if (isRunning()) {
-      throw new IllegalStateException(id() + " runs");
-    }
-    simulation.note(this, "has an older copy of its disk");
-    lost.putIfAbsent(incarnation(), disk);
-    disk = copy;
-    simulation.invariants().wiped(this);
+    member.crash();
   }
 
   public boolean isRunning() {
-    return process != null;
+    return member.isRunning();
   }
 
-  @Nullable SimulatedProcess process() {
-    return process;
-  }
-
-  SimulatedProcess running() {
-    SimulatedProcess running = process;
-    if (running == null) {
-      throw new IllegalStateException(id() + " does not run");
-    }
-    return running;
-  }
-
-  /** True if an event of this life still concerns it. */
-  boolean lives(long life) {
-    SimulatedProcess running = process;
-    return running != null && (life == EventQueue.ANY_LIFE || life == running.life());
-  }
-
-  // --- pauses
-
-  /** Stops the process, not the time: what happens to it meanwhile happens when it goes on. */
+  /** Stops the process, not the time: it handles what happens meanwhile when it resumes. */
   public void pause() {
-    if (isRunning()) {
-      simulation.counters().add(Counters.Kind.PAUSE);
-      simulation.note(this, "is paused");
-      paused = true;
-      pausedNanos = simulation.nowNanos();
-      simulation.tell(listener -> listener.processChanged(this));
-    }
-  }
-
-  boolean isPaused() {
-    return paused;
-  }
-
-  /** When it was paused last. */
-  long pausedNanos() {
-    return pausedNanos;
+    member.pause();
   }
 
   public void resume() {
-    resume(0);
-  }
-
-  /**
-   * Goes on as a process does that stood still as a whole: its timers fire at once, and what the
-   * network brought meanwhile has yet to be read.
-   */
-  void resume(long untilReadNanos) {
-    if (!paused) {
-      return;
-    }
-    paused = false;
-    simulation.note(this, "goes on");
-    simulation.tell(listener -> listener.processChanged(this));
-    while (!backlog.isEmpty()) {
-      EventQueue.Event event = backlog.removeFirst();
-      long unread = event.what() instanceof Envelope ? untilReadNanos : 0;
-      EventQueue.Event now = simulation.scheduleAgain(event, unread);
-      if (event.what() instanceof NodeCommand.Timeout timer) {
-        running().waited(timer, event, now);
-      }
-      simulation.tell(listener -> listener.waited(event.sequence(), now.sequence()));
-    }
-  }
-
-  /** True if the event has to wait for the process to go on. */
-  boolean defers(EventQueue.Event event) {
-    if (paused) {
-      backlog.addLast(event);
-    }
-    return paused;
-  }
-
-  // --- the role
-
-  /** Hands the role a command, as its actor would. */
-  void deliver(NodeCommand command) {
-    Role before = role;
-    if (before == null) {
-      return;
-    }
-    NodeCommand handed = command;
-    if (command instanceof Envelope envelope) {
-      simulation.invariants().arrives(this, envelope);
-      handed = simulation.tampering().handed(this, envelope);
-    }
-    Behavior<NodeCommand> next = Behavior.interpretMessage(before, null, handed);
-    if (next instanceof Role changed) {
-      role = changed;
-    }
-    if (command instanceof Envelope envelope) {
-      simulation.invariants().handled(this, envelope);
-    }
+    member.resume();
   }
 
   /** Its role; {@code FAILED} too while no process runs. */
   public RaftStatus.Role kind() {
-    Role present = role;
-    return present == null ? RaftStatus.Role.FAILED : present.kind();
+    return member.kind();
   }
 
   public boolean isLeader() {
-    return kind() == RaftStatus.Role.LEADER;
+    return member.isLeader();
   }
 
   /** What the process knows; only while it runs. */
   public NodeState state() {
-    Subsystems present = runtime;
-    if (present == null) {
-      throw new IllegalStateException(id() + " does not run");
-    }
-    return present.node().state();
-  }
-
-  /** The same, or null while it does not run. */
-  @Nullable NodeState known() {
-    Subsystems present = runtime;
-    return present == null ? null : present.node().state();
-  }
-
-  /** The entry at which its state machine has stopped; 0 if it goes on. */
-  long stoppedAt() {
-    Subsystems present = runtime;
-    StoppedApplying stopped = present == null ? null : present.applying().stopped();
-    return stopped == null ? 0 : stopped.index();
+    return member.state();
   }
 
   /** What the member says about itself. */
   public RaftStatus status() {
-    RaftStatus[] answer = new RaftStatus[1];
-    deliver(new NodeCommand.GetStatus(status -> answer[0] = status));
-    if (answer[0] == null) {
-      throw new IllegalStateException(id() + " does not run");
-    }
-    return answer[0];
+    return member.status();
   }
 
   @Override
   public String toString() {
-    if (!isRunning()) {
-      return id() + ": down";
-    }
-    NodeState state = state();
-    return id()
-        + ": "
-        + kind()
-        + " term "
-        + state.term()
-        + " "
-        + state.log()
-        + " commit "
-        + state.commitIndex()
-        + (paused ? " (paused)" : "");
+    return member.toString();
   }
 }

@@ -1,19 +1,23 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.util.function.Consumer;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /** A request to hand leadership over, and what became of it. */
 @ApiMayChange
 public final class TransferOperation {
-  private final Simulation simulation;
-  private final SimulatedNode node;
+  private final Simulator simulation;
+  private final SimulatedMember node;
   private @Nullable TransferOutcome outcome;
   private Consumer<TransferOutcome> then = answer -> {};
 
-  TransferOperation(Simulation simulation, SimulatedNode node) {
+  @InternalApi
+  public TransferOperation(Simulator simulation, SimulatedMember node) {
     this.simulation = simulation;
     this.node = node;
   }
@@ -24,14 +28,16 @@ public final class TransferOperation {
   }
 
   /** Told once, when it has ended. */
-  void then(Consumer<TransferOutcome> consumer) {
+  @InternalApi
+  public void then(Consumer<TransferOutcome> consumer) {
     then = consumer;
     if (outcome != null) {
       consumer.accept(outcome);
     }
   }
 
-  void ended(TransferOutcome answer) {
+  @InternalApi
+  public void ended(TransferOutcome answer) {
     if (outcome == null) {
       outcome = answer;
       simulation.tell(listener -> listener.transferEnded(node, answer));
@@ -41,7 +47,8 @@ public final class TransferOperation {
   }
 
   /** The handle keeps the deadline, whatever the node does. */
-  void deadline() {
+  @InternalApi
+  public void deadline() {
     ended(new TransferOutcome.Aborted("no answer in time"));
   }
 }

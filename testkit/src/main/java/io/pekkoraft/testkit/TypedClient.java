@@ -83,14 +83,14 @@ public final class TypedClient<C, R> {
    * @throws AssertionError if it ended in doubt, or is not committed within 30 s of virtual time
    */
   public R call(String member, C command) {
-    long start = cluster.simulation().nowNanos();
+    long start = cluster.simulator().nowNanos();
     while (true) {
       Request<R> request = propose(member, command);
       cluster.await("an answer to " + request, PATIENCE, () -> request.outcome() != null);
       if (request.isCommitted()) {
         return request.result();
       }
-      long passed = cluster.simulation().nowNanos() - start;
+      long passed = cluster.simulator().nowNanos() - start;
       if (!request.operation.certainlyFailed() || passed > PATIENCE.toNanos()) {
         throw notCommitted(member, request, passed);
       }
@@ -108,8 +108,8 @@ public final class TypedClient<C, R> {
             request.outcome(),
             passedNanos / 1_000_000);
     return cluster
-        .simulation()
+        .simulator()
         .invariants()
-        .violation(cluster.node(member), NEEDS_COMMIT, headline, request.toString(), null);
+        .violation(cluster.member(member), NEEDS_COMMIT, headline, request.toString(), null);
   }
 }

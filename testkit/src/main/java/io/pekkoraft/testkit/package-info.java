@@ -3,13 +3,9 @@
  * simulated disks and simulated clocks, driven by one seed. To test an application, start with
  * {@link io.pekkoraft.testkit.RaftTestKit}, {@link io.pekkoraft.testkit.Cluster} and {@link
  * io.pekkoraft.testkit.Determinism}; to script one node, with {@link
- * io.pekkoraft.testkit.NodeUnderTest}. Inside, start with {@link io.pekkoraft.testkit.Simulation};
- * {@code FaultSwarm}, among the tests, is the random run; {@code Invariants} says what must always
- * hold.
+ * io.pekkoraft.testkit.NodeUnderTest}.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.testkit;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

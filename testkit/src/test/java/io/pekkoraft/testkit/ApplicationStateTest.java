@@ -8,6 +8,9 @@ import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.workload.ApplicationState;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -59,13 +62,13 @@ class ApplicationStateTest {
     }
   }
 
-  private static Simulation run(Supplier<StateMachine> machines, int commands) {
-    Simulation simulation = new Simulation(3, SETTINGS, 0, 1, "this test");
+  private static Simulator run(Supplier<StateMachine> machines, int commands) {
+    Simulator simulation = new Simulator(3, SETTINGS, 0, 1, "this test");
     simulation.workload().runApplication(() -> new ApplicationState(machines.get(), null, 1));
-    simulation.nodes().forEach(SimulatedNode::start);
+    simulation.nodes().forEach(SimulatedMember::start);
     assertThat(
             simulation.await(
-                () -> simulation.nodes().stream().anyMatch(SimulatedNode::isLeader),
+                () -> simulation.nodes().stream().anyMatch(SimulatedMember::isLeader),
                 Duration.ofSeconds(8)))
         .isTrue();
     simulation.elapse(Duration.ofMillis(200)); // until all know the leader
@@ -81,8 +84,8 @@ class ApplicationStateTest {
 
   @Test
   void all_members_apply_the_commands_as_they_were_proposed() {
-    Simulation simulation = run(Total::new, 1000);
-    for (SimulatedNode node : simulation.nodes()) {
+    Simulator simulation = run(Total::new, 1000);
+    for (SimulatedMember node : simulation.nodes()) {
       ApplicationState state = (ApplicationState) node.running().state();
       assertThat(((Total) state.machine()).total).isEqualTo(3000);
     }
@@ -165,8 +168,8 @@ class ApplicationStateTest {
 
   @Test
   void what_a_snapshot_forgot_is_told_with_the_snapshot_that_the_life_began_with() {
-    Simulation simulation = run(Forgetful::new, 500);
-    SimulatedNode node = simulation.node(NodeId.of("b")); // the leader: first at each index
+    Simulator simulation = run(Forgetful::new, 500);
+    SimulatedMember node = simulation.node(NodeId.of("b")); // the leader: first at each index
     long snapshot = node.disk().snapshotIndex();
     node.crash();
     node.start();
@@ -183,7 +186,7 @@ class ApplicationStateTest {
 
   @Test
   void what_a_restore_left_behind_is_told_with_what_had_been_applied_before() {
-    Simulation simulation =
+    Simulator simulation =
         run(
             () ->
                 new Total() {
@@ -286,7 +289,7 @@ class ApplicationStateTest {
 
   @Test
   void an_exception_of_restore_is_named_with_the_snapshot() {
-    Simulation simulation =
+    Simulator simulation =
         run(
             () ->
                 new Total() {
@@ -296,7 +299,7 @@ class ApplicationStateTest {
                   }
                 },
             500);
-    SimulatedNode node = simulation.nodes().get(0);
+    SimulatedMember node = simulation.nodes().get(0);
     node.crash();
     node.start();
     assertThatThrownBy(() -> simulation.elapse(Duration.ofSeconds(1)))
@@ -346,7 +349,7 @@ class ApplicationStateTest {
 
   @Test
   void the_outcome_of_a_command_is_the_state_machines_result() {
-    Simulation simulation = run(Total::new, 0);
+    Simulator simulation = run(Total::new, 0);
     Outcome[] answer = new Outcome[1];
     simulation.propose(
         simulation.nodes().get(0), new byte[5], 0, Duration.ofSeconds(3), o -> answer[0] = o);

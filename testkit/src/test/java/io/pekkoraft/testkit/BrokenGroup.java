@@ -15,6 +15,11 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.state.RaftEvent;
 import io.pekkoraft.state.RaftLog;
+import io.pekkoraft.testkit.engine.ReadOperation;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.fault.Recovery;
+import io.pekkoraft.testkit.invariant.Invariants;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -27,11 +32,11 @@ import java.util.List;
  * have: the invariants must say so, by name.
  */
 final class BrokenGroup {
-  final Simulation simulation = new Simulation(3, Cluster.SETTINGS, 0, 1, "InvariantsTest");
+  final Simulator simulation = new Simulator(3, Cluster.SETTINGS, 0, 1, "InvariantsTest");
   final Invariants invariants = simulation.invariants();
-  final SimulatedNode leader;
-  final SimulatedNode follower;
-  final SimulatedNode other;
+  final SimulatedMember leader;
+  final SimulatedMember follower;
+  final SimulatedMember other;
   final Operation answered;
 
   /** The last entry; committed, applied and known to all. */
@@ -40,10 +45,11 @@ final class BrokenGroup {
   final long term;
 
   BrokenGroup() {
-    simulation.nodes().forEach(SimulatedNode::start);
-    must(() -> simulation.nodes().stream().anyMatch(SimulatedNode::isLeader));
-    leader = simulation.nodes().stream().filter(SimulatedNode::isLeader).findFirst().orElseThrow();
-    List<SimulatedNode> others = new ArrayList<>(simulation.nodes());
+    simulation.nodes().forEach(SimulatedMember::start);
+    must(() -> simulation.nodes().stream().anyMatch(SimulatedMember::isLeader));
+    leader =
+        simulation.nodes().stream().filter(SimulatedMember::isLeader).findFirst().orElseThrow();
+    List<SimulatedMember> others = new ArrayList<>(simulation.nodes());
     others.remove(leader);
     follower = others.get(0);
     other = others.get(1);
@@ -79,8 +85,8 @@ final class BrokenGroup {
   }
 
   /** Nothing is heard of this member, and it hears nobody, from now on. */
-  void cut(SimulatedNode node) {
-    for (SimulatedNode peer : simulation.nodes()) {
+  void cut(SimulatedMember node) {
+    for (SimulatedMember peer : simulation.nodes()) {
       if (peer != node) {
         simulation.network().cut(node.index(), peer.index());
       }
@@ -115,27 +121,27 @@ final class BrokenGroup {
 
   // --- what is put into a member's memory
 
-  void record(SimulatedNode node, RaftEvent event) {
+  void record(SimulatedMember node, RaftEvent event) {
     node.state().apply(event);
   }
 
-  void advance(SimulatedNode node) {
+  void advance(SimulatedMember node) {
     record(node, new RaftEvent.TermAdvanced(node.state().term() + 1));
   }
 
   /** The next entry of a member's log, as nobody has proposed it. */
-  LogEntry forged(SimulatedNode node, long entryTerm, int bytes) {
+  LogEntry forged(SimulatedMember node, long entryTerm, int bytes) {
     RaftLog log = node.state().log();
     return LogEntry.following(
         log.lastHash(), log.lastIndex() + 1, entryTerm, LogEntry.Kind.COMMAND, new byte[bytes]);
   }
 
-  void append(SimulatedNode node, LogEntry entry) {
+  void append(SimulatedMember node, LogEntry entry) {
     record(node, new RaftEvent.EntriesAppended(List.of(entry)));
   }
 
   /** Behind the back of the state, which refuses to truncate what is committed. */
-  void truncate(SimulatedNode node, long from) {
+  void truncate(SimulatedMember node, long from) {
     try {
       Method truncate = RaftLog.class.getDeclaredMethod("truncateFrom", long.class);
       truncate.setAccessible(true);
@@ -146,7 +152,7 @@ final class BrokenGroup {
   }
 
   /** As if an event at this member were over. */
-  void settle(SimulatedNode node) {
+  void settle(SimulatedMember node) {
     invariants.afterEvent(node, "broken");
   }
 
@@ -163,7 +169,7 @@ final class BrokenGroup {
   }
 
   /** A snapshot is there, and the log is kept all the same. */
-  void compacted(SimulatedNode node, SnapshotDescriptor snapshot) {
+  void compacted(SimulatedMember node, SnapshotDescriptor snapshot) {
     record(node, new RaftEvent.LogCompacted(snapshot, 1));
     settle(node);
   }
@@ -176,11 +182,11 @@ final class BrokenGroup {
 
   // --- what is put into its mouth
 
-  Envelope envelope(SimulatedNode from, SimulatedNode to, PeerMessage message) {
+  Envelope envelope(SimulatedMember from, SimulatedMember to, PeerMessage message) {
     return new Envelope(header(from, to, from.running().life(), to.running().life()), message);
   }
 
-  Header header(SimulatedNode from, SimulatedNode to, long fromLife, long toLife) {
+  Header header(SimulatedMember from, SimulatedMember to, long fromLife, long toLife) {
     return new Header(
         simulation.group(),
         from.id(),
@@ -191,7 +197,7 @@ final class BrokenGroup {
         toLife);
   }
 
-  void leaves(SimulatedNode from, SimulatedNode to, PeerMessage message) {
+  void leaves(SimulatedMember from, SimulatedMember to, PeerMessage message) {
     invariants.leaves(from, envelope(from, to, message));
   }
 

@@ -9,6 +9,11 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.ProtocolState;
 import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.testkit.engine.EventQueue;
+import io.pekkoraft.testkit.engine.ReadOperation;
+import io.pekkoraft.testkit.fault.Recovery;
+import io.pekkoraft.testkit.fault.SwarmWorld;
+import io.pekkoraft.testkit.invariant.TimerChecks;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -240,7 +245,7 @@ final class ClientBreaks {
                   new OperatorRequest(
                       LogEntry.Kind.SESSION, new SessionRequest.Open(1_000).toBytes()) {
                     @Override
-                    void answered(Outcome outcome) {}
+                    public void answered(Outcome outcome) {}
                   });
           g.elapse(1_000);
           LogEntry opened = g.leader.state().log().entry(g.last + 1);

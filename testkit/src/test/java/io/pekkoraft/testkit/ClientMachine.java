@@ -1,5 +1,8 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.EventQueue;
+import io.pekkoraft.testkit.engine.SimulatedClock;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -7,7 +10,7 @@ import java.util.Deque;
 final class ClientMachine implements SessionMachine {
   private record Waiting(long life, Runnable what) {}
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final String name;
   private final int index;
   private final SimulatedClock clock;
@@ -16,7 +19,7 @@ final class ClientMachine implements SessionMachine {
   private boolean paused;
   private long pausedNanos;
 
-  ClientMachine(Simulation simulation, String name, int index, SimulatedClock clock) {
+  ClientMachine(Simulator simulation, String name, int index, SimulatedClock clock) {
     this.simulation = simulation;
     this.name = name;
     this.index = index;

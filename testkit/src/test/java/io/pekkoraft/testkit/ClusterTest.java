@@ -9,6 +9,7 @@ import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.VoteReply;
+import io.pekkoraft.testkit.workload.HashStateMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -113,7 +114,7 @@ class ClusterTest {
     for (int i = 1; i <= 50; i++) {
       assertThat(call(leader)).isEqualTo(i);
     }
-    assertThat(cluster.simulation().counters().get(Counters.Kind.ACKNOWLEDGED)).isEqualTo(50);
+    assertThat(cluster.simulator().counters().get(Counters.Kind.ACKNOWLEDGED)).isEqualTo(50);
   }
 
   // --- the network and the processes
@@ -245,7 +246,7 @@ class ClusterTest {
     Cluster run = kit.start();
     run.faults(Duration.ofSeconds(5));
     run.checkRecovery();
-    return run.simulation().traceHash();
+    return run.simulator().traceHash();
   }
 
   @Test
@@ -316,7 +317,7 @@ class ClusterTest {
   @Test
   void what_a_slow_link_has_not_taken_is_lost_with_its_process() {
     String leader = cluster.awaitLeader();
-    cluster.simulation().network().uplink(cluster.node(leader).index()).limit(1_000);
+    cluster.simulator().network().uplink(cluster.member(leader).index()).limit(1_000);
     cluster.elapse(900);
     cluster.crash(leader);
     Duration crashed = cluster.now();

@@ -3,6 +3,8 @@ package io.pekkoraft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +51,7 @@ class CoordinationScenarioTest {
         .isTrue();
   }
 
-  private static SimulatedNode holder(CoordinationSimulation world) {
+  private static SimulatedMember holder(CoordinationSimulation world) {
     for (SimulatedSession session : world.sessions()) {
       if (session.holds(NAME) && session.machine() instanceof MemberMachine member) {
         return member.node();
@@ -83,8 +85,8 @@ class CoordinationScenarioTest {
     world.setLongestGap(1_000_000);
     await(world, NAME, 0);
     world.simulation().elapse(Duration.ofSeconds(2));
-    SimulatedNode holder = holder(world);
-    for (SimulatedNode other : world.simulation().nodes()) {
+    SimulatedMember holder = holder(world);
+    for (SimulatedMember other : world.simulation().nodes()) {
       if (other != holder) {
         world.simulation().network().cut(holder.index(), other.index());
       }
@@ -107,12 +109,12 @@ class CoordinationScenarioTest {
    */
   static CoordinationSimulation decisionOutlivesItsLeader(long seed, CoordinationFaults faults) {
     CoordinationSimulation world = world(seed, 0, 1, faults);
-    Simulation simulation = world.simulation();
+    Simulator simulation = world.simulation();
     world.setLongestGap(1_000_000);
     await(world, NAME, 0);
     simulation.elapse(Duration.ofSeconds(2));
-    SimulatedNode holder = holder(world);
-    List<SimulatedNode> others = simulation.nodes().stream().filter(n -> n != holder).toList();
+    SimulatedMember holder = holder(world);
+    List<SimulatedMember> others = simulation.nodes().stream().filter(n -> n != holder).toList();
     handOver(simulation, others.get(0));
     simulation.elapse(Duration.ofSeconds(2));
 
@@ -126,8 +128,8 @@ class CoordinationScenarioTest {
     return world;
   }
 
-  private static void handOver(Simulation simulation, SimulatedNode successor) {
-    for (SimulatedNode node : simulation.nodes()) {
+  private static void handOver(Simulator simulation, SimulatedMember successor) {
+    for (SimulatedMember node : simulation.nodes()) {
       if (node.isLeader() && node != successor) {
         simulation.transfer(node, successor.id(), Duration.ofSeconds(2));
       }
@@ -138,7 +140,7 @@ class CoordinationScenarioTest {
   /** From the crash to the first message that the successor handles. */
   private static long millisToSuccessor(long seed, boolean leads) {
     CoordinationSimulation world = world(seed, 0, 1);
-    Simulation simulation = world.simulation();
+    Simulator simulation = world.simulation();
     await(world, NAME, 0);
     simulation.elapse(Duration.ofSeconds(5));
     if (holder(world).isLeader() != leads) {

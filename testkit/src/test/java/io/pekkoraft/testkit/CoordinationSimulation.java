@@ -4,6 +4,9 @@ import io.pekkoraft.coordination.GrantsSettings;
 import io.pekkoraft.coordination.Ping;
 import io.pekkoraft.coordination.Pong;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedClock;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,14 +19,14 @@ import java.util.stream.IntStream;
  * table, grants and holdings, on machines with drifting clocks, some of which run no member.
  */
 final class CoordinationSimulation {
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final CoordinationFaults faults;
   private final GrantsSettings grantsSettings;
   private final List<String> names;
   private final List<String> leases = List.of("lease/x", "lease/y");
   private final List<ClientMachine> clients = new ArrayList<>();
-  private final Map<SimulatedNode, MemberMachine> members = new HashMap<>();
-  private final Map<SimulatedNode, SimulatedCoordinator> coordinators = new HashMap<>();
+  private final Map<SimulatedMember, MemberMachine> members = new HashMap<>();
+  private final Map<SimulatedMember, SimulatedCoordinator> coordinators = new HashMap<>();
   private final Map<SessionMachine, SimulatedSession> sessions = new HashMap<>();
   private final List<SimulatedSession> everySession = new ArrayList<>();
 
@@ -49,7 +52,7 @@ final class CoordinationSimulation {
       long seed,
       String replay,
       CoordinationFaults faults) {
-    this.simulation = new Simulation(size, others, settings, drift, seed, replay);
+    this.simulation = new Simulator(size, others, settings, drift, seed, replay);
     this.faults = faults;
     this.grantsSettings =
         faults.settings(
@@ -62,7 +65,7 @@ final class CoordinationSimulation {
     this.names = IntStream.range(0, singletons).mapToObj(i -> "singleton/" + i).toList();
     this.checks = new CoordinationChecks(this);
     simulation.workload().useTables();
-    for (SimulatedNode node : simulation.nodes()) {
+    for (SimulatedMember node : simulation.nodes()) {
       members.put(node, new MemberMachine(simulation, node));
     }
     for (int i = 0; i < others; i++) {
@@ -78,7 +81,7 @@ final class CoordinationSimulation {
 
   /** Starts all machines. */
   void start() {
-    simulation.nodes().forEach(SimulatedNode::start);
+    simulation.nodes().forEach(SimulatedMember::start);
     clients.forEach(this::start);
   }
 
@@ -87,7 +90,7 @@ final class CoordinationSimulation {
     begin(client);
   }
 
-  private void processStarted(SimulatedNode node) {
+  private void processStarted(SimulatedMember node) {
     MemberMachine machine = machine(node);
     SimulatedSession last = sessions.get(machine);
     if (last != null) {
@@ -125,7 +128,7 @@ final class CoordinationSimulation {
     return nanos;
   }
 
-  Simulation simulation() {
+  Simulator simulation() {
     return simulation;
   }
 
@@ -142,7 +145,7 @@ final class CoordinationSimulation {
   }
 
   /** Of a member that may have an election timeout of its own. */
-  GrantsSettings grantsSettings(SimulatedNode node) {
+  GrantsSettings grantsSettings(SimulatedMember node) {
     boolean own = node.electionTimeoutNanos() != simulation.electionTimeoutNanos();
     return own
         ? new GrantsSettings(
@@ -178,7 +181,7 @@ final class CoordinationSimulation {
     return members.size() + clients.size();
   }
 
-  MemberMachine machine(SimulatedNode node) {
+  MemberMachine machine(SimulatedMember node) {
     MemberMachine machine = members.get(node);
     if (machine == null) {
       throw new IllegalArgumentException("no machine of " + node.id());
@@ -214,14 +217,14 @@ final class CoordinationSimulation {
     simulation.network().carry(from.index(), to.index(), at -> to.arrives(at, delivery));
   }
 
-  void onPing(SimulatedNode at, Ping ping, SessionMachine from) {
+  void onPing(SimulatedMember at, Ping ping, SessionMachine from) {
     SimulatedCoordinator coordinator = coordinators.get(at);
     if (coordinator != null && coordinator.isOf(at.running())) {
       coordinator.onPing(ping, from);
     }
   }
 
-  void onPong(SessionMachine at, Pong pong, SimulatedNode from) {
+  void onPong(SessionMachine at, Pong pong, SimulatedMember from) {
     SimulatedSession session = sessions.get(at);
     if (session != null && session.isAlive()) {
       session.onPong(pong, from);

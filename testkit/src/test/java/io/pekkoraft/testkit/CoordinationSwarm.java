@@ -2,6 +2,11 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedLinks;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.fault.DifferentSettings;
+import io.pekkoraft.testkit.fault.RandomFaults;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -26,7 +31,7 @@ final class CoordinationSwarm {
       CoordinationChecks.Counts checks) {}
 
   private final CoordinationSimulation world;
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final SplittableRandom random;
   private final RandomFaults faults;
   private final boolean beyondBound;
@@ -74,7 +79,7 @@ final class CoordinationSwarm {
 
   /** The same with nothing broken on purpose; a run that fails gets a picture. */
   static Result run(long seed, boolean beyondBound, String replay) {
-    return Pictures.of(
+    return Pictures.ofSimulator(
         "coordination-" + seed,
         prepare -> {
           CoordinationSwarm swarm =
@@ -162,8 +167,8 @@ final class CoordinationSwarm {
     if (calm) {
       return;
     }
-    List<SimulatedNode> nodes = simulation.nodes();
-    for (SimulatedNode node : nodes) {
+    List<SimulatedMember> nodes = simulation.nodes();
+    for (SimulatedMember node : nodes) {
       if (node.isLeader()) {
         NodeId to = random.nextBoolean() ? null : nodes.get(random.nextInt(nodes.size())).id();
         simulation.transfer(node, to, Duration.ofMillis(random.nextLong(5, 2_000)));
@@ -211,7 +216,7 @@ final class CoordinationSwarm {
   private void fairWeather() {
     for (int from = 0; from < world.machines(); from++) {
       for (int to = 0; to < world.machines(); to++) {
-        SimulatedNetwork.Link link = simulation.network().link(from, to);
+        SimulatedLinks.Link link = simulation.network().link(from, to);
         link.calm();
         link.maxDelayNanos = 5 * NANOS_PER_MS;
       }
@@ -241,7 +246,7 @@ final class CoordinationSwarm {
   /** One direction, or both, between a machine and some members. */
   private void link(ClientMachine client, boolean cut) {
     int directions = random.nextInt(3);
-    for (SimulatedNode node : simulation.nodes()) {
+    for (SimulatedMember node : simulation.nodes()) {
       boolean chosen = !cut || random.nextInt(3) > 0;
       if (chosen && (directions != 0 || !cut)) {
         simulation.network().link(client.index(), node.index()).cut = cut;
@@ -261,7 +266,7 @@ final class CoordinationSwarm {
       }
       world.start(client);
     }
-    for (SimulatedNode node : simulation.nodes()) {
+    for (SimulatedMember node : simulation.nodes()) {
       node.crash();
       node.start();
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,16 +20,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CopiedMemberTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private final Simulation simulation =
-      new Simulation(3, 1, RaftTestKit.SETTINGS, 0, 7, "CopiedMemberTest");
-  private final SimulatedNode a = simulation.nodes().get(0);
-  private final SimulatedNode b = simulation.nodes().get(1);
-  private final SimulatedNode c = simulation.nodes().get(2);
-  private SimulatedNode moved;
+  private final Simulator simulation =
+      new Simulator(3, 1, RaftTestKit.SETTINGS, 0, 7, "CopiedMemberTest");
+  private final SimulatedMember a = simulation.nodes().get(0);
+  private final SimulatedMember b = simulation.nodes().get(1);
+  private final SimulatedMember c = simulation.nodes().get(2);
+  private SimulatedMember moved;
 
   @BeforeEach
   void a_is_moved_and_only_b_knows() {
-    simulation.nodes().forEach(SimulatedNode::start);
+    simulation.nodes().forEach(SimulatedMember::start);
     assertThat(commits(b)).isTrue();
     a.crash();
     moved = simulation.network().copies().copy(a);
@@ -39,7 +41,7 @@ class CopiedMemberTest {
   }
 
   /** Whether a client of this member gets a command committed, if it tries again and again. */
-  private boolean commits(SimulatedNode at) {
+  private boolean commits(SimulatedMember at) {
     for (int attempt = 0; attempt < 60; attempt++) {
       Operation operation = simulation.propose(at, 16, SECOND);
       simulation.await(() -> operation.outcome() != null, SECOND.multipliedBy(2));
@@ -112,7 +114,7 @@ class CopiedMemberTest {
     c.crash();
     simulation.elapse(SECOND);
 
-    for (SimulatedNode process : List.of(a, moved)) {
+    for (SimulatedMember process : List.of(a, moved)) {
       assertThat(process.isRunning()).isTrue();
       assertThat(process.status().leader()).isNull();
       assertThat(process.status().reason())
@@ -126,7 +128,7 @@ class CopiedMemberTest {
     a.start();
     simulation.elapse(SECOND.multipliedBy(60));
 
-    for (SimulatedNode process : List.of(a, moved, b, c)) {
+    for (SimulatedMember process : List.of(a, moved, b, c)) {
       assertThat(simulation.invariants().alarms(process)).hasSize(1);
     }
   }
@@ -169,9 +171,9 @@ class CopiedMemberTest {
     assertThat(commits(b)).isTrue();
   }
 
-  private void leads(SimulatedNode process) {
+  private void leads(SimulatedMember process) {
     for (int i = 0; i < 100 && !process.isLeader(); i++) {
-      SimulatedNode leader = b.isLeader() ? b : c;
+      SimulatedMember leader = b.isLeader() ? b : c;
       if (leader.isLeader()) {
         simulation.transfer(leader, process.id(), SECOND);
       }

@@ -2,6 +2,8 @@ package io.pekkoraft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.testkit.engine.SimulatedLinks;
+import io.pekkoraft.testkit.engine.SimulatedMember;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,10 +21,10 @@ class CopiedWitnessTest {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     cluster.awaitConverged();
-    SimulatedNode witness = cluster.node("c");
-    SimulatedNode follower = cluster.node(cluster.others(leader, "c").get(0));
-    SimulatedNetwork network = cluster.simulation().network();
-    SimulatedNode copy = network.copies().copy(witness);
+    SimulatedMember witness = cluster.member("c");
+    SimulatedMember follower = cluster.member(cluster.others(leader, "c").get(0));
+    SimulatedLinks network = cluster.simulator().network();
+    SimulatedMember copy = network.copies().copy(witness);
     network.copies().route(follower, copy);
 
     network.cutOneWay(follower.index(), copy.index());

@@ -1,5 +1,8 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.fault.Recovery;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -17,22 +20,22 @@ final class DeposedLeader {
   private static final long LIMIT_NANOS = 20_000_000_000L;
   private static final long RETURN_NANOS = 150_000_000;
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final SplittableRandom random;
 
-  DeposedLeader(Simulation simulation, long seed) {
+  DeposedLeader(Simulator simulation, long seed) {
     this.simulation = simulation;
     this.random = new SplittableRandom(seed ^ SALT);
   }
 
   /** Nothing else may be wrong. Afterwards all members are alike again. */
   void check() {
-    SimulatedNode leader =
-        simulation.nodes().stream().filter(SimulatedNode::isLeader).findFirst().orElse(null);
+    SimulatedMember leader =
+        simulation.nodes().stream().filter(SimulatedMember::isLeader).findFirst().orElse(null);
     if (random.nextBoolean() || leader == null || !new Serving(simulation).isSpare(leader)) {
       return;
     }
-    List<SimulatedNode> others = simulation.nodes().stream().filter(n -> n != leader).toList();
+    List<SimulatedMember> others = simulation.nodes().stream().filter(n -> n != leader).toList();
     long shared = leader.state().log().lastIndex();
     simulation.noteWorld(leader.id() + " is cut off with a long tail");
     others.forEach(other -> simulation.network().cut(leader.index(), other.index()));
@@ -49,10 +52,10 @@ final class DeposedLeader {
     new Recovery(simulation).check(() -> {});
   }
 
-  private void writeUntilDropped(List<SimulatedNode> at, long index) {
+  private void writeUntilDropped(List<SimulatedMember> at, long index) {
     long endNanos = simulation.nowNanos() + LIMIT_NANOS;
     while (simulation.nowNanos() < endNanos) {
-      for (SimulatedNode node : at) {
+      for (SimulatedMember node : at) {
         if (node.isLeader()) {
           if (node.state().log().firstIndex() > index + 1) {
             return;

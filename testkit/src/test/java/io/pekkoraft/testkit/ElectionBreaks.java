@@ -14,6 +14,7 @@ import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.testkit.engine.SimulatedMember;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class ElectionBreaks {
   }
 
   /** What is handled changes the term, whatever it was. */
-  private static void handleAndAdvance(BrokenGroup g, SimulatedNode node, Envelope envelope) {
+  private static void handleAndAdvance(BrokenGroup g, SimulatedMember node, Envelope envelope) {
     g.invariants.arrives(node, envelope);
     g.advance(node);
     g.invariants.handled(node, envelope);
@@ -169,7 +170,7 @@ final class ElectionBreaks {
     return leadership;
   }
 
-  private static void publish(BrokenGroup g, SimulatedNode node, long term, long quorumSent) {
+  private static void publish(BrokenGroup g, SimulatedMember node, long term, long quorumSent) {
     long elected = published(g).electedNanos();
     g.invariants
         .leaderships()

@@ -2,6 +2,9 @@ package io.pekkoraft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.fault.Recovery;
 import io.pekkoraft.testkit.quality.QualityFigures;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -92,21 +95,20 @@ class EveryPartialPartitionTest {
 
   /** A leader leads, all have what it has, and then all links are cut but those of a graph. */
   private static final class Run {
-    final Simulation simulation;
+    final Simulator simulation;
     final PartialPartition partition;
-    final SimulatedNode leader;
+    final SimulatedMember leader;
 
     Run(int members, int graph, boolean directed) {
-      simulation =
-          new Simulation(members, Cluster.SETTINGS, 0, SEED, "the graph of links " + graph);
-      simulation.nodes().forEach(SimulatedNode::start);
+      simulation = new Simulator(members, Cluster.SETTINGS, 0, SEED, "the graph of links " + graph);
+      simulation.nodes().forEach(SimulatedMember::start);
       assertThat(
               simulation.await(
-                  () -> simulation.nodes().stream().anyMatch(SimulatedNode::isLeader),
+                  () -> simulation.nodes().stream().anyMatch(SimulatedMember::isLeader),
                   Cluster.ELECTION_LIMIT))
           .isTrue();
       leader =
-          simulation.nodes().stream().filter(SimulatedNode::isLeader).findFirst().orElseThrow();
+          simulation.nodes().stream().filter(SimulatedMember::isLeader).findFirst().orElseThrow();
       partition = new PartialPartition(simulation, graph);
       partition.holds(leader, 1);
       cut(graph, directed);
@@ -115,8 +117,8 @@ class EveryPartialPartitionTest {
     /** A bit for each link that is left: for both directions of a pair, or for each. */
     private void cut(int graph, boolean directed) {
       int link = 0;
-      for (SimulatedNode one : simulation.nodes()) {
-        for (SimulatedNode other : simulation.nodes()) {
+      for (SimulatedMember one : simulation.nodes()) {
+        for (SimulatedMember other : simulation.nodes()) {
           if (other.index() > one.index() || (directed && other != one)) {
             if ((graph >> link++ & 1) == 0) {
               simulation.network().cutOneWay(one.index(), other.index());
@@ -133,7 +135,7 @@ class EveryPartialPartitionTest {
     boolean isFollowed() {
       boolean followed = partition.canAnybodyWin();
       if (followed) {
-        SimulatedNode next = partition.awaitLeader();
+        SimulatedMember next = partition.awaitLeader();
         assertThat(next).isNotEqualTo(leader);
         partition.holds(next, SECONDS);
       } else {

@@ -1,7 +1,12 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.rules.AutopilotSettings;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.fault.Recovery;
 import io.pekkoraft.testkit.fault.StepKind;
+import io.pekkoraft.testkit.fault.SwarmSetup;
+import io.pekkoraft.testkit.fault.SwarmWorld;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -23,7 +28,7 @@ public final class FaultSwarm {
   private static final Duration WHOLE_WITHIN = Duration.ofSeconds(60);
 
   private final Plan plan;
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final SwarmWorld world;
   private final RollingUpgrade upgrade;
   private boolean clients = true;
@@ -32,7 +37,7 @@ public final class FaultSwarm {
     SwarmSetup surroundings = SwarmSetup.of(plan.seed());
     this.plan = plan;
     this.simulation =
-        new Simulation(
+        new Simulator(
             plan.members(),
             SwarmSetup.witnesses(plan.seed(), plan.members()),
             0,
@@ -61,22 +66,22 @@ public final class FaultSwarm {
    * @throws InvariantViolation if something happened that must not, or nothing happened that must
    */
   public static Result run(long seed, String replay) {
-    return Pictures.of("faults-" + seed, prepare -> run(seed, replay, prepare));
+    return Pictures.ofSimulator("faults-" + seed, prepare -> run(seed, replay, prepare));
   }
 
   /**
    * @param tamper breaks something on purpose, before the start
    */
-  static Result run(long seed, String replay, Consumer<Simulation> tamper) {
+  static Result run(long seed, String replay, Consumer<Simulator> tamper) {
     return run(Plan.of(seed), replay, tamper);
   }
 
   /** The same, with a plan that may have been changed. */
-  static Result run(Plan plan, String replay, Consumer<Simulation> tamper) {
+  static Result run(Plan plan, String replay, Consumer<Simulator> tamper) {
     FaultSwarm swarm = new FaultSwarm(plan, replay);
     tamper.accept(swarm.simulation);
     swarm.run();
-    Simulation done = swarm.simulation;
+    Simulator done = swarm.simulation;
     return new Result(
         plan.seed(),
         done.events(),
@@ -94,7 +99,7 @@ public final class FaultSwarm {
     if (plan.readmits()) {
       world.members().readmit();
     }
-    simulation.nodes().forEach(SimulatedNode::start);
+    simulation.nodes().forEach(SimulatedMember::start);
     boolean autopilot = !simulation.settings().autopilot().equals(AutopilotSettings.OFF);
     if (autopilot) {
       world.members().standBy();

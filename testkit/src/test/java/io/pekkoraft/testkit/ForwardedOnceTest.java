@@ -12,6 +12,7 @@ import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.testkit.engine.SkipOperation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +34,7 @@ class ForwardedOnceTest {
     String member = cluster.others(leader).get(0);
     Hold<HeartbeatReply> needs = cluster.hold(HeartbeatReply.class, member, leader);
     Operation poison = cluster.propose(leader);
-    cluster.simulation().poison().add(poison.id(), cluster.node(member));
+    cluster.simulator().poison().add(poison.id(), cluster.member(member));
     cluster.await("it stops", TIMEOUT, () -> cluster.status(member).stopped() != null);
 
     Hold<AppendEntries> log = cluster.hold(AppendEntries.class, leader, member);
@@ -68,7 +69,7 @@ class ForwardedOnceTest {
     String member = cluster.others(leader).get(0);
     String next = cluster.others(leader).get(1);
     Operation poison = cluster.propose(leader);
-    cluster.simulation().poison().add(poison.id(), null);
+    cluster.simulator().poison().add(poison.id(), null);
     cluster.await("it stops", TIMEOUT, () -> cluster.status(member).stopped() != null);
     StoppedApplying stopped = Objects.requireNonNull(cluster.status(member).stopped());
     cluster.elapse(500); // until the leader has heard which snapshots there are
@@ -76,9 +77,9 @@ class ForwardedOnceTest {
     Hold<ForwardProposal> request = cluster.hold(ForwardProposal.class, member, leader);
     SkipOperation skip =
         cluster
-            .simulation()
+            .simulator()
             .skip(
-                cluster.node(member),
+                cluster.member(member),
                 new SkippedEntry(stopped.index(), stopped.chainHash()),
                 TIMEOUT);
     cluster.await("it is forwarded", TIMEOUT, () -> !request.messages().isEmpty());

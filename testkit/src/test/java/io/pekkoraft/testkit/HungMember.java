@@ -2,6 +2,9 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +25,10 @@ final class HungMember {
   /** Until the leader hands over; until another one is elected, if that fails; until it commits. */
   private static final int LONGEST_GAP_ELECTION_TIMEOUTS = 10 + 8;
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final SplittableRandom random;
 
-  HungMember(Simulation simulation, long seed) {
+  HungMember(Simulator simulation, long seed) {
     this.simulation = simulation;
     this.random = new SplittableRandom(seed);
   }
@@ -33,7 +36,7 @@ final class HungMember {
   /** Nothing else may be wrong. Afterwards that is over too. */
   void check() {
     awaitLostStates();
-    SimulatedNode hung = any();
+    SimulatedMember hung = any();
     long well = simulation.nodes().stream().filter(node -> node != hung && !node.isOut()).count();
     if (hung.isOut() || well < simulation.configuration().quorum()) {
       return;
@@ -61,7 +64,7 @@ final class HungMember {
   private void awaitLostStates() {
     Invariants invariants = simulation.invariants();
     long committed = invariants.commits().index();
-    for (SimulatedNode node : simulation.nodes()) {
+    for (SimulatedMember node : simulation.nodes()) {
       if (simulation.workload().mayLoseState(node)
           && !simulation.await(
               () -> node.isOut() || invariants.appliedIndex(node) >= committed,
@@ -72,8 +75,8 @@ final class HungMember {
   }
 
   /** Mostly whoever leads: there it hurts. */
-  private SimulatedNode any() {
-    for (SimulatedNode node : simulation.nodes()) {
+  private SimulatedMember any() {
+    for (SimulatedMember node : simulation.nodes()) {
       if (node.isLeader() && random.nextInt(4) > 0) {
         return node;
       }
@@ -82,7 +85,7 @@ final class HungMember {
   }
 
   /** A state machine that hangs keeps nobody from following the leader. */
-  void requireAnswers(SimulatedNode hung) {
+  void requireAnswers(SimulatedMember hung) {
     boolean follows =
         simulation.await(
             () -> hung.isLeader() || simulation.nodes().stream().anyMatch(n -> hears(n, hung)),
@@ -94,14 +97,14 @@ final class HungMember {
     }
   }
 
-  private static boolean hears(SimulatedNode leader, SimulatedNode member) {
+  private static boolean hears(SimulatedMember leader, SimulatedMember member) {
     return leader.isLeader()
         && leader.status().progress().stream()
             .anyMatch(known -> known.member().equals(member.id()) && known.answers());
   }
 
   /** Of what comes while its state machine hangs it keeps as much as its log may take. */
-  void requireBounded(SimulatedNode hung) {
+  void requireBounded(SimulatedMember hung) {
     NodeSettings settings = simulation.settings();
     long most =
         (MOST_ROOMS * settings.retainedLogBytes())
@@ -116,14 +119,14 @@ final class HungMember {
     }
   }
 
-  private void write(SimulatedNode hung) {
+  private void write(SimulatedMember hung) {
     int bytes = Math.min(simulation.settings().maxCommandBytes(), MOST_BYTES);
     long fullNanos = ROOMS * simulation.settings().retainedLogBytes() / bytes * GAP.toNanos();
     long end = simulation.nowNanos() + Math.min(fullNanos, LONGEST_NANOS) + longestGapNanos();
     long committedNanos = simulation.nowNanos();
     List<Operation> open = new ArrayList<>();
     while (simulation.nowNanos() < end) {
-      for (SimulatedNode node : simulation.nodes()) {
+      for (SimulatedMember node : simulation.nodes()) {
         if (node.isLeader()) {
           open.add(simulation.propose(node, bytes, TIMEOUT));
         }

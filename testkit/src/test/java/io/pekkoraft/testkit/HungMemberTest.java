@@ -39,7 +39,7 @@ class HungMemberTest {
   private void write() {
     String leader = cluster.leader();
     if (leader != null) {
-      operations.add(cluster.simulation().propose(cluster.node(leader), 500, TIMEOUT));
+      operations.add(cluster.simulator().propose(cluster.member(leader), 500, TIMEOUT));
     }
   }
 
@@ -116,7 +116,7 @@ class HungMemberTest {
   @Test
   void a_leader_that_hangs_in_the_snapshot_that_commands_wait_for_hands_over() {
     String leader = cluster.awaitLeader();
-    cluster.node(leader).disk().trouble().refusesSnapshots = true;
+    cluster.member(leader).disk().trouble().refusesSnapshots = true;
     startWriting();
     cluster.await(
         "its log is full",
@@ -125,7 +125,7 @@ class HungMemberTest {
             operations.stream()
                 .anyMatch(operation -> operation.outcome() instanceof Outcome.Overloaded));
     cluster.holdStateMachine(leader);
-    cluster.node(leader).disk().trouble().refusesSnapshots = false;
+    cluster.member(leader).disk().trouble().refusesSnapshots = false;
     cluster.elapse(10_000);
     assertThat(cluster.leader()).isNotEqualTo(leader);
     assertThat(longestGap()).isLessThan(Duration.ofSeconds(4));
@@ -142,7 +142,7 @@ class HungMemberTest {
     cluster.crash(leader);
     cluster.elapse(20_000);
     assertThat(cluster.role(hung)).isNotEqualTo(Role.CANDIDATE);
-    assertThat(cluster.simulation().node(NodeId.of(hung)).disk().hardState().term())
+    assertThat(cluster.simulator().node(NodeId.of(hung)).disk().hardState().term())
         .isLessThanOrEqualTo(1);
     cluster.releaseWrites(hung);
     cluster.awaitLeaderAmong(cluster.others(leader));
@@ -161,7 +161,7 @@ class HungMemberTest {
     cluster.heal();
     NodeSettings hasty = SETTINGS.with(Duration.ofMillis(50), Duration.ofMillis(200));
     cluster
-        .simulation()
+        .simulator()
         .giveSettings(node -> node.id().equals(NodeId.of(behind)) ? hasty : SETTINGS);
     cluster.members().forEach(cluster::start);
     cluster.holdWrites(hung);
@@ -172,12 +172,12 @@ class HungMemberTest {
    * A little slower than the others in all, so that what it has yet to apply grows all the while.
    */
   private void slow(String name) {
-    cluster.node(name).running().slowApply(1_000_000, 100_000_000);
+    cluster.member(name).running().slowApply(1_000_000, 100_000_000);
   }
 
   /** Four times its room, and what may come at once. */
   private void requireBounded(String name) {
-    assertThat(cluster.node(name).state().log().retainedBytes())
+    assertThat(cluster.member(name).state().log().retainedBytes())
         .isLessThan(4 * SETTINGS.retainedLogBytes() + 2L * SETTINGS.maxAppendBytes());
   }
 
@@ -196,7 +196,7 @@ class HungMemberTest {
     assertThat(operations.subList(0, next)).allMatch(Operation::isCommitted);
     assertThat(cluster.highestTerm()).isEqualTo(1);
 
-    cluster.node(slow).running().slowApply(1, Long.MAX_VALUE);
+    cluster.member(slow).running().slowApply(1, Long.MAX_VALUE);
     cluster.elapse(5_000);
     assertThat(cluster.status(slow).reason()).isEmpty();
     assertThat(cluster.status(slow).appliedIndex())

@@ -1,5 +1,10 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.SimulatedDisk;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.fault.Recovery;
+import io.pekkoraft.testkit.fault.SwarmWorld;
 import io.pekkoraft.testkit.fault.Weather;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +33,7 @@ final class IdentitySwarm {
 
   private final SplittableRandom random;
   private final SplittableRandom leaders;
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final SwarmWorld world;
   private boolean clients = true;
 
@@ -36,7 +41,7 @@ final class IdentitySwarm {
     this.random = new SplittableRandom(seed);
     this.leaders = new SplittableRandom(~seed);
     this.simulation =
-        new Simulation(random.nextBoolean() ? 3 : 5, 1, RaftTestKit.SETTINGS, 0.05, seed, replay);
+        new Simulator(random.nextBoolean() ? 3 : 5, 1, RaftTestKit.SETTINGS, 0.05, seed, replay);
     this.world = new SwarmWorld(simulation);
   }
 
@@ -46,7 +51,7 @@ final class IdentitySwarm {
   static void run(long seed, String replay) {
     IdentitySwarm swarm = new IdentitySwarm(seed, replay);
     swarm.simulation.limitEvents(2_000_000);
-    swarm.simulation.nodes().forEach(SimulatedNode::start);
+    swarm.simulation.nodes().forEach(SimulatedMember::start);
     swarm.client();
     swarm.must("a leader is elected", () -> swarm.world.leader() != SwarmWorld.NOBODY);
     if (seed % 2 == 0) {
@@ -60,7 +65,7 @@ final class IdentitySwarm {
 
   private void client() {
     if (clients) {
-      SimulatedNode node = simulation.nodes().get(world.any(random));
+      SimulatedMember node = simulation.nodes().get(world.any(random));
       if (node.isRunning()) {
         simulation.propose(node, 16, SECOND);
       }
@@ -112,18 +117,18 @@ final class IdentitySwarm {
   // --- two processes
 
   private void runTwoProcesses() {
-    SimulatedNode member = simulation.nodes().get(world.any(random));
-    List<SimulatedNode> others = new ArrayList<>(simulation.nodes());
+    SimulatedMember member = simulation.nodes().get(world.any(random));
+    List<SimulatedMember> others = new ArrayList<>(simulation.nodes());
     others.remove(member);
     elapse(3_000);
     member.crash();
-    SimulatedNode copy = simulation.network().copies().copy(member);
+    SimulatedMember copy = simulation.network().copies().copy(member);
     simulation.network().copies().route(others.get(0), copy);
     others.subList(2, others.size()).forEach(other -> reachOne(other, member, copy));
     elapse(3_000);
     boolean copyFirst = random.nextBoolean();
-    SimulatedNode first = copyFirst ? copy : member;
-    SimulatedNode second = copyFirst ? member : copy;
+    SimulatedMember first = copyFirst ? copy : member;
+    SimulatedMember second = copyFirst ? member : copy;
     first.start();
     long startedNanos = simulation.nowNanos();
     elapse(5_000);
@@ -146,7 +151,7 @@ final class IdentitySwarm {
 
     faults(() -> others.forEach(other -> reachOne(other, member, copy)));
 
-    SimulatedNode left = first.knowsItsLoss() ? second : first;
+    SimulatedMember left = first.knowsItsLoss() ? second : first;
     (left == first ? second : first).crash();
     others.forEach(other -> simulation.network().copies().route(other, left));
     world.calm();
@@ -160,14 +165,14 @@ final class IdentitySwarm {
     }
   }
 
-  private void reachOne(SimulatedNode from, SimulatedNode member, SimulatedNode copy) {
+  private void reachOne(SimulatedMember from, SimulatedMember member, SimulatedMember copy) {
     simulation.network().copies().route(from, random.nextBoolean() ? member : copy);
   }
 
   // --- an older copy
 
   /** What the member acknowledges counts from then on. */
-  private boolean allKnowStartOf(SimulatedNode member) {
+  private boolean allKnowStartOf(SimulatedMember member) {
     return simulation.nodes().stream()
             .flatMap(node -> node.disk().hardState().starts().stream())
             .filter(start -> start.member().equals(member.id()))
@@ -176,18 +181,18 @@ final class IdentitySwarm {
   }
 
   /** Nobody remembers what was said: only that the copy is from before the member's last start. */
-  private void restartAllOthers(SimulatedNode member) {
-    List<SimulatedNode> others = new ArrayList<>(simulation.nodes());
+  private void restartAllOthers(SimulatedMember member) {
+    List<SimulatedMember> others = new ArrayList<>(simulation.nodes());
     others.remove(member);
-    others.forEach(SimulatedNode::crash);
-    others.forEach(SimulatedNode::start);
-    must("a leader is elected", () -> others.stream().anyMatch(SimulatedNode::isLeader));
+    others.forEach(SimulatedMember::crash);
+    others.forEach(SimulatedMember::start);
+    must("a leader is elected", () -> others.stream().anyMatch(SimulatedMember::isLeader));
   }
 
   /** The one to which the lost part was acknowledged leads no more. */
   private void changeLeader() {
-    SimulatedNode leader = simulation.nodes().get(world.leader());
-    for (SimulatedNode next : simulation.nodes()) {
+    SimulatedMember leader = simulation.nodes().get(world.leader());
+    for (SimulatedMember next : simulation.nodes()) {
       if (next.isRunning() && next != leader && !next.isLeader()) {
         simulation.transfer(leader, next.id(), SECOND);
         must("another member leads", next::isLeader);
@@ -197,7 +202,7 @@ final class IdentitySwarm {
   }
 
   private void runOlderCopy() {
-    SimulatedNode member = simulation.nodes().get(world.follower(random));
+    SimulatedMember member = simulation.nodes().get(world.follower(random));
     SimulatedDisk older = member.disk().copy();
     boolean restarted = leaders.nextBoolean();
     if (restarted) {

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.SimulationListener;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +29,7 @@ class InterruptedFetchTest {
           2000,
           512);
 
-  private final Simulation simulation = new Simulation(3, SETTINGS, 0, 1, "this test");
+  private final Simulator simulation = new Simulator(3, SETTINGS, 0, 1, "this test");
   private final Cluster cluster = new Cluster(simulation);
   private final String leader;
   private final String source;
@@ -38,13 +41,13 @@ class InterruptedFetchTest {
     simulation.listen(
         new SimulationListener() {
           @Override
-          public void arrived(long flight, SimulatedNode node, Envelope envelope) {
+          public void arrived(long flight, SimulatedMember node, Envelope envelope) {
             if (envelope.message() instanceof SnapshotPart part) {
               arrivedBytes += part.bytes().length();
             }
           }
         });
-    simulation.nodes().forEach(SimulatedNode::start);
+    simulation.nodes().forEach(SimulatedMember::start);
     leader = cluster.awaitLeader();
     source = cluster.others(leader).get(0);
     member = cluster.others(leader).get(1);
@@ -54,7 +57,7 @@ class InterruptedFetchTest {
       cluster.commit(leader);
     }
     cluster.elapse(1000);
-    cluster.others(member).forEach(name -> cluster.node(name).running().takeSnapshot());
+    cluster.others(member).forEach(name -> cluster.member(name).running().takeSnapshot());
     cluster.elapse(1000);
     cluster.start(member);
     cluster.await("half is there", LIMIT, () -> arrivedBytes > STATE_BYTES / 2);
@@ -67,7 +70,7 @@ class InterruptedFetchTest {
   }
 
   private void damageSnapshot(String name) {
-    SimulatedNode node = cluster.node(name);
+    SimulatedMember node = cluster.member(name);
     String file = requireNonNull(node.state().snapshot()).file();
     requireNonNull(node.disk().file(file))[STATE_BYTES - 1] ^= 1;
   }
@@ -102,7 +105,7 @@ class InterruptedFetchTest {
   @Test
   void an_unreadable_file_is_replaced_when_nobody_else_has_one() {
     cluster.crash(source);
-    SimulatedNode node = cluster.node(leader);
+    SimulatedMember node = cluster.member(leader);
     assertThat(node.state().snapshotIndex()).isEqualTo(node.state().commitIndex());
     node.disk().putFile(requireNonNull(node.state().snapshot()).file(), new byte[0]);
     awaitCaughtUp();

@@ -46,7 +46,7 @@ class InvariantsTest {
           "SessionChecks",
           "SimulatedProcess",
           "SimulatedStateMachine",
-          "Simulation",
+          "Simulator",
           "SkipChecks",
           "StateChecks",
           "SwarmWorld",

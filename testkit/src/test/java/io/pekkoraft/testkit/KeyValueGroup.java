@@ -1,12 +1,16 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.SimulatedProcess;
+import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.keyvalue.KeyValueBytes;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients.Told;
 import io.pekkoraft.testkit.keyvalue.KeyValueMachine;
 import io.pekkoraft.testkit.linearizability.KeyValueReply;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;
+import io.pekkoraft.testkit.workload.ApplicationState;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Simulated roles for clients of keys and values. Now and then one looks at a member's own state.
  */
-final class KeyValueGroup implements KeyValueClients.Group<SimulatedNode> {
+final class KeyValueGroup implements KeyValueClients.Group<SimulatedMember> {
 
   /** What one client last saw of a member's own state. */
   private record Shown(SimulatedProcess process, long appliedIndex) {}
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final @Nullable KeyValueOracle oracle;
   private final @Nullable Shown[] shown;
   private long localReads;
 
-  KeyValueGroup(Simulation simulation, @Nullable KeyValueOracle oracle) {
+  KeyValueGroup(Simulator simulation, @Nullable KeyValueOracle oracle) {
     this.simulation = simulation;
     this.oracle = oracle;
     this.shown = new Shown[simulation.nodes().size()];
@@ -35,12 +39,12 @@ final class KeyValueGroup implements KeyValueClients.Group<SimulatedNode> {
   }
 
   @Override
-  public List<SimulatedNode> members() {
+  public List<SimulatedMember> members() {
     return simulation.nodes();
   }
 
   @Override
-  public boolean isRunning(SimulatedNode node) {
+  public boolean isRunning(SimulatedMember node) {
     return node.isRunning();
   }
 
@@ -50,7 +54,7 @@ final class KeyValueGroup implements KeyValueClients.Group<SimulatedNode> {
   }
 
   @Override
-  public void ask(SimulatedNode node, KeyValueRequest request, Duration timeout, Told told) {
+  public void ask(SimulatedMember node, KeyValueRequest request, Duration timeout, Told told) {
     Operation[] operation = new Operation[1];
     operation[0] =
         simulation.propose(
@@ -70,12 +74,12 @@ final class KeyValueGroup implements KeyValueClients.Group<SimulatedNode> {
             });
   }
 
-  static KeyValueMachine machineOf(SimulatedNode node) {
+  static KeyValueMachine machineOf(SimulatedMember node) {
     return (KeyValueMachine) ((ApplicationState) node.running().state()).machine();
   }
 
   @Override
-  public void look(SimulatedNode node, String key) {
+  public void look(SimulatedMember node, String key) {
     if (oracle == null || !node.isRunning() || node.isPaused()) {
       return;
     }

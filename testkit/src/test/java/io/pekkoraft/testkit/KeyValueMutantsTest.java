@@ -6,6 +6,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.KeyValueSwarm.Variant;
+import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients.Asker;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients.Told;
 import io.pekkoraft.testkit.keyvalue.KeyValueMachine;
@@ -33,7 +34,7 @@ class KeyValueMutantsTest {
   /**
    * @param asker makes a lying one of an honest one
    */
-  private static Variant seenFromOutside(UnaryOperator<Asker<SimulatedNode>> asker) {
+  private static Variant seenFromOutside(UnaryOperator<Asker<SimulatedMember>> asker) {
     return new Variant(KeyValueMachine::new, asker, simulation -> {}, false, true);
   }
 
@@ -71,7 +72,7 @@ class KeyValueMutantsTest {
   }
 
   private static void readLocally(
-      Asker<SimulatedNode> honest, SimulatedNode node, KeyValueRequest request, Told told) {
+      Asker<SimulatedMember> honest, SimulatedMember node, KeyValueRequest request, Told told) {
     if (request instanceof KeyValueRequest.Get && node.isRunning()) {
       KeyValueMachine machine = KeyValueGroup.machineOf(node);
       told.hears(
@@ -91,7 +92,7 @@ class KeyValueMutantsTest {
   }
 
   private static void again(
-      Asker<SimulatedNode> honest, SimulatedNode node, KeyValueRequest request, Told told) {
+      Asker<SimulatedMember> honest, SimulatedMember node, KeyValueRequest request, Told told) {
     honest.ask(
         node,
         request,
@@ -156,7 +157,7 @@ class KeyValueMutantsTest {
   }
 
   /** Whoever asked for one entry is told the result of another one. */
-  private static NodePorts mixesUpRequests(SimulatedNode node, NodePorts own) {
+  private static NodePorts mixesUpRequests(SimulatedMember node, NodePorts own) {
     return (NodePorts)
         Proxy.newProxyInstance(
             NodePorts.class.getClassLoader(),

@@ -1,11 +1,16 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.SimulationListener;
+import io.pekkoraft.testkit.invariant.ClientChecks;
+import io.pekkoraft.testkit.invariant.Invariants;
 import io.pekkoraft.testkit.keyvalue.KeyValueBytes;
 import io.pekkoraft.testkit.linearizability.KeyValueReply;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;
 import io.pekkoraft.testkit.linearizability.KeyValueSpecification;
 import io.pekkoraft.testkit.linearizability.Specification.Step;
+import io.pekkoraft.testkit.workload.ApplicationState;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -59,7 +64,7 @@ final class KeyValueOracle implements SimulationListener {
   }
 
   /** A member shows its own value of a key, as of an index. */
-  void shown(SimulatedNode node, String key, @Nullable String value, long appliedIndex) {
+  void shown(SimulatedMember node, String key, @Nullable String value, long appliedIndex) {
     TreeMap<Long, Optional<String>> values = versions.get(key);
     Map.Entry<Long, Optional<String>> version =
         values == null ? null : values.floorEntry(appliedIndex);

@@ -1,11 +1,16 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.fault.RandomFaults;
+import io.pekkoraft.testkit.fault.Recovery;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients;
 import io.pekkoraft.testkit.keyvalue.KeyValueMachine;
 import io.pekkoraft.testkit.linearizability.KeyValueSpecification;
 import io.pekkoraft.testkit.linearizability.LinearizabilityChecker;
 import io.pekkoraft.testkit.linearizability.Verdict;
+import io.pekkoraft.testkit.workload.ApplicationState;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -30,8 +35,8 @@ final class KeyValueSwarm {
    */
   record Variant(
       Supplier<KeyValueMachine> machines,
-      UnaryOperator<KeyValueClients.Asker<SimulatedNode>> asker,
-      Consumer<Simulation> tamper,
+      UnaryOperator<KeyValueClients.Asker<SimulatedMember>> asker,
+      Consumer<Simulator> tamper,
       boolean oracle,
       boolean search) {
 
@@ -64,8 +69,8 @@ final class KeyValueSwarm {
   static Result run(long seed, String replay, Variant variant) {
     SplittableRandom random = new SplittableRandom(seed);
     int size = random.nextInt(4) < 3 ? 3 : 5;
-    Simulation simulation =
-        new Simulation(size, settings(random), random.nextBoolean() ? 0.1 : 0, seed, replay);
+    Simulator simulation =
+        new Simulator(size, settings(random), random.nextBoolean() ? 0.1 : 0, seed, replay);
     simulation
         .workload()
         .runApplication(
@@ -81,7 +86,7 @@ final class KeyValueSwarm {
       simulation.listen(oracle);
     }
     KeyValueGroup group = new KeyValueGroup(simulation, oracle);
-    KeyValueClients<SimulatedNode> clients =
+    KeyValueClients<SimulatedMember> clients =
         new KeyValueClients<>(
             group,
             random.split(),
@@ -90,7 +95,7 @@ final class KeyValueSwarm {
             random.nextBoolean() ? 10_000_000 : 60_000_000);
     RandomFaults faults = new RandomFaults(simulation, random.split());
 
-    simulation.nodes().forEach(SimulatedNode::start);
+    simulation.nodes().forEach(SimulatedMember::start);
     clients.start();
     faults.begin();
     simulation.elapse(FAULTS);
@@ -104,9 +109,9 @@ final class KeyValueSwarm {
   }
 
   private static Result result(
-      Simulation simulation,
+      Simulator simulation,
       KeyValueGroup group,
-      KeyValueClients<SimulatedNode> clients,
+      KeyValueClients<SimulatedMember> clients,
       Variant variant) {
     Verdict.Linearizable searched =
         variant.search()

@@ -1,7 +1,11 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.EventQueue;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+
 /** The machine of a member: the session lives and dies with the member's process. */
-record MemberMachine(Simulation simulation, SimulatedNode node) implements SessionMachine {
+record MemberMachine(Simulator simulation, SimulatedMember node) implements SessionMachine {
 
   @Override
   public String name() {

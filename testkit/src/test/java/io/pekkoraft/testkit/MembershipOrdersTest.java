@@ -61,7 +61,7 @@ class MembershipOrdersTest {
       cluster.awaitChanged(cluster.changeMembers(LEADER, OLD, NEW));
       cluster.awaitConverged();
       index = cluster.appliedIndex(LEADER) + (step == Step.JOINT ? 2 : 3); // after the trial write
-      cluster.simulation().network().hold(this::holdsTheEntry);
+      cluster.simulator().network().hold(this::holdsTheEntry);
       cluster.changeMembers(LEADER, NEW, List.of());
       cluster.await("the entry is on its way", Duration.ofSeconds(3), () -> isOnItsWay(step));
     }
@@ -90,7 +90,7 @@ class MembershipOrdersTest {
     }
 
     boolean isCommitted() {
-      return cluster.node(LEADER).state().commitIndex() >= index;
+      return cluster.member(LEADER).state().commitIndex() >= index;
     }
 
     /** Who the members are once somebody else leads. */
@@ -110,9 +110,9 @@ class MembershipOrdersTest {
               rest.stream()
                   .anyMatch(
                       name ->
-                          cluster.node(name).isLeader()
+                          cluster.member(name).isLeader()
                               && !cluster.configuration().isJoint()
-                              && cluster.node(name).state().isConfigurationCommitted()));
+                              && cluster.member(name).state().isConfigurationCommitted()));
       cluster.commit(cluster.awaitLeaderAmong(rest));
       return cluster.configuration();
     }
@@ -227,7 +227,7 @@ class MembershipOrdersTest {
     }
     String winner = winner(step, asked);
     for (String candidate : List.of("b", "d")) {
-      assertThat(cluster.node(candidate).isLeader())
+      assertThat(cluster.member(candidate).isLeader())
           .as("%s leads, after %s %s", candidate, step, asked)
           .isEqualTo(candidate.equals(winner));
     }

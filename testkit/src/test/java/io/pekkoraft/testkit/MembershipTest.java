@@ -11,6 +11,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ class MembershipTest {
   void a_learner_that_lost_its_disk_is_all_the_while_what_it_was() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
-    SimulatedNode learner = cluster.node(cluster.join());
+    SimulatedMember learner = cluster.member(cluster.join());
     cluster.awaitChanged(learn(leader, learner));
     cluster.crash("d");
     cluster.wipe("d");
@@ -73,12 +74,12 @@ class MembershipTest {
     cluster.awaitConverged();
   }
 
-  private MembersOperation learn(String leader, SimulatedNode learner) {
+  private MembersOperation learn(String leader, SimulatedMember learner) {
     Configuration now = cluster.configuration();
     return cluster
-        .simulation()
+        .simulator()
         .changeMembers(
-            cluster.node(leader),
+            cluster.member(leader),
             now,
             now.withLearner(learner.member().onlyLearning(true)),
             Cluster.ELECTION_LIMIT,
@@ -92,7 +93,7 @@ class MembershipTest {
     List<String> others = cluster.others(leader);
     MembersOperation change = cluster.changeMembers(leader, others, List.of());
     cluster.awaitChanged(change);
-    assertThat(cluster.simulation().counters().get(Counters.Kind.ELECTED_BY_TRANSFER)).isEqualTo(1);
+    assertThat(cluster.simulator().counters().get(Counters.Kind.ELECTED_BY_TRANSFER)).isEqualTo(1);
     cluster.commit(cluster.awaitLeaderAmong(others));
   }
 
@@ -123,7 +124,7 @@ class MembershipTest {
     assertThat(names(cluster.configuration().learners())).containsExactly(d);
     cluster.start(d);
     cluster.awaitChanged(cluster.changeMembers(leader, "a", "b", "c", d));
-    assertThat(cluster.configuration().isVoter(cluster.node(d).id())).isTrue();
+    assertThat(cluster.configuration().isVoter(cluster.member(d).id())).isTrue();
   }
 
   @Test
@@ -278,13 +279,13 @@ class MembershipTest {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     Configuration present = cluster.configuration();
-    Member follower = cluster.node(cluster.others(leader).get(0)).member();
+    Member follower = cluster.member(cluster.others(leader).get(0)).member();
     Member other = new Member(follower.id(), 7, follower.address());
     MembersOperation change =
         cluster
-            .simulation()
+            .simulator()
             .changeMembers(
-                cluster.node(leader),
+                cluster.member(leader),
                 present,
                 present.withVoter(other),
                 Duration.ofSeconds(5),
@@ -365,7 +366,7 @@ class MembershipTest {
     MembersOperation change = cluster.changeMembers(leader, "a", "b", "c", d);
     cluster.elapse(12_000);
     refuses(change, Refusal.NOT_CAUGHT_UP);
-    assertThat(cluster.configuration().isVoter(cluster.node(d).id())).isFalse();
+    assertThat(cluster.configuration().isVoter(cluster.member(d).id())).isFalse();
   }
 
   @Test
@@ -471,9 +472,9 @@ class MembershipTest {
       for (String one : cluster.members()) {
         for (String other : cluster.others(one)) {
           cluster
-                  .simulation()
+                  .simulator()
                   .network()
-                  .link(cluster.node(one).index(), cluster.node(other).index())
+                  .link(cluster.member(one).index(), cluster.member(other).index())
                   .drop =
               0.05;
         }
@@ -487,7 +488,7 @@ class MembershipTest {
   }
 
   private void proposeIfLeads(String name) {
-    if (cluster.node(name).isLeader()) {
+    if (cluster.member(name).isLeader()) {
       cluster.propose(name);
     }
   }

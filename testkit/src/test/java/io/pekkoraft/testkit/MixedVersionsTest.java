@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.message.Feature;
+import io.pekkoraft.testkit.engine.SimulatedMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,9 +39,9 @@ class MixedVersionsTest {
         return; // it stays unanswered
       }
       List<String> running = cluster.members().stream().filter(cluster::isRunning).toList();
-      SimulatedNode node = cluster.node(running.get(asked++ % running.size()));
+      SimulatedMember node = cluster.member(running.get(asked++ % running.size()));
       cluster
-          .simulation()
+          .simulator()
           .propose(
               node,
               new byte[8],
@@ -50,7 +51,7 @@ class MixedVersionsTest {
                 if (outcome instanceof Outcome.Committed) {
                   answered++;
                 } else {
-                  cluster.simulation().schedule(20_000_000, this::ask);
+                  cluster.simulator().schedule(20_000_000, this::ask);
                 }
               });
     }
@@ -63,7 +64,7 @@ class MixedVersionsTest {
   @Test
   void every_write_is_answered_while_members_are_upgraded_one_by_one_and_taken_back() {
     cluster
-        .simulation()
+        .simulator()
         .giveFeatures(node -> upgraded.contains(node.id().value()) ? Feature.ALL : OLDER);
     cluster.members().forEach(cluster::restart);
     cluster.awaitLeader();

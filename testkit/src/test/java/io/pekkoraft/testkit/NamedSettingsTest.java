@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.workload.HashStateMachine;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class NamedSettingsTest {
 
   private static NodeSettings settings(String named) {
-    return RaftTestKit.of(HashStateMachine::new).settings(named).start().simulation().settings();
+    return RaftTestKit.of(HashStateMachine::new).settings(named).start().simulator().settings();
   }
 
   @Test

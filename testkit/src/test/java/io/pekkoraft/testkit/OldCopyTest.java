@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.testkit.engine.SimulatedDisk;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -12,19 +15,20 @@ import org.junit.jupiter.api.Test;
 class OldCopyTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private final Simulation simulation =
-      new Simulation(3, 0, RaftTestKit.SETTINGS, 0, 7, "OldCopyTest");
-  private SimulatedNode leader;
-  private SimulatedNode restored;
-  private SimulatedNode third;
+  private final Simulator simulation =
+      new Simulator(3, 0, RaftTestKit.SETTINGS, 0, 7, "OldCopyTest");
+  private SimulatedMember leader;
+  private SimulatedMember restored;
+  private SimulatedMember third;
 
   @BeforeEach
   void a_follower_comes_back_without_what_it_acknowledged() {
-    simulation.nodes().forEach(SimulatedNode::start);
+    simulation.nodes().forEach(SimulatedMember::start);
     simulation.await(
-        () -> simulation.nodes().stream().anyMatch(SimulatedNode::isLeader),
+        () -> simulation.nodes().stream().anyMatch(SimulatedMember::isLeader),
         SECOND.multipliedBy(5));
-    leader = simulation.nodes().stream().filter(SimulatedNode::isLeader).findFirst().orElseThrow();
+    leader =
+        simulation.nodes().stream().filter(SimulatedMember::isLeader).findFirst().orElseThrow();
     restored = simulation.nodes().get((leader.index() + 1) % 3);
     third = simulation.nodes().get((leader.index() + 2) % 3);
     commit(3);

@@ -1,5 +1,9 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.SimulatedDisk;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.fault.SwarmMembers;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,11 +19,11 @@ final class OlderCopy {
   /** By then others have heard what the member has acknowledged. */
   private static final Duration HEARD = Duration.ofSeconds(1);
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final SwarmMembers members;
   private final SplittableRandom random;
 
-  OlderCopy(Simulation simulation, SwarmMembers members, long seed) {
+  OlderCopy(Simulator simulation, SwarmMembers members, long seed) {
     this.simulation = simulation;
     this.members = members;
     this.random = new SplittableRandom(seed);
@@ -27,14 +31,14 @@ final class OlderCopy {
 
   /** Nothing else may be wrong. */
   void check() {
-    List<SimulatedNode> able =
+    List<SimulatedMember> able =
         simulation.nodes().stream()
             .filter(node -> node.isRunning() && !node.isLeader() && members.mayLose(node))
             .toList();
     if (able.isEmpty()) {
       return;
     }
-    SimulatedNode member = able.get(random.nextInt(able.size()));
+    SimulatedMember member = able.get(random.nextInt(able.size()));
     SimulatedDisk older = member.disk().copy();
     long before = member.disk().lastIndex();
     if (!simulation.await(() -> member.disk().lastIndex() > before + 3, LIMIT)) {
@@ -42,7 +46,7 @@ final class OlderCopy {
     }
     simulation.elapse(HEARD);
     if (!members.mayLose(member)
-        || simulation.nodes().stream().noneMatch(SimulatedNode::isLeader)) {
+        || simulation.nodes().stream().noneMatch(SimulatedMember::isLeader)) {
       return; // it is no voter any more, or who led meanwhile has forgotten what it acknowledged
     }
     member.crash();

@@ -2,13 +2,14 @@ package io.pekkoraft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A leader that needs another member's state, and has no voter to hand its leadership to. */
 class OnlyVoterTest {
-  private final Simulation simulation = new Simulation(1, Cluster.SETTINGS, 0, 1, "this test");
+  private final Simulator simulation = new Simulator(1, Cluster.SETTINGS, 0, 1, "this test");
   private final Cluster cluster = new Cluster(simulation);
 
   private void startWithLearner() {
@@ -31,10 +32,10 @@ class OnlyVoterTest {
   void a_lost_database_is_fetched_from_a_learner() {
     simulation.workload().keepOnDisk();
     startWithLearner();
-    cluster.node("a").running().takeSnapshot();
+    cluster.member("a").running().takeSnapshot();
     cluster.elapse(500);
     cluster.crash("a");
-    cluster.node("a").database().lose(1);
+    cluster.member("a").database().lose(1);
     cluster.start("a");
     assertStopsAndGoesOn();
   }
@@ -42,7 +43,7 @@ class OnlyVoterTest {
   @Test
   void the_state_after_a_command_that_only_the_voter_cannot_apply_is_fetched_from_a_learner() {
     startWithLearner();
-    simulation.poison().add(cluster.propose("a").id(), cluster.node("a"));
+    simulation.poison().add(cluster.propose("a").id(), cluster.member("a"));
     assertStopsAndGoesOn();
   }
 }

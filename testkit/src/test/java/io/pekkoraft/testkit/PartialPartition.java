@@ -2,6 +2,8 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -22,23 +24,23 @@ final class PartialPartition {
    */
   private static final Duration SETTLED = Duration.ofSeconds(3);
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final SplittableRandom random;
 
-  PartialPartition(Simulation simulation, long seed) {
+  PartialPartition(Simulator simulation, long seed) {
     this.simulation = simulation;
     this.random = new SplittableRandom(seed);
   }
 
   void check() {
     simulation.elapse(SETTLED);
-    SimulatedNode leader = leader();
+    SimulatedMember leader = leader();
     cutSome(leader);
     holds(leader, SECONDS);
   }
 
-  private SimulatedNode leader() {
-    for (SimulatedNode node : simulation.nodes()) {
+  private SimulatedMember leader() {
+    for (SimulatedMember node : simulation.nodes()) {
       if (node.isLeader()) {
         return node;
       }
@@ -47,17 +49,17 @@ final class PartialPartition {
   }
 
   /** Any link, in any direction, but for a quorum of members that the leader keeps, both ways. */
-  private void cutSome(SimulatedNode leader) {
+  private void cutSome(SimulatedMember leader) {
     int kept = 1 << leader.index();
     for (int left = simulation.configuration().quorum() - 1; left > 0; ) {
-      SimulatedNode node = simulation.nodes().get(random.nextInt(simulation.nodes().size()));
+      SimulatedMember node = simulation.nodes().get(random.nextInt(simulation.nodes().size()));
       if ((kept >> node.index() & 1) == 0 && !node.isOut()) {
         kept |= 1 << node.index();
         left--;
       }
     }
-    for (SimulatedNode from : simulation.nodes()) {
-      for (SimulatedNode to : simulation.nodes()) {
+    for (SimulatedMember from : simulation.nodes()) {
+      for (SimulatedMember to : simulation.nodes()) {
         boolean needed =
             (from == leader && (kept >> to.index() & 1) != 0)
                 || (to == leader && (kept >> from.index() & 1) != 0);
@@ -70,7 +72,7 @@ final class PartialPartition {
   }
 
   /** Leads on in its term, for so many seconds, and commits in each of them. */
-  void holds(SimulatedNode leader, int seconds) {
+  void holds(SimulatedMember leader, int seconds) {
     long term = leader.state().term();
     for (int second = 0; second < seconds; second++) {
       Operation operation = simulation.propose(leader, 16, Duration.ofSeconds(1));
@@ -92,7 +94,7 @@ final class PartialPartition {
   // --- a leader that does not reach a quorum
 
   /** Whether a member hears, and is heard by, others that are a quorum with it. */
-  boolean reachesQuorum(SimulatedNode node) {
+  boolean reachesQuorum(SimulatedMember node) {
     return isQuorum(node, other -> true);
   }
 
@@ -106,11 +108,11 @@ final class PartialPartition {
         .anyMatch(node -> isQuorum(node, other -> last(other).compareTo(last(node)) <= 0));
   }
 
-  private static LogPosition last(SimulatedNode node) {
+  private static LogPosition last(SimulatedMember node) {
     return node.state().log().last();
   }
 
-  private boolean isQuorum(SimulatedNode node, Predicate<SimulatedNode> counts) {
+  private boolean isQuorum(SimulatedMember node, Predicate<SimulatedMember> counts) {
     long reached =
         simulation.nodes().stream()
             .filter(other -> !other.isOut() && !isCut(node, other) && !isCut(other, node))
@@ -119,7 +121,7 @@ final class PartialPartition {
     return reached >= simulation.configuration().quorum();
   }
 
-  private boolean isCut(SimulatedNode from, SimulatedNode to) {
+  private boolean isCut(SimulatedMember from, SimulatedMember to) {
     return simulation.network().link(from.index(), to.index()).cut;
   }
 
@@ -127,7 +129,7 @@ final class PartialPartition {
    * Waits for a leader that reaches a quorum, and for its first commit: L1 and L2, which do not ask
    * that all links are well.
    */
-  SimulatedNode awaitLeader() {
+  SimulatedMember awaitLeader() {
     long begun = simulation.nowNanos();
     Duration longestElection = Duration.ofNanos(2 * simulation.electionTimeoutNanos());
     must("L1 a leader is elected", longestElection.multipliedBy(4), () -> leading() != null);
@@ -143,15 +145,15 @@ final class PartialPartition {
   }
 
   /** A leader that does not reach a quorum, and will find out, is none. */
-  private @Nullable SimulatedNode leading() {
+  private @Nullable SimulatedMember leading() {
     return simulation.nodes().stream()
         .filter(node -> node.isLeader() && reachesQuorum(node))
         .findFirst()
         .orElse(null);
   }
 
-  private @Nullable SimulatedNode committing() {
-    SimulatedNode leader = leading();
+  private @Nullable SimulatedMember committing() {
+    SimulatedMember leader = leading();
     return leader == null || leader.running().leadership() == null ? null : leader;
   }
 }

@@ -49,7 +49,7 @@ class PictureTest {
     Cluster cluster = Cluster.of(3);
     List<Envelope> sent = new ArrayList<>();
     Picture picture = Picture.of(cluster.simulation());
-    cluster.simulation().network().setWire(envelope -> note(sent, envelope));
+    cluster.simulator().network().setWire(envelope -> note(sent, envelope));
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     cluster.elapse(500);
@@ -60,8 +60,8 @@ class PictureTest {
       long[] arrow = arrows.get(i);
       assertThat(MessageWords.KINDS.get((int) arrow[0]).name())
           .isEqualTo(envelope.message().getClass().getSimpleName());
-      assertThat(arrow[1]).isEqualTo(cluster.node(envelope.header().from().value()).index());
-      assertThat(arrow[2]).isEqualTo(cluster.node(envelope.header().to().value()).index());
+      assertThat(arrow[1]).isEqualTo(cluster.member(envelope.header().from().value()).index());
+      assertThat(arrow[2]).isEqualTo(cluster.member(envelope.header().to().value()).index());
       assertThat(arrow[4]).as("it leaves in a step").isNotNegative();
       if (arrow[5] == 1) {
         assertThat(arrow[6] - arrow[3]).as("a millisecond on its way").isEqualTo(1_000_000);
@@ -122,7 +122,7 @@ class PictureTest {
   @Test
   void a_run_with_a_recorder_is_the_same_run() {
     FaultSwarm.Result plain = FaultSwarm.run(7, "seed 7");
-    FaultSwarm.Result drawn = FaultSwarm.run(7, "seed 7", Picture::of);
+    FaultSwarm.Result drawn = FaultSwarm.run(7, "seed 7", run -> Picture.of(new Simulation(run)));
     assertThat(drawn.traceHash()).isEqualTo(plain.traceHash());
     assertThat(drawn.events()).isEqualTo(plain.events());
   }
@@ -130,7 +130,9 @@ class PictureTest {
   private static String html(long seed, int maxSteps) {
     Picture[] picture = new Picture[1];
     FaultSwarm.run(
-        seed, "seed " + seed, simulation -> picture[0] = Picture.of(simulation, maxSteps));
+        seed,
+        "seed " + seed,
+        simulation -> picture[0] = Picture.of(new Simulation(simulation), maxSteps));
     return picture[0].html();
   }
 
@@ -148,7 +150,7 @@ class PictureTest {
   void a_seed_that_fails_is_run_again_and_says_where_its_picture_is() throws IOException {
     assertThatThrownBy(
             () ->
-                Pictures.of(
+                Pictures.ofSimulator(
                     "mutant of PictureTest",
                     prepare ->
                         FaultSwarm.run(
@@ -197,7 +199,7 @@ class PictureTest {
     Picture picture = Picture.of(cluster.simulation());
     String leader = cluster.awaitLeader();
     assertThatThrownBy(() -> cluster.call(leader, new byte[0])).hasMessageContaining("apply threw");
-    assertThat(laneOfViolation(picture)).isEqualTo(cluster.node(leader).index());
+    assertThat(laneOfViolation(picture)).isEqualTo(cluster.member(leader).index());
     assertThat(picture.html())
         .contains("apply threw at index 2", "applying has stopped at entry 2");
   }

@@ -2,6 +2,7 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.testkit.fault.StepKind;
+import io.pekkoraft.testkit.fault.SwarmSetup;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

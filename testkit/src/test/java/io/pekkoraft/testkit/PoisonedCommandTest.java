@@ -7,6 +7,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.testkit.engine.SkipOperation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ class PoisonedCommandTest {
   private final Cluster cluster = Cluster.of(3);
 
   private Operation propose(String member) {
-    return cluster.simulation().propose(cluster.node(member), 16, TIMEOUT);
+    return cluster.simulator().propose(cluster.member(member), 16, TIMEOUT);
   }
 
   private Outcome answer(Operation operation) {
@@ -32,7 +33,7 @@ class PoisonedCommandTest {
   /** A command that throws on one member, or, if that is null, on all. */
   private Operation poison(String through, @Nullable String only) {
     Operation operation = propose(through);
-    cluster.simulation().poison().add(operation.id(), only == null ? null : cluster.node(only));
+    cluster.simulator().poison().add(operation.id(), only == null ? null : cluster.member(only));
     return operation;
   }
 
@@ -42,7 +43,7 @@ class PoisonedCommandTest {
 
   private Outcome skip(String through, long index, long hash) {
     SkipOperation operation =
-        cluster.simulation().skip(cluster.node(through), new SkippedEntry(index, hash), TIMEOUT);
+        cluster.simulator().skip(cluster.member(through), new SkippedEntry(index, hash), TIMEOUT);
     return answer(operation);
   }
 
@@ -143,9 +144,9 @@ class PoisonedCommandTest {
     cluster.awaitConverged();
     cluster.elapse(500); // until the leader has heard which snapshots there are
     for (long index = first; index <= first + 1; index++) {
-      long hash = cluster.node(leader).state().log().hashAt(index);
+      long hash = cluster.member(leader).state().log().hashAt(index);
       SkippedEntry skipped = new SkippedEntry(index, hash);
-      skips.add(cluster.simulation().skip(cluster.node(leader), skipped, TIMEOUT));
+      skips.add(cluster.simulator().skip(cluster.member(leader), skipped, TIMEOUT));
       cluster.elapse(1);
     }
     assertThat(skips).allMatch(skip -> answer(skip) instanceof Outcome.Committed);
@@ -170,9 +171,9 @@ class PoisonedCommandTest {
     long last = cluster.status(leader).lastIndex();
     SkipOperation skip =
         cluster
-            .simulation()
+            .simulator()
             .skip(
-                cluster.node(leader),
+                cluster.member(leader),
                 new SkippedEntry(stopped.index(), stopped.chainHash()),
                 TIMEOUT);
     cluster.await("one more has it", TIMEOUT, () -> cluster.status(heir).lastIndex() > last);
@@ -219,10 +220,10 @@ class PoisonedCommandTest {
     long index = ((Outcome.Committed) answer(propose(leader))).index();
     cluster.awaitConverged();
     cluster.isolate(away);
-    cluster.node(holds).running().takeSnapshot();
+    cluster.member(holds).running().takeSnapshot();
     cluster.await("it is taken", TIMEOUT, () -> cluster.status(holds).snapshotIndex() >= index);
     cluster.elapse(500);
-    long hash = cluster.node(leader).state().log().hashAt(index);
+    long hash = cluster.member(leader).state().log().hashAt(index);
     assertThat(skip(leader, index, hash)).isInstanceOf(Outcome.Committed.class);
     cluster.await("it waits", TIMEOUT, () -> stopped(holds) != null);
     cluster.heal();
@@ -246,7 +247,7 @@ class PoisonedCommandTest {
     cluster.isolate(away);
     cluster.releaseWrites(other);
     cluster.await("it is done", TIMEOUT, () -> cluster.status(leader).commitIndex() == index);
-    long hash = cluster.node(leader).state().log().hashAt(index);
+    long hash = cluster.member(leader).state().log().hashAt(index);
     assertThat(skip(leader, index, hash)).isInstanceOf(Outcome.Committed.class);
     cluster.heal();
     assertThat(answer(operation))
@@ -258,7 +259,7 @@ class PoisonedCommandTest {
 
   private void askForSnapshot(String member) {
     cluster
-        .node(member)
+        .member(member)
         .deliver(new NodeCommand.TakeSnapshot(false, null, 0, taken -> {}, why -> {}));
   }
 
@@ -274,7 +275,7 @@ class PoisonedCommandTest {
     askForSnapshot(member);
     cluster.isolate(member);
     while (cluster.status(leader).firstIndex() < 10) {
-      answer(cluster.simulation().propose(cluster.node(leader), 1000, TIMEOUT));
+      answer(cluster.simulator().propose(cluster.member(leader), 1000, TIMEOUT));
     }
     cluster.heal();
     cluster.await(

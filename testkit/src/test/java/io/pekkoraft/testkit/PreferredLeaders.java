@@ -2,6 +2,8 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.rules.AutopilotSettings;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -16,10 +18,10 @@ final class PreferredLeaders {
   /** Changes of members that end late, and members that are steady only then, move it. */
   private static final int MOST_CHANGES = 5;
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final AutopilotSettings settings;
 
-  PreferredLeaders(Simulation simulation) {
+  PreferredLeaders(Simulator simulation) {
     this.simulation = simulation;
     this.settings = simulation.settings().autopilot();
   }
@@ -49,7 +51,7 @@ final class PreferredLeaders {
   private InvariantViolation violation(String what) {
     String told =
         simulation.nodes().stream()
-            .filter(SimulatedNode::isLeader)
+            .filter(SimulatedMember::isLeader)
             .map(node -> ", " + node.id() + " says: " + node.status().autopilot())
             .collect(Collectors.joining());
     return simulation
@@ -62,7 +64,7 @@ final class PreferredLeaders {
   }
 
   private boolean leadsWhoShould() {
-    for (SimulatedNode node : simulation.nodes()) {
+    for (SimulatedMember node : simulation.nodes()) {
       if (node.isLeader() && simulation.isMember(node)) {
         return leads(node);
       }
@@ -70,7 +72,7 @@ final class PreferredLeaders {
     return false;
   }
 
-  private boolean leads(SimulatedNode leader) {
+  private boolean leads(SimulatedMember leader) {
     List<NodeId> preferred = settings.preferredLeaders();
     for (NodeId member : preferred) {
       if (member.equals(leader.id())) {

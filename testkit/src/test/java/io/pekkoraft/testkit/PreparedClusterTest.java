@@ -58,7 +58,7 @@ class PreparedClusterTest {
     cluster.fireElectionTimer("a");
     assertThat(cluster.awaitLeader()).isNotEqualTo("a");
     cluster.awaitConverged();
-    assertThat(cluster.node("a").state().log().termAt(2)).isEqualTo(2);
+    assertThat(cluster.member("a").state().log().termAt(2)).isEqualTo(2);
     assertThat(total("a")).isZero();
   }
 
@@ -114,12 +114,12 @@ class PreparedClusterTest {
     for (boolean written : new boolean[] {true, false}) {
       cluster.awaitConverged();
       String follower = cluster.others(leader).get(0);
-      long before = cluster.node(follower).disk().lastIndex();
+      long before = cluster.member(follower).disk().lastIndex();
       cluster.holdWrites(follower);
       cluster.call(leader, ONE);
       cluster.elapse(100);
       cluster.crash(follower, written);
-      assertThat(cluster.node(follower).disk().lastIndex()).isEqualTo(before + (written ? 1 : 0));
+      assertThat(cluster.member(follower).disk().lastIndex()).isEqualTo(before + (written ? 1 : 0));
       cluster.start(follower);
     }
   }
@@ -131,11 +131,11 @@ class PreparedClusterTest {
     for (boolean stored : new boolean[] {true, false}) {
       cluster.awaitConverged();
       String follower = cluster.others(leader).get(0);
-      long before = cluster.node(follower).disk().lastIndex();
+      long before = cluster.member(follower).disk().lastIndex();
       cluster.failNextWrite(follower, stored);
       cluster.call(leader, ONE);
       cluster.awaitRole(follower, Role.FAILED, 1_000);
-      assertThat(cluster.node(follower).disk().lastIndex()).isEqualTo(before + (stored ? 1 : 0));
+      assertThat(cluster.member(follower).disk().lastIndex()).isEqualTo(before + (stored ? 1 : 0));
       cluster.restart(follower);
     }
   }

@@ -20,9 +20,9 @@ class RefusedChangeTest {
 
   private MembersOperation ask(Configuration expected, Configuration wanted, long patienceMillis) {
     return cluster
-        .simulation()
+        .simulator()
         .changeMembers(
-            cluster.node(leader),
+            cluster.member(leader),
             expected,
             wanted,
             Duration.ofMillis(patienceMillis),
@@ -43,7 +43,7 @@ class RefusedChangeTest {
     cluster.await(
         "the last entry is appended",
         Duration.ofSeconds(1),
-        () -> cluster.node(leader).state().configuration().isSameAs(two));
+        () -> cluster.member(leader).state().configuration().isSameAs(two));
     cluster.holdWrites(other);
 
     assertThat(outcome(removal)).isInstanceOf(MembershipOutcome.Unknown.class);
@@ -60,7 +60,7 @@ class RefusedChangeTest {
     cluster.wipe(one);
     Configuration all = cluster.configuration();
 
-    MembersOperation replacement = ask(all, all.withVoter(cluster.node(one).member()), 5_000);
+    MembersOperation replacement = ask(all, all.withVoter(cluster.member(one).member()), 5_000);
 
     assertThat(outcome(replacement)).isInstanceOf(MembershipOutcome.Unknown.class);
     assertThat(cluster.configuration().isVoter(NodeId.of(one))).isFalse();
@@ -129,14 +129,14 @@ class RefusedChangeTest {
     cluster.commit(leader);
     cluster
         .others(leader)
-        .forEach(name -> cluster.node(name).running().slowDisk(1000, 150_000_000));
+        .forEach(name -> cluster.member(name).running().slowDisk(1000, 150_000_000));
     cluster.every(Duration.ofMillis(20), () -> cluster.propose(leader));
     String newcomer = cluster.join();
     cluster.isolate(newcomer);
     MembersOperation change =
         ask(
             cluster.configuration(),
-            cluster.configuration().withVoter(cluster.node(newcomer).member()),
+            cluster.configuration().withVoter(cluster.member(newcomer).member()),
             20_000);
     cluster.elapse(4_000);
     cluster.heal();

@@ -1,5 +1,8 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.fault.SwarmWorld;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
@@ -13,12 +16,12 @@ final class RollingUpgrade {
   private static final int SELDOM = 6;
   private static final long MOST_GAP_NANOS = 6_000_000_000L;
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final SwarmWorld world;
   private final SplittableRandom random;
   private int restarts;
 
-  RollingUpgrade(Simulation simulation, SwarmWorld world, long seed) {
+  RollingUpgrade(Simulator simulation, SwarmWorld world, long seed) {
     this.simulation = simulation;
     this.world = world;
     this.random = new SplittableRandom(seed * 37 + 4);
@@ -42,7 +45,7 @@ final class RollingUpgrade {
     begin();
   }
 
-  private static void restart(SimulatedNode node) {
+  private static void restart(SimulatedMember node) {
     if (node.isRunning() && !node.isPaused()) {
       node.crash();
       node.start();

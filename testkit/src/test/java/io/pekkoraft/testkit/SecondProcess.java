@@ -1,6 +1,9 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.testkit.engine.CopiedMembers;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,11 +19,11 @@ final class SecondProcess {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final Serving serving;
   private final SplittableRandom random;
 
-  SecondProcess(Simulation simulation, long seed) {
+  SecondProcess(Simulator simulation, long seed) {
     this.simulation = simulation;
     this.serving = new Serving(simulation);
     this.random = new SplittableRandom(seed * 31);
@@ -28,14 +31,14 @@ final class SecondProcess {
 
   /** Nothing else may be wrong. */
   void check() {
-    List<SimulatedNode> able = simulation.nodes().stream().filter(serving::isSpare).toList();
+    List<SimulatedMember> able = simulation.nodes().stream().filter(serving::isSpare).toList();
     if (able.isEmpty()) {
       return;
     }
-    SimulatedNode member = able.get(random.nextInt(able.size()));
+    SimulatedMember member = able.get(random.nextInt(able.size()));
     CopiedMembers copies = simulation.network().copies();
-    SimulatedNode copy = copies.copy(member);
-    List<SimulatedNode> others = new ArrayList<>(simulation.nodes());
+    SimulatedMember copy = copies.copy(member);
+    List<SimulatedMember> others = new ArrayList<>(simulation.nodes());
     others.removeIf(other -> other == member || !serving.serves(other));
     int first = random.nextInt(others.size());
     for (int i = 0; i < others.size(); i++) {
@@ -58,7 +61,7 @@ final class SecondProcess {
     simulation.counters().add(Counters.Kind.SECOND_PROCESS);
   }
 
-  private void commit(List<SimulatedNode> at) {
+  private void commit(List<SimulatedMember> at) {
     List<Operation> writes = new ArrayList<>();
     long[] nextNanos = {simulation.nowNanos()};
     must(

@@ -1,16 +1,19 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.Quorums;
 
 /** The voters that are well, and whether the group can do without one of them. */
 final class Serving {
-  private final Simulation simulation;
+  private final Simulator simulation;
 
-  Serving(Simulation simulation) {
+  Serving(Simulator simulation) {
     this.simulation = simulation;
   }
 
-  boolean serves(SimulatedNode node) {
+  boolean serves(SimulatedMember node) {
     Configuration now = simulation.configuration();
     return now.isVoter(node.id())
         && now.has(node.id(), node.incarnation())
@@ -20,7 +23,7 @@ final class Serving {
   }
 
   /** Whether the others are a majority. */
-  boolean isSpare(SimulatedNode node) {
+  boolean isSpare(SimulatedMember node) {
     Configuration now = simulation.configuration();
     return !now.isJoint()
         && serves(node)

@@ -3,6 +3,9 @@ package io.pekkoraft.testkit;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.workload.HashedState;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -22,13 +25,13 @@ final class SessionClients {
   /** Numbers of commands that no other client has, and that start no timers. */
   private static final long FIRST_OPERATION = 1L << 40;
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final SplittableRandom random;
   private final BooleanSupplier goOn;
   private final boolean timers;
   private long nextOperation;
 
-  private SessionClients(Simulation simulation, long seed, BooleanSupplier goOn) {
+  private SessionClients(Simulator simulation, long seed, BooleanSupplier goOn) {
     this.timers = seed % ONE_OF_WITH_TIMERS == 0 || besideReaders(seed);
     this.nextOperation = timers ? HashedState.FIRST_FOR_TIMERS : FIRST_OPERATION;
     this.simulation = simulation;
@@ -54,7 +57,7 @@ final class SessionClients {
   /**
    * @param goOn false when they are to ask no more
    */
-  static void begin(Simulation simulation, long seed, BooleanSupplier goOn) {
+  static void begin(Simulator simulation, long seed, BooleanSupplier goOn) {
     SessionClients clients = new SessionClients(simulation, seed, goOn);
     for (int i = 0; i < CLIENTS; i++) {
       clients.new Client().open();
@@ -75,11 +78,11 @@ final class SessionClients {
     OperatorRequest asked =
         new OperatorRequest(LogEntry.Kind.SESSION, request.toBytes()) {
           @Override
-          void answered(Outcome outcome) {
+          public void answered(Outcome outcome) {
             then.accept(outcome);
           }
         };
-    SimulatedNode node = simulation.nodes().get(random.nextInt(simulation.nodes().size()));
+    SimulatedMember node = simulation.nodes().get(random.nextInt(simulation.nodes().size()));
     if (node.isRunning()) {
       node.running().propose(asked);
     }

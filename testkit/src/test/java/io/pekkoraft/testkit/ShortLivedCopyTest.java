@@ -3,6 +3,7 @@ package io.pekkoraft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.testkit.engine.SimulatedMember;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,7 +18,7 @@ class ShortLivedCopyTest {
     cluster.commit(leader);
     cluster.awaitConverged();
     String name = cluster.others(leader).get(0);
-    SimulatedNode copy = cluster.simulation().network().copies().copy(cluster.node(name));
+    SimulatedMember copy = cluster.simulator().network().copies().copy(cluster.member(name));
     copy.start();
     cluster.elapse(copyRunsMillis);
     copy.crash();
@@ -30,7 +31,7 @@ class ShortLivedCopyTest {
 
     cluster.restart(name);
     cluster.elapse(10_000);
-    assertThat(cluster.node(name).knowsItsLoss()).isFalse();
+    assertThat(cluster.member(name).knowsItsLoss()).isFalse();
     cluster.commit(cluster.awaitLeader());
   }
 }

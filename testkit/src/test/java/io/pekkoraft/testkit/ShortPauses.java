@@ -1,5 +1,7 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.util.SplittableRandom;
 
 /**
@@ -12,7 +14,7 @@ final class ShortPauses {
   /** Until the threads that read the network have caught up. */
   private static final long UNREAD_NANOS = 3 * NANOS_PER_MS;
 
-  private final Simulation simulation;
+  private final Simulator simulation;
   private final SplittableRandom random;
   private final long shortestMillis;
   private final long longestMillis;
@@ -23,7 +25,7 @@ final class ShortPauses {
    * @param gapMillis between two pauses of a member, at most
    */
   ShortPauses(
-      Simulation simulation,
+      Simulator simulation,
       SplittableRandom random,
       long shortestMillis,
       long longestMillis,
@@ -43,11 +45,11 @@ final class ShortPauses {
     over = true;
   }
 
-  private void later(SimulatedNode node) {
+  private void later(SimulatedMember node) {
     simulation.schedule(random.nextLong(1, gapMillis) * NANOS_PER_MS, () -> pause(node));
   }
 
-  private void pause(SimulatedNode node) {
+  private void pause(SimulatedMember node) {
     if (over) {
       return;
     }

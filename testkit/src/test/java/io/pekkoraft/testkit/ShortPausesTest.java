@@ -3,6 +3,8 @@ package io.pekkoraft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -12,21 +14,21 @@ class ShortPausesTest {
   private static final int SEEDS = Integer.getInteger("raft.pauses.seeds", 20);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  private static Simulation led(long seed) {
-    Simulation simulation =
-        new Simulation(3, NodeSettings.DEFAULTS, 0, seed, "ShortPausesTest, seed " + seed);
-    simulation.nodes().forEach(SimulatedNode::start);
+  private static Simulator led(long seed) {
+    Simulator simulation =
+        new Simulator(3, NodeSettings.DEFAULTS, 0, seed, "ShortPausesTest, seed " + seed);
+    simulation.nodes().forEach(SimulatedMember::start);
     assertThat(simulation.await(() -> leaders(simulation) == 1, Duration.ofSeconds(10))).isTrue();
     simulation.elapse(Duration.ofSeconds(1));
     return simulation;
   }
 
-  private static long leaders(Simulation simulation) {
-    return simulation.nodes().stream().filter(SimulatedNode::isLeader).count();
+  private static long leaders(Simulator simulation) {
+    return simulation.nodes().stream().filter(SimulatedMember::isLeader).count();
   }
 
-  private static SimulatedNode leader(Simulation simulation) {
-    return simulation.nodes().stream().filter(SimulatedNode::isLeader).findFirst().orElseThrow();
+  private static SimulatedMember leader(Simulator simulation) {
+    return simulation.nodes().stream().filter(SimulatedMember::isLeader).findFirst().orElseThrow();
   }
 
   @Test
@@ -34,7 +36,7 @@ class ShortPausesTest {
     long elections = 0;
     long pauses = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Simulation simulation = led(seed);
+      Simulator simulation = led(seed);
       long before = simulation.counters().get(Counters.Kind.ELECTION);
       new ShortPauses(simulation, new SplittableRandom(seed), 100, 400, 1_000).begin();
       simulation.elapse(MINUTE);
@@ -49,10 +51,10 @@ class ShortPausesTest {
   @Test
   void a_leader_that_is_heard_but_hears_nobody_gives_up_in_spite_of_its_pauses() {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Simulation simulation = led(seed);
-      SimulatedNode leader = leader(simulation);
+      Simulator simulation = led(seed);
+      SimulatedMember leader = leader(simulation);
       new ShortPauses(simulation, new SplittableRandom(seed), 100, 400, 200).begin();
-      for (SimulatedNode other : simulation.nodes()) {
+      for (SimulatedMember other : simulation.nodes()) {
         if (other != leader) {
           simulation.network().cutOneWay(other.index(), leader.index());
         }

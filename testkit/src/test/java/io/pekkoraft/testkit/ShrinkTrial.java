@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.Simulator;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShrinkTrial implements LongFunction<@Nullable String> {
   private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(9);
 
-  private static void limit(Simulation simulation) {
+  private static void limit(Simulator simulation) {
     simulation.limitEvents(2_000_000);
   }
 

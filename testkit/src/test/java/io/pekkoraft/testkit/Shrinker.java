@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.fault.StepKind;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -30,7 +31,7 @@ final class Shrinker {
    */
   record Failure(Plan plan, String invariant, String report, long events, long nanos) {}
 
-  private final Consumer<Simulation> tamper;
+  private final Consumer<Simulator> tamper;
   private final long endNanos;
   private Failure best;
   private int runs;
@@ -39,7 +40,7 @@ final class Shrinker {
    * @param tamper what is broken on purpose in every run
    * @param limitNanos of real time; what was found by then is the result
    */
-  Shrinker(Failure failure, Consumer<Simulation> tamper, long limitNanos) {
+  Shrinker(Failure failure, Consumer<Simulator> tamper, long limitNanos) {
     this.best = failure;
     this.tamper = tamper;
     this.endNanos = System.nanoTime() + limitNanos;
@@ -50,8 +51,8 @@ final class Shrinker {
    *
    * @return null if it does not fail
    */
-  static @Nullable Failure failure(Plan plan, Consumer<Simulation> tamper) {
-    Simulation[] run = new Simulation[1];
+  static @Nullable Failure failure(Plan plan, Consumer<Simulator> tamper) {
+    Simulator[] run = new Simulator[1];
     try {
       FaultSwarm.run(
           plan,
@@ -69,7 +70,7 @@ final class Shrinker {
   }
 
   private static Failure failure(
-      Plan plan, String invariant, Throwable thrown, Simulation simulation) {
+      Plan plan, String invariant, Throwable thrown, Simulator simulation) {
     return new Failure(
         plan,
         invariant,

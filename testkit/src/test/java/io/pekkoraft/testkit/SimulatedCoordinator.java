@@ -9,6 +9,9 @@ import io.pekkoraft.coordination.Pong;
 import io.pekkoraft.coordination.SessionId;
 import io.pekkoraft.coordination.TableProposal;
 import io.pekkoraft.coordination.TableProposal.Fate;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.SimulatedProcess;
+import io.pekkoraft.testkit.workload.HashedState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +24,7 @@ final class SimulatedCoordinator {
   private static final Duration PROPOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final CoordinationSimulation world;
-  private final SimulatedNode node;
+  private final SimulatedMember node;
   private final SimulatedProcess process;
   private final MemberMachine machine;
   private final Grants grants;
@@ -30,7 +33,7 @@ final class SimulatedCoordinator {
   private @Nullable Leadership seen;
   private @Nullable Leadership told;
 
-  SimulatedCoordinator(CoordinationSimulation world, SimulatedNode node) {
+  SimulatedCoordinator(CoordinationSimulation world, SimulatedMember node) {
     this.world = world;
     this.node = node;
     this.process = node.running();

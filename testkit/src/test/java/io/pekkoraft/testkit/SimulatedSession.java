@@ -5,6 +5,7 @@ import io.pekkoraft.coordination.HoldingEvent;
 import io.pekkoraft.coordination.Ping;
 import io.pekkoraft.coordination.Pong;
 import io.pekkoraft.coordination.SessionId;
+import io.pekkoraft.testkit.engine.SimulatedMember;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ final class SimulatedSession {
   private final Holding holding;
   private final RandomGenerator random;
   private final Map<String, Instance> instances = new HashMap<>();
-  private @Nullable SimulatedNode coordinator;
+  private @Nullable SimulatedMember coordinator;
   private @Nullable Pong newest;
   private long pongNanos;
   private long pingNanos;
@@ -89,19 +90,19 @@ final class SimulatedSession {
   private void ping() {
     long now = machine.localNanos();
     pingNanos = now;
-    SimulatedNode known = coordinator;
+    SimulatedMember known = coordinator;
     boolean silent =
         now - pongNanos > SILENT_INTERVALS * world.grantsSettings().pingIntervalNanos();
     Ping ping = holding.ping(now, known == null || silent);
     sentNanos = ping.sentNanos();
-    for (SimulatedNode node : world.simulation().nodes()) {
+    for (SimulatedMember node : world.simulation().nodes()) {
       if (known == null || silent || node == known) {
         world.carry(machine, world.machine(node), () -> world.onPing(node, ping, machine));
       }
     }
   }
 
-  void onPong(Pong pong, SimulatedNode from) {
+  void onPong(Pong pong, SimulatedMember from) {
     Pong taken = world.faults().received(pong, newest, sentNanos);
     if (newest == null || pong.term() >= newest.term()) {
       coordinator = from;

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.engine.SkipOperation;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -13,13 +16,13 @@ import org.junit.jupiter.api.Test;
 class SkipWithDatabaseTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  private final Simulation simulation = new Simulation(3, Cluster.SETTINGS, 0, 1, "this test");
+  private final Simulator simulation = new Simulator(3, Cluster.SETTINGS, 0, 1, "this test");
   private final Cluster cluster = new Cluster(simulation);
   private String leader;
 
   SkipWithDatabaseTest() {
     simulation.workload().keepOnDisk();
-    simulation.nodes().forEach(SimulatedNode::start);
+    simulation.nodes().forEach(SimulatedMember::start);
     leader = cluster.awaitLeader();
     cluster.awaitConverged();
   }
@@ -33,13 +36,13 @@ class SkipWithDatabaseTest {
 
   private void askForSnapshot(String member) {
     cluster
-        .node(member)
+        .member(member)
         .deliver(new NodeCommand.TakeSnapshot(false, null, 0, taken -> {}, why -> {}));
   }
 
   private void crashAfterCommit(String member) {
     askForSnapshot(member);
-    cluster.await("it commits", TIMEOUT, () -> cluster.node(member).database().newest() != null);
+    cluster.await("it commits", TIMEOUT, () -> cluster.member(member).database().newest() != null);
     cluster.restart(member);
   }
 
@@ -52,7 +55,7 @@ class SkipWithDatabaseTest {
   }
 
   private SkipOperation skip(long index) {
-    SimulatedNode node = cluster.node(leader);
+    SimulatedMember node = cluster.member(leader);
     return simulation.skip(
         node, new SkippedEntry(index, node.state().log().hashAt(index)), TIMEOUT);
   }

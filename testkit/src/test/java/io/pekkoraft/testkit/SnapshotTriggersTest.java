@@ -6,6 +6,10 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.SnapshotSettings;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.SimulationListener;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.workload.HashStateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,12 +77,12 @@ class SnapshotTriggersTest {
             128);
     Cluster cluster = Cluster.of(1, settings, 1);
     String member = cluster.awaitLeader();
-    Simulation simulation = cluster.simulation();
+    Simulator simulation = cluster.simulator();
     List<Long> taken = new ArrayList<>();
     simulation.listen(
         new SimulationListener() {
           @Override
-          public void handles(SimulatedNode node, NodeCommand command) {
+          public void handles(SimulatedMember node, NodeCommand command) {
             if (command instanceof NodeCommand.SnapshotTaken snapshot) {
               taken.add(snapshot.index());
             }
@@ -87,7 +91,7 @@ class SnapshotTriggersTest {
     simulation.setApply(Duration.ofMillis(100).toNanos());
     cluster.every(
         Duration.ofMillis(20),
-        () -> simulation.propose(cluster.node(member), commandBytes, Duration.ofMinutes(1)));
+        () -> simulation.propose(cluster.member(member), commandBytes, Duration.ofMinutes(1)));
 
     long entriesOfOneRoom = retainedBytes / LogEntry.heapBytes(commandBytes);
     cluster.await(

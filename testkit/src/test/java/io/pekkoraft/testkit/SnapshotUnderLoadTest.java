@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedLinks;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -76,7 +77,7 @@ class SnapshotUnderLoadTest {
   private void loseTouch(int bytesPerSecond) {
     for (int from = 0; from < 3; from++) {
       for (int to = 0; to < 3; to++) {
-        SimulatedNetwork.Link link = cluster.simulation().network().link(from, to);
+        SimulatedLinks.Link link = cluster.simulator().network().link(from, to);
         link.minDelayNanos = 5_000_000;
         link.maxDelayNanos = 5_000_000;
       }
@@ -95,8 +96,8 @@ class SnapshotUnderLoadTest {
         "the follower has all but what is under way",
         LIMIT,
         () ->
-            cluster.node(follower).state().log().lastIndex()
-                >= cluster.node(leader).state().commitIndex() - 10);
+            cluster.member(follower).state().log().lastIndex()
+                >= cluster.member(leader).state().commitIndex() - 10);
     return cluster.now().minus(begun);
   }
 
@@ -112,7 +113,7 @@ class SnapshotUnderLoadTest {
     loseTouch(1_500_000);
     long term = cluster.term(leader);
     for (String member : cluster.others(follower)) {
-      cluster.simulation().network().uplink(cluster.node(member).index()).limit(6_000_000);
+      cluster.simulator().network().uplink(cluster.member(member).index()).limit(6_000_000);
     }
     int before = operations.size();
     assertThat(catchUp()).isLessThan(Duration.ofSeconds(6));

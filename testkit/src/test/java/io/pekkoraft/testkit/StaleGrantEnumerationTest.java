@@ -16,6 +16,7 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.testkit.quality.QualityFigures;
+import io.pekkoraft.testkit.scenario.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -95,7 +96,7 @@ class StaleGrantEnumerationTest {
       stage.cluster().members().forEach(stage.cluster()::start);
       must(
           "a leads",
-          stage.await(() -> stage.cluster().node(LEADER).isLeader(), Cluster.ELECTION_LIMIT));
+          stage.await(() -> stage.cluster().member(LEADER).isLeader(), Cluster.ELECTION_LIMIT));
       must(
           "all alike",
           stage.await(() -> stage.isConverged(stage.cluster().members()), Duration.ofSeconds(1)));
@@ -108,7 +109,7 @@ class StaleGrantEnumerationTest {
       must("b asks again", stage.await(() -> asked() > firstRound, Duration.ofSeconds(2)));
       stage.cluster().elapse(Duration.ofMillis(3));
       term = stage.cluster().term(ASKER);
-      onDisk = stage.cluster().node(ASKER).disk().hardState();
+      onDisk = stage.cluster().member(ASKER).disk().hardState();
     }
 
     private static void must(String what, boolean holds) {
@@ -194,7 +195,7 @@ class StaleGrantEnumerationTest {
         assertThat(run.stoodForElection()).as("%s of %s, later", order, size).isFalse();
       }
       assertThat(run.stage.cluster().term(ASKER)).isEqualTo(run.term);
-      assertThat(run.stage.cluster().node(ASKER).disk().hardState()).isEqualTo(run.onDisk);
+      assertThat(run.stage.cluster().member(ASKER).disk().hardState()).isEqualTo(run.onDisk);
     }
     run.stage.messages().dropHeld(e -> true);
     run.stage.messages().holdNoMore();
@@ -202,7 +203,7 @@ class StaleGrantEnumerationTest {
         run.stage.await(
             () ->
                 run.stage.cluster().members().stream()
-                    .anyMatch(m -> run.stage.cluster().node(m).isLeader()),
+                    .anyMatch(m -> run.stage.cluster().member(m).isLeader()),
             Cluster.ELECTION_LIMIT);
     assertThat(led).as("%s of %s: an expired lease does promote", order, size).isTrue();
     return promoted;

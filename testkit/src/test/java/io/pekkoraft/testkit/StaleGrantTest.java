@@ -56,7 +56,7 @@ class StaleGrantTest {
     voters = cluster.others(leader, asker);
     cluster.elapse(3);
     term = cluster.term(asker);
-    onDisk = cluster.node(asker).disk().hardState();
+    onDisk = cluster.member(asker).disk().hardState();
     assertThat(grants()).hasSize(3);
   }
 
@@ -77,7 +77,7 @@ class StaleGrantTest {
     assertThat(cluster.role(asker)).isEqualTo(FOLLOWER);
     assertThat(cluster.term(asker)).isEqualTo(term);
     assertThat(cluster.sent(asker, VoteRequest.class)).isEmpty();
-    assertThat(cluster.node(asker).disk().hardState()).isEqualTo(onDisk);
+    assertThat(cluster.member(asker).disk().hardState()).isEqualTo(onDisk);
   }
 
   private void staleGrantAfter(Runnable contact) {
@@ -106,7 +106,7 @@ class StaleGrantTest {
   void a_part_of_the_leaders_snapshot_makes_the_grant_stale() {
     SnapshotDescriptor snapshot =
         new SnapshotDescriptor(
-            new LogPosition(term, 100), 1, cluster.simulation().configuration(), "100-1", 64, "0");
+            new LogPosition(term, 100), 1, cluster.simulator().configuration(), "100-1", 64, "0");
     staleGrantAfter(
         () ->
             cluster.inject(

@@ -7,6 +7,7 @@ import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testkit.engine.SimulatedMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,17 +41,17 @@ class TransferScenarioTest {
   }
 
   private boolean leads(String name) {
-    Leadership leadership = cluster.node(name).running().leadership();
-    return leadership != null && leadership.holds(cluster.node(name).localNanos());
+    Leadership leadership = cluster.member(name).running().leadership();
+    return leadership != null && leadership.holds(cluster.member(name).localNanos());
   }
 
   /** Proposes through every member in turn, one each millisecond. */
   private List<Operation> load(int millis) {
     List<Operation> operations = new ArrayList<>();
-    List<SimulatedNode> nodes = cluster.simulation().nodes();
+    List<SimulatedMember> nodes = cluster.simulator().nodes();
     for (int i = 0; i < millis; i++) {
       operations.add(
-          cluster.simulation().propose(nodes.get(i % nodes.size()), 16, Duration.ofSeconds(3)));
+          cluster.simulator().propose(nodes.get(i % nodes.size()), 16, Duration.ofSeconds(3)));
       cluster.elapse(1);
     }
     return operations;
@@ -59,16 +60,16 @@ class TransferScenarioTest {
   @Test
   void a_graceful_transfer_takes_two_and_a_half_round_trips_and_a_flush() {
     started(3);
-    long begun = cluster.simulation().nowNanos();
+    long begun = cluster.simulator().nowNanos();
     TransferOperation operation = cluster.transfer(leader, target);
     cluster.elapse(0);
     assertThat(leads(leader)).isFalse();
     cluster.await("the target leads", SECOND, () -> cluster.role(target) == LEADER);
     long roundTrip = 2_000_000;
     long flush = 300_000;
-    assertThat(cluster.simulation().nowNanos() - begun).isLessThan(5 * roundTrip / 2 + flush);
+    assertThat(cluster.simulator().nowNanos() - begun).isLessThan(5 * roundTrip / 2 + flush);
     cluster.await("the lease is back", SECOND, () -> leads(target));
-    assertThat(cluster.node(target).running().leadership())
+    assertThat(cluster.member(target).running().leadership())
         .matches(leadership -> leadership != null && leadership.byTransfer());
     assertThat(transferred(operation).leader()).isEqualTo(NodeId.of(target));
   }
@@ -79,8 +80,8 @@ class TransferScenarioTest {
       started(size);
       List<Operation> operations = new ArrayList<>(load(20));
       for (int move = 0; move < 30; move++) {
-        SimulatedNode from = cluster.node(cluster.awaitLeader());
-        TransferOperation operation = cluster.simulation().transfer(from, null, SECOND);
+        SimulatedMember from = cluster.member(cluster.awaitLeader());
+        TransferOperation operation = cluster.simulator().transfer(from, null, SECOND);
         operations.addAll(load(40));
         assertThat(transferred(operation).leader()).isNotEqualTo(from.id());
       }

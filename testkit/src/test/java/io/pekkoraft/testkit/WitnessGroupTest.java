@@ -50,9 +50,9 @@ class WitnessGroupTest {
   void the_group_goes_on_when_the_leader_dies_under_load() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
-    cluster.node(other(leader)).running().slowDisk(100, 20_000_000);
+    cluster.member(other(leader)).running().slowDisk(100, 20_000_000);
     for (int i = 0; i < 200; i++) {
-      cluster.simulation().propose(cluster.node(leader), 16, Duration.ofSeconds(3));
+      cluster.simulator().propose(cluster.member(leader), 16, Duration.ofSeconds(3));
       cluster.elapse(1);
     }
     cluster.crash(leader);
@@ -70,7 +70,7 @@ class WitnessGroupTest {
     cluster.crash(leader); // only the witness knows now that there is more
     cluster.start(follower);
     cluster.elapse(30_000);
-    assertThat(cluster.node(follower).isLeader()).isFalse();
+    assertThat(cluster.member(follower).isLeader()).isFalse();
 
     cluster.start(leader);
     cluster.commit(cluster.awaitLeaderAmong(List.of(leader)));
@@ -116,8 +116,8 @@ class WitnessGroupTest {
     two.awaitChanged(two.changeMembers(leader, "a", "b", witness));
     fill(two, leader);
     two.awaitConverged();
-    assertThat(two.node(witness).state().snapshotIndex()).isPositive();
-    assertThat(two.node(witness).state().log().retainedBytes())
+    assertThat(two.member(witness).state().snapshotIndex()).isPositive();
+    assertThat(two.member(witness).state().log().retainedBytes())
         .isLessThanOrEqualTo(2 * SMALL_LOG.retainedLogBytes());
 
     two.crash(witness);
@@ -128,8 +128,8 @@ class WitnessGroupTest {
 
   /** Until the log has been cut. */
   private static void fill(Cluster cluster, String leader) {
-    long before = cluster.node(leader).state().snapshotIndex();
-    while (cluster.node(leader).state().snapshotIndex() == before) {
+    long before = cluster.member(leader).state().snapshotIndex();
+    while (cluster.member(leader).state().snapshotIndex() == before) {
       cluster.commit(leader);
     }
   }
@@ -140,8 +140,8 @@ class WitnessGroupTest {
     cluster.commit(leader);
     TransferOperation transfer =
         cluster
-            .simulation()
-            .transfer(cluster.node(leader), cluster.node("c").id(), Duration.ofSeconds(2));
+            .simulator()
+            .transfer(cluster.member(leader), cluster.member("c").id(), Duration.ofSeconds(2));
     cluster.elapse(2_000);
     assertThat(transfer.outcome())
         .isInstanceOfSatisfying(
@@ -154,21 +154,21 @@ class WitnessGroupTest {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     Configuration present = cluster.configuration();
-    Member witness = cluster.node("c").member();
+    Member witness = cluster.member("c").member();
     Member full = new Member(witness.id(), witness.incarnation(), witness.address());
     refuses(leader, present.withVoter(full), "c is a witness, which has no commands: remove it");
     refuses(
         leader,
-        present.without(cluster.node(other(leader)).id()),
+        present.without(cluster.member(other(leader)).id()),
         "1 is a witness: there must be fewer");
   }
 
   private void refuses(String leader, Configuration wanted, String why) {
     MembersOperation change =
         cluster
-            .simulation()
+            .simulator()
             .changeMembers(
-                cluster.node(leader),
+                cluster.member(leader),
                 cluster.configuration(),
                 wanted,
                 Duration.ofSeconds(2),

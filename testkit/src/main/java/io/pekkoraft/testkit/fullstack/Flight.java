@@ -2,7 +2,7 @@ package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.testkit.Wires;
+import io.pekkoraft.testkit.engine.Wires;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 

@@ -26,6 +26,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * cluster.awaitLeader();
  * }</pre>
  */
+@InternalApi
 public final class FullStackCluster {
   /** Within which a leader must be there once nothing is wrong: four times the longest timeout. */
   public static final Duration ELECTION_LIMIT = Cluster.ELECTION_LIMIT;

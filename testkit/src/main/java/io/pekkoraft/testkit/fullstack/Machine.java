@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.testkit.Wires;
+import io.pekkoraft.testkit.engine.Wires;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.ConnectionsSetup;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit.fullstack;
 
-import io.pekkoraft.testkit.Wires;
+import io.pekkoraft.testkit.engine.Wires;
 import io.pekkoraft.transport.OutgoingMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class MachineBoot {
   private final VirtualTime time;
   private final List<Runnable> frozen = new ArrayList<>();
   private final Wires wires;
-  private @Nullable Door door;
+  private @Nullable ParcelSerializer door;
   private boolean over;
   private boolean paused;
 
@@ -61,11 +61,11 @@ final class MachineBoot {
     return wires;
   }
 
-  void attach(Door made) {
+  void attach(ParcelSerializer made) {
     door = made;
   }
 
-  Door door() {
+  ParcelSerializer door() {
     return Objects.requireNonNull(door, "the actor system is not there yet");
   }
 

@@ -1,7 +1,7 @@
 package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.testkit.Wires;
+import io.pekkoraft.testkit.engine.Wires;
 import io.pekkoraft.transport.OutgoingMessage;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;

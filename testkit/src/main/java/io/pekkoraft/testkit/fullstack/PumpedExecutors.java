@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
@@ -15,6 +16,7 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
  * Makes the executors of all dispatchers of a simulated machine: what they are given runs on the
  * thread of the world. Made by Pekko, from a dispatcher's {@code executor}.
  */
+@InternalApi
 public final class PumpedExecutors extends ExecutorServiceConfigurator {
   private final MachineBoot life = MachineBoot.current();
 

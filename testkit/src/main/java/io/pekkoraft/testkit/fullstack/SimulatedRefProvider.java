@@ -8,6 +8,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.DynamicAccess;
 import org.apache.pekko.actor.LocalActorRefProvider;
 import org.apache.pekko.actor.RootActorPath;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.event.EventStream;
 import org.apache.pekko.serialization.Serialization;
 import scala.Option;
@@ -18,6 +19,7 @@ import scala.Option;
  * and watching an actor of another one is not supported. Made by Pekko, from {@code
  * pekko.actor.provider}.
  */
+@InternalApi
 public final class SimulatedRefProvider extends LocalActorRefProvider {
   private final MachineBoot life = MachineBoot.current();
   private final Address address = life.machine().address();
@@ -35,7 +37,7 @@ public final class SimulatedRefProvider extends LocalActorRefProvider {
   @Override
   public void init(ActorSystemImpl system) {
     super.init(system);
-    life.attach(new Door(system, this));
+    life.attach(new ParcelSerializer(system, this));
   }
 
   private boolean isHere(Address other) {

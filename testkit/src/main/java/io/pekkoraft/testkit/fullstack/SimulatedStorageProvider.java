@@ -5,8 +5,10 @@ import io.pekkoraft.persistence.file.StorageProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Opens directories on the disk of the simulated machine whose code asks for them. */
+@InternalApi
 public final class SimulatedStorageProvider implements StorageProvider {
   @Override
   public Storage open(Path directory) throws IOException {

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadFactory;
 import org.apache.pekko.actor.AbstractScheduler;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.event.LoggingAdapter;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
@@ -16,6 +17,7 @@ import scala.concurrent.duration.FiniteDuration;
  * Pekko's scheduler on the clock of a simulated machine. Made by Pekko, from {@code
  * pekko.scheduler.implementation}.
  */
+@InternalApi
 public final class VirtualScheduler extends AbstractScheduler implements Closeable {
   private static final double MAX_FREQUENCY = 1e9;
 

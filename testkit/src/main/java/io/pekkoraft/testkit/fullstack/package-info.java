@@ -5,9 +5,7 @@
  * io.pekkoraft.testkit.fullstack.FullStackCluster} for groups of Raft members, and at {@link
  * io.pekkoraft.testkit.fullstack.VirtualWorld} for actor systems of any kind.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.testkit.fullstack;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

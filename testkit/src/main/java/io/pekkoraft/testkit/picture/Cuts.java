@@ -1,8 +1,10 @@
 package io.pekkoraft.testkit.picture;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /** The links that are cut, as bands of a {@link Recording}: one for each pair of lanes. */
+@InternalApi
 public final class Cuts {
   /** Whether the second hears nothing of the first; both are lanes. */
   @FunctionalInterface

@@ -35,9 +35,11 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /** The messages of the protocol in a picture: what stands at an arrow, and what a person reads. */
+@InternalApi
 public final class MessageWords implements PeerMessage.Visitor<MessageWords.Words> {
 
   private static final int COMMANDS_SHOWN = 8;

@@ -2,8 +2,10 @@ package io.pekkoraft.testkit.picture;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.testkit.picture.Recording.Answer;
+import org.apache.pekko.annotation.InternalApi;
 
 /** How a request ended, in a few words. */
+@InternalApi
 public final class OutcomeWords {
   private OutcomeWords() {}
 

@@ -3,9 +3,7 @@
  * steps, arrows and bands; {@link io.pekkoraft.testkit.picture.Page} writes it as one HTML file. It
  * knows no simulation: whatever has lanes and messages can be drawn.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.testkit.picture;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

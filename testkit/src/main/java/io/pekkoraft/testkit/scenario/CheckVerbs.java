@@ -1,8 +1,6 @@
 package io.pekkoraft.testkit.scenario;
 
 import io.pekkoraft.testkit.Cluster;
-import io.pekkoraft.testkit.Stage;
-import io.pekkoraft.testkit.StageTrace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

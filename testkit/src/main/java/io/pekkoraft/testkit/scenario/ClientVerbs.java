@@ -3,7 +3,6 @@ package io.pekkoraft.testkit.scenario;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.testkit.Operation;
-import io.pekkoraft.testkit.StageTrace;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,6 @@
 package io.pekkoraft.testkit.scenario;
 
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.testkit.Stage;
-import io.pekkoraft.testkit.StageTrace;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

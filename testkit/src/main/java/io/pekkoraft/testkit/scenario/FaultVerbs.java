@@ -1,7 +1,6 @@
 package io.pekkoraft.testkit.scenario;
 
 import io.pekkoraft.testkit.Cluster;
-import io.pekkoraft.testkit.Stage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -10,7 +10,6 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.state.RaftLog;
-import io.pekkoraft.testkit.Stage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.pekkoraft.testkit.scenario;
 
 import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.testkit.StageMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

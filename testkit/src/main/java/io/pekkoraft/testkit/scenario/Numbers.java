@@ -3,7 +3,6 @@ package io.pekkoraft.testkit.scenario;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.testkit.Counters;
-import io.pekkoraft.testkit.Stage;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

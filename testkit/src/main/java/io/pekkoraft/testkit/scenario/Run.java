@@ -1,8 +1,6 @@
 package io.pekkoraft.testkit.scenario;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.testkit.Stage;
-import io.pekkoraft.testkit.StageTrace;
 import io.pekkoraft.testkit.TransferOperation;
 import java.util.ArrayList;
 import java.util.HashMap;

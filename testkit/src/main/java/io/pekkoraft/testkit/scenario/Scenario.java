@@ -1,7 +1,6 @@
 package io.pekkoraft.testkit.scenario;
 
-import io.pekkoraft.testkit.Simulation;
-import io.pekkoraft.testkit.Stage;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
@@ -12,12 +11,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A scenario as text: what is so at first, then one step a line, and below each step, in lines that
  * begin with {@code >}, what happened. The language is described in {@code docs/scenarios.md}.
  */
+@InternalApi
 public final class Scenario {
   private static final String TRACE = ">";
   private static final int MAX_DEPTH = 3;
@@ -188,7 +189,7 @@ public final class Scenario {
    * @param made told of the simulation before anything happens in it
    * @return its text with the trace of this run, and why it ended early, if so
    */
-  ScenarioResult play(long seed, Consumer<Simulation> made) {
+  ScenarioResult play(long seed, Consumer<Simulator> made) {
     Stage stage = setup.open(seed, file + (seed == 0 ? "" : ", seed " + seed), made);
     Run run = new Run(stage, seed == 0);
     StringBuilder out = new StringBuilder(text.length() * 2);

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.scenario;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,4 +9,5 @@ import org.jspecify.annotations.Nullable;
  * @param text its lines, and below each what happened
  * @param failure why it ended early; null if all was as it says
  */
+@InternalApi
 public record ScenarioResult(String text, @Nullable AssertionError failure) {}

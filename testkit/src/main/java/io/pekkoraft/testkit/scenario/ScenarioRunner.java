@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Plays scenarios and compares what happened with what they say. */
+@InternalApi
 public final class ScenarioRunner {
   /**
    * Set to {@code write}, this system property lets the files be written anew with what happened.
@@ -55,7 +57,7 @@ public final class ScenarioRunner {
 
   /** If it fails there is a picture of it: see {@link Pictures}. */
   private static ScenarioResult check(Scenario scenario, long seed) {
-    return Pictures.of(
+    return Pictures.ofSimulator(
         scenario.file() + (seed == 0 ? "" : "-seed-" + seed),
         made -> {
           ScenarioResult result = scenario.play(seed, made);

@@ -1,6 +1,9 @@
 package io.pekkoraft.testkit.scenario;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /** A scenario cannot be read. The message names the file, the line and what is wrong. */
+@InternalApi
 public final class ScenarioSyntaxException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

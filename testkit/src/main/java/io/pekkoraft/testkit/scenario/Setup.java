@@ -2,8 +2,7 @@ package io.pekkoraft.testkit.scenario;
 
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.Cluster;
-import io.pekkoraft.testkit.Simulation;
-import io.pekkoraft.testkit.Stage;
+import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +43,7 @@ final class Setup {
   /**
    * @param made told of the simulation before anything happens in it
    */
-  Stage open(long withSeed, String replay, Consumer<Simulation> made) {
+  Stage open(long withSeed, String replay, Consumer<Simulator> made) {
     Stage stage = new Stage((int) size, settings, withSeed, replay);
     made.accept(stage.simulation());
     preparations.forEach(preparation -> preparation.accept(stage));

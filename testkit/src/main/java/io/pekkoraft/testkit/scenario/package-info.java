@@ -2,9 +2,7 @@
  * Scenarios as text: one command a line, and what happened below it. See {@code docs/scenarios.md};
  * start reading at {@link io.pekkoraft.testkit.scenario.Scenario}.
  */
-@InternalApi
 @NullMarked
 package io.pekkoraft.testkit.scenario;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,255 @@
+package io.pekkoraft.testkit.client;
+
+import io.pekkoraft.api.GroupEvent;
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.host.Listeners;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.OutcomeEncoding;
+import io.pekkoraft.testkit.Operation;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.SimulatedProcess;
+import io.pekkoraft.testkit.engine.SimulationListener;
+import io.pekkoraft.testkit.engine.Simulator;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member as the application sees it, on virtual time: what is asked enters the run when that goes
+ * on, and the stage is completed by the run, in the thread that lets time pass.
+ */
+public final class SimulatedGroup implements RaftGroup, SimulationListener {
+  private final Simulator simulation;
+  private final SimulatedMember node;
+  private final Requests requests;
+  private volatile @Nullable Leadership leadership;
+  private @Nullable CompletableFuture<Done> stopped;
+
+  /** Made when somebody listens; belongs to the thread of the run. */
+  private @Nullable Listeners listeners;
+
+  public SimulatedGroup(Simulator simulation, SimulatedMember node, Requests requests) {
+    this.simulation = simulation;
+    this.node = node;
+    this.requests = requests;
+    settled(node);
+    simulation.listen(this);
+  }
+
+  /** After every event: what other threads may read has to be put where they can. */
+  @Override
+  public void settled(SimulatedMember changed) {
+    if (changed == node) {
+      SimulatedProcess process = node.process();
+      leadership = process == null ? null : process.leadership();
+      Listeners told = listeners;
+      if (told != null && node.isRunning()) {
+        told.membersChanged(node.state().configuration());
+      }
+    }
+  }
+
+  @Override
+  public void leading(SimulatedMember who, @Nullable Leadership now) {
+    if (who == node && listeners != null) {
+      listeners.leading(now);
+    }
+  }
+
+  @Override
+  public void leaderKnown(SimulatedMember who, NodeId leader, long term) {
+    if (who == node && listeners != null) {
+      listeners.leaderKnown(leader, term);
+    }
+  }
+
+  @Override
+  public void roleChanged(SimulatedMember who, Role from, Role to, long term, String reason) {
+    if (who == node && listeners != null) {
+      listeners.roleChanged(from, to, term, reason);
+    }
+  }
+
+  @Override
+  public void processChanged(SimulatedMember who) {
+    if (who == node && listeners != null && !node.isRunning()) {
+      listeners.ended();
+    }
+  }
+
+  /** A listener is told by the run, in the thread that lets time pass. */
+  @Override
+  public Runnable subscribe(Consumer<? super GroupEvent> listener) {
+    CompletableFuture<Runnable> end = new CompletableFuture<>();
+    requests.enter(end, () -> end.complete(listeners().add(listener)));
+    return () -> {
+      var unused = end.thenAccept(Runnable::run);
+    };
+  }
+
+  private Listeners listeners() {
+    Listeners present = listeners;
+    if (present == null) {
+      present = new Listeners(task -> simulation.schedule(0, task));
+      listeners = present;
+      if (node.isRunning()) {
+        RaftStatus now = node.status();
+        NodeId leader = now.leader();
+        present.membersChanged(now.configuration());
+        if (leader != null) {
+          present.leaderKnown(leader, now.term());
+        }
+        present.leading(leadership);
+      }
+    }
+    return present;
+  }
+
+  @Override
+  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    return proposeInTerm(0, command, timeout);
+  }
+
+  @Override
+  public CompletionStage<Outcome> proposeInTerm(long term, byte[] command, Duration timeout) {
+    Objects.requireNonNull(command, "command");
+    Objects.requireNonNull(timeout, "timeout");
+    CompletableFuture<Outcome> answer = new CompletableFuture<>();
+    requests.enter(
+        answer, () -> simulation.propose(node, command, term, timeout, answer::complete));
+    return answer;
+  }
+
+  @Override
+  public CompletionStage<ReadOutcome> read(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    Objects.requireNonNull(query, "query");
+    Objects.requireNonNull(consistency, "consistency");
+    Objects.requireNonNull(timeout, "timeout");
+    CompletableFuture<ReadOutcome> answer = new CompletableFuture<>();
+    requests.enter(
+        answer,
+        () ->
+            simulation.read(
+                node,
+                query,
+                consistency,
+                timeout,
+                outcome -> answer.complete(OutcomeEncoding.decodeRead(outcome))));
+    return answer;
+  }
+
+  @Override
+  public RaftSession session(Duration timeToLive) {
+    if (timeToLive.isNegative() || timeToLive.isZero()) {
+      throw new IllegalArgumentException("a session has to live for some time, not " + timeToLive);
+    }
+    return new VirtualSession(simulation, node, requests, timeToLive);
+  }
+
+  @Override
+  public CompletionStage<Outcome> proposeOnce(
+      String key, Duration remembered, byte[] command, Duration timeout) {
+    SessionRequest request =
+        SessionRequest.Keyed.of(key, remembered, Operation.numbered(Operation.NONE, command));
+    CompletableFuture<Outcome> answer = new CompletableFuture<>();
+    requests.enter(
+        answer, () -> AskedOnce.ask(simulation, node, () -> request, timeout, answer::complete));
+    return answer;
+  }
+
+  @Override
+  public CompletionStage<Outcome> skip(long index, long chainHash, Duration timeout) {
+    Objects.requireNonNull(timeout, "timeout");
+    CompletableFuture<Outcome> answer = new CompletableFuture<>();
+    requests.enter(
+        answer,
+        () ->
+            simulation
+                .skip(node, new SkippedEntry(index, chainHash), timeout)
+                .then(answer::complete));
+    return answer;
+  }
+
+  @Override
+  public CompletionStage<MembershipOutcome> changeMembers(
+      Configuration expected, Configuration wanted, Duration timeout) {
+    CompletableFuture<MembershipOutcome> answer = new CompletableFuture<>();
+    Duration patience = timeout.multipliedBy(9).dividedBy(10);
+    requests.enter(
+        answer,
+        () ->
+            simulation
+                .changeMembers(node, expected, wanted, patience, timeout)
+                .then(answer::complete));
+    return answer;
+  }
+
+  @Override
+  public @Nullable Leadership leadership() {
+    return leadership;
+  }
+
+  @Override
+  public CompletionStage<TransferOutcome> transferLeadership(
+      @Nullable NodeId to, Duration timeout) {
+    CompletableFuture<TransferOutcome> answer = new CompletableFuture<>();
+    requests.enter(answer, () -> simulation.transfer(node, to, timeout).then(answer::complete));
+    return answer;
+  }
+
+  /** Hands the leadership over if it leads, and ends the process. */
+  @Override
+  public synchronized CompletionStage<Done> stop(Duration timeout) {
+    if (stopped == null) {
+      CompletableFuture<Done> done = new CompletableFuture<>();
+      stopped = done;
+      requests.enter(
+          done,
+          () ->
+              simulation
+                  .transfer(node, null, timeout)
+                  .then(
+                      ended ->
+                          simulation.schedule(
+                              0,
+                              () -> {
+                                node.crash();
+                                done.complete(Done.getInstance());
+                              })));
+    }
+    return stopped;
+  }
+
+  /** Completed exceptionally if the member is down, for then nobody has this object either. */
+  @Override
+  public CompletionStage<RaftStatus> status() {
+    CompletableFuture<RaftStatus> answer = new CompletableFuture<>();
+    requests.enter(
+        answer,
+        () -> {
+          if (node.isRunning()) {
+            answer.complete(node.status());
+          } else {
+            answer.completeExceptionally(new IllegalStateException(node.id() + " is down"));
+          }
+        });
+    return answer;
+  }
+}

@@ -1,0 +1,64 @@
+package io.pekkoraft.testkit.engine;
+
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.ForwardProposal;
+import io.pekkoraft.message.PeerMessage.Forwarded;
+import io.pekkoraft.message.PeerMessage.InstallSnapshot;
+import io.pekkoraft.message.SnapshotPart;
+
+/** So many bytes pass in a second; more of them queue behind each other. */
+public final class Bandwidth {
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
+
+  /** Of a message and of an entry without what they carry. */
+  private static final int FRAME_BYTES = 200;
+
+  private static final int ENTRY_BYTES = 40;
+
+  private long bytesPerSecond;
+  private long freeNanos;
+
+  /**
+   * @param number of bytes in a second; 0: no limit
+   */
+  public void limit(long number) {
+    bytesPerSecond = number;
+    freeNanos = 0;
+  }
+
+  /** When a message is through that comes now, behind all that came before. */
+  long through(Envelope envelope, long nowNanos) {
+    if (bytesPerSecond == 0) {
+      return nowNanos;
+    }
+    freeNanos =
+        Math.max(freeNanos, nowNanos)
+            + bytes(envelope.message()) * NANOS_PER_SECOND / bytesPerSecond;
+    return freeNanos;
+  }
+
+  /** How much of what came has to wait yet. */
+  long waitingBytes(long nowNanos) {
+    return Math.max(0, freeNanos - nowNanos) * bytesPerSecond / NANOS_PER_SECOND;
+  }
+
+  /** About what it takes on the wire. */
+  private static long bytes(PeerMessage message) {
+    long bytes = FRAME_BYTES;
+    if (message instanceof InstallSnapshot || message instanceof SnapshotPart) {
+      bytes += message.carriedBytes();
+    } else if (message instanceof ForwardProposal forward) {
+      for (Forwarded request : forward.requests()) {
+        bytes += request.command().length();
+      }
+    } else if (message instanceof AppendEntries append) {
+      for (LogEntry entry : append.slice().entries()) {
+        bytes += ENTRY_BYTES + entry.payload().length;
+      }
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,35 @@
+package io.pekkoraft.testkit.engine;
+
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.testkit.Operation;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commands at which state machines throw: on every member until they are mended, or on one, as if
+ * its machine alone were at fault.
+ */
+public final class Poison {
+  private final Map<Long, @Nullable SimulatedMember> operations = new HashMap<>();
+
+  /**
+   * @param only the member on which it throws; null for all
+   */
+  public void add(long operation, @Nullable SimulatedMember only) {
+    operations.put(operation, only);
+  }
+
+  public void mend() {
+    operations.clear();
+  }
+
+  boolean harms(SimulatedMember node, LogEntry command) {
+    if (operations.isEmpty()) {
+      return false;
+    }
+    long operation = Operation.idOf(command.payload());
+    SimulatedMember only = operations.get(operation);
+    return operations.containsKey(operation) && (only == null || only == node);
+  }
+}

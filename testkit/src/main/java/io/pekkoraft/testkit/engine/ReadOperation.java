@@ -1,0 +1,100 @@
+package io.pekkoraft.testkit.engine;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.testkit.Counters;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A client's read, which costs no entry, and what became of it. */
+public final class ReadOperation implements ClientRequest {
+  private final Simulator simulation;
+  private final SimulatedMember node;
+  private final byte[] query;
+  private final ReadConsistency consistency;
+  private final Consumer<Outcome> then;
+  private final long askedNanos;
+  private final long mustSee;
+  private @Nullable Outcome outcome;
+
+  /**
+   * @param then told the outcome once
+   */
+  ReadOperation(
+      Simulator simulation,
+      SimulatedMember node,
+      byte[] query,
+      ReadConsistency consistency,
+      Consumer<Outcome> then) {
+    this.simulation = simulation;
+    this.node = node;
+    this.query = query;
+    this.consistency = consistency;
+    this.then = then;
+    this.askedNanos = simulation.nowNanos();
+    this.mustSee = simulation.invariants().reads().mustSee(node, consistency);
+  }
+
+  public SimulatedMember node() {
+    return node;
+  }
+
+  /** The entry that the answer has to include, by the truth of the run. */
+  public long mustSee() {
+    return mustSee;
+  }
+
+  /** Null while it waits. */
+  public @Nullable Outcome outcome() {
+    return outcome;
+  }
+
+  /** The gate keeps the deadline, whatever the node does. */
+  void deadline(Duration after) {
+    complete(new Outcome.TimedOut(after));
+  }
+
+  @Override
+  public byte[] command() {
+    return query;
+  }
+
+  @Override
+  public ReadConsistency consistency() {
+    return consistency;
+  }
+
+  /** It has no effect. */
+  @Override
+  public boolean mayTakeEffect() {
+    throw simulation.invariants().violation("a read is never appended", toString());
+  }
+
+  @Override
+  public boolean isDone() {
+    return outcome != null;
+  }
+
+  @Override
+  public void complete(Outcome answer) {
+    if (outcome == null) {
+      outcome = answer;
+      simulation
+          .counters()
+          .add(
+              answer instanceof Outcome.Committed
+                  ? Counters.Kind.READ_ANSWERED
+                  : Counters.Kind.READ_REFUSED);
+      simulation.invariants().reads().answered(this, answer);
+      then.accept(answer);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "%s at %s, asked at %s ms, must see %d, answered %s"
+        .formatted(consistency, node.id(), askedNanos / 1e6, mustSee, outcome);
+  }
+}

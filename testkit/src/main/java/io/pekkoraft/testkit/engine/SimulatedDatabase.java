@@ -1,0 +1,45 @@
+package io.pekkoraft.testkit.engine;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a member's state machine keeps its state, if it does so itself: beside the member's own
+ * disk, so each may be older than the other.
+ */
+public final class SimulatedDatabase {
+  private static final int KEPT = 4;
+
+  @SuppressWarnings("ArrayRecordComponent")
+  public // handed over, not compared
+  record Committed(byte[] state, byte[] place) {}
+
+  private final Deque<Committed> newestFirst = new ArrayDeque<>();
+  private boolean older;
+
+  /** Whether it has lost commits, and made none since. */
+  boolean isOlder() {
+    return older;
+  }
+
+  public @Nullable Committed newest() {
+    return newestFirst.peekFirst();
+  }
+
+  void commit(byte[] state, byte[] place) {
+    older = false;
+    newestFirst.addFirst(new Committed(state, place));
+    if (newestFirst.size() > KEPT) {
+      newestFirst.removeLast();
+    }
+  }
+
+  /** The last commits are lost, all of them if there are no more: an older copy was put back. */
+  public void lose(int commits) {
+    older = true;
+    for (int i = 0; i < commits && !newestFirst.isEmpty(); i++) {
+      newestFirst.removeFirst();
+    }
+  }
+}

@@ -1,0 +1,420 @@
+package io.pekkoraft.testkit.engine;
+
+import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.Witness;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.persistence.snapshot.SnapshotFile;
+import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.testkit.Operation;
+import io.pekkoraft.testkit.invariant.Invariants;
+import io.pekkoraft.testkit.invariant.TimerChecks;
+import io.pekkoraft.testkit.workload.ApplicationState;
+import io.pekkoraft.testkit.workload.SimulatedState;
+import io.pekkoraft.testkit.workload.StateMachineFailure;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine in one life of a member: it does one task after the other, beside the member,
+ * as production's {@link Applier} says.
+ */
+final class SimulatedStateMachine {
+  /** Commands are applied until a captured state is written. */
+  private static final int CAPTURED_DISK_TIMES = 20;
+
+  private final Simulator simulation;
+  private final SimulatedMember node;
+  private final SimulatedProcess process;
+  private final Invariants invariants;
+  private final SimulatedState state;
+  private final Deque<Runnable> tasks = new ArrayDeque<>();
+  private long freeNanos;
+  private long factor = 1;
+  private long slowestNanos = Long.MAX_VALUE;
+  private boolean hangs;
+
+  /** The first of the tasks has begun. */
+  private boolean busy;
+
+  private final Files files = new Files();
+  private final Applier applier;
+
+  SimulatedStateMachine(Simulator simulation, SimulatedMember node, SimulatedProcess process) {
+    this.simulation = simulation;
+    this.node = node;
+    this.process = process;
+    this.invariants = simulation.invariants();
+    this.state = simulation.workload().newState(node.id());
+    this.applier =
+        node.member().witness() ? witness() : new Applier(new Machine(), files, simulation.group());
+  }
+
+  private Applier witness() {
+    Witness nothing =
+        new Witness() {
+          @Override
+          public void applied(LogEntry entry, byte[] result) {
+            invariants.states().applied(node, entry, result, state);
+          }
+        };
+    return new Applier(nothing, nothing, simulation.group());
+  }
+
+  int version() {
+    return applier.version();
+  }
+
+  long storedIndex() {
+    return applier.storedIndex();
+  }
+
+  boolean hasEffects() {
+    return applier.own().effectIndex() > 0;
+  }
+
+  SimulatedState state() {
+    return state;
+  }
+
+  /**
+   * Each task takes so many times as long from now on.
+   *
+   * @param longestNanos but no longer than this
+   */
+  void slow(long factor, long longestNanos) {
+    this.factor = factor;
+    slowestNanos = longestNanos;
+  }
+
+  /** It does nothing from now on, or goes on with what has waited. */
+  void hang(boolean hang) {
+    hangs = hang;
+    startTask();
+  }
+
+  private void inTurn(Runnable work) {
+    Runnable task = () -> guarded(work);
+    if (factor == 1 && tasks.isEmpty() && !hangs) {
+      freeNanos = Math.max(freeNanos, simulation.nowNanos()) + simulation.applyLatency();
+      simulation.scheduleAt(freeNanos, node, process.life(), task);
+      return;
+    }
+    tasks.addLast(task); // how long each takes is known when it begins
+    startTask();
+  }
+
+  /** Looking at a state to compare it runs the application's code too. */
+  private void guarded(Runnable work) {
+    try {
+      work.run();
+    } catch (StateMachineFailure e) {
+      failed(applier.appliedIndex(), e);
+    }
+  }
+
+  private void startTask() {
+    if (busy || hangs || tasks.isEmpty()) {
+      return;
+    }
+    busy = true;
+    process.later(
+        Math.max(0, freeNanos - simulation.nowNanos())
+            + Math.min(simulation.applyLatency() * factor, slowestNanos),
+        (Runnable) this::runTask);
+  }
+
+  private void runTask() {
+    if (!hangs) { // else it begins again when that is over
+      freeNanos = simulation.nowNanos();
+      tasks.getFirst().run();
+      tasks.removeFirst();
+    }
+    busy = false;
+    startTask();
+  }
+
+  void apply(List<LogEntry> entries, List<@Nullable ClientRequest> requests) {
+    invariants.handed(node, entries);
+    inTurn(() -> tell(applier.apply(entries, requests)));
+  }
+
+  /** An application's own exception ends the run too, and is named as such. */
+  private void tell(@Nullable NodeCommand report) {
+    if (report instanceof NodeCommand.StateMachineFailed failed
+        && failed.cause() instanceof StateMachineFailure failure) {
+      failed(failed.index(), failure);
+    } else if (report instanceof NodeCommand.SnapshotNotTaken notTaken
+        && notTaken.cause().getCause() instanceof StateMachineFailure failure) {
+      failed(applier.appliedIndex(), failure);
+    } else if (report != null) {
+      node.deliver(report);
+    }
+  }
+
+  /** The member is seen to stop before the run ends. */
+  private void failed(long index, StateMachineFailure failure) {
+    node.deliver(new NodeCommand.StateMachineFailed(index, failure.origin()));
+    if (!invariants.mayFail(node)) {
+      throw invariants.violation(node, failure);
+    }
+  }
+
+  void query(List<ClientRequest> reads) {
+    inTurn(() -> tell(applier.query(reads)));
+  }
+
+  void carryOutEffects() {
+    inTurn(
+        () -> {
+          List<ClientRequest> done = applier.carryOut();
+          if (!done.isEmpty()) {
+            node.deliver(new NodeCommand.Proposals(done));
+          }
+        });
+  }
+
+  /**
+   * @param toSend whether another member needs it
+   */
+  void takeSnapshot(boolean toSend) {
+    inTurn(
+        () -> {
+          NodeCommand report =
+              toSend
+                  ? applier.takeSnapshotToSend(this::writeBeside)
+                  : applier.takeSnapshot(this::writeBeside);
+          if (report != null) {
+            written(report);
+          }
+        });
+  }
+
+  private void writeBeside(Supplier<NodeCommand> writing) {
+    process.onDisk(
+        simulation.diskLatency() * CAPTURED_DISK_TIMES,
+        () -> {
+          simulation.counters().add(Counters.Kind.SNAPSHOT_BESIDE);
+          guarded(() -> written(writing.get()));
+        });
+  }
+
+  private void written(NodeCommand report) {
+    if (report instanceof NodeCommand.SnapshotTaken taken) {
+      byte[] bytes = files.written;
+      process.onDisk(simulation.diskLatency(), () -> snapshotDurable(taken, bytes));
+    } else {
+      process.later(0, (Runnable) () -> tell(report));
+    }
+  }
+
+  private void snapshotDurable(NodeCommand.SnapshotTaken taken, byte[] bytes) {
+    if (!taken.file().isEmpty()) {
+      node.disk().putFile(taken.file(), bytes);
+    }
+    simulation.counters().add(Counters.Kind.SNAPSHOT_TAKEN);
+    process.later(0, taken);
+  }
+
+  void restore(SnapshotDescriptor snapshot) {
+    invariants.handed(node, snapshot);
+    inTurn(
+        () -> {
+          NodeCommand report = applier.restore(snapshot);
+          if (report instanceof NodeCommand.Applied) {
+            invariants.states().restored(node, snapshot, state, applier.stateIndex());
+          }
+          tell(report);
+        });
+  }
+
+  /** The member's disk; what is written is there once that has taken its time. */
+  private final class Files implements Applier.Files {
+    private byte[] written = {};
+
+    @Override
+    public SnapshotFile write(long index, Applier.Content content) throws IOException {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      content.writeTo(out);
+      DiskTrouble trouble = node.disk().trouble();
+      if (trouble.full || trouble.refusesSnapshots) {
+        invariants.expectAlarm(node);
+        simulation.counters().add(Counters.Kind.SNAPSHOT_NOT_TAKEN);
+        throw new IOException("simulated");
+      }
+      written = out.toByteArray();
+      return new SnapshotFile(
+          node.disk().nameFile(index), written.length, SimulatedDisk.contentHash(written));
+    }
+
+    @Override
+    public InputStream open(SnapshotFile file) {
+      byte[] bytes = node.disk().file(file.name());
+      if (bytes == null) {
+        throw invariants.violation("a snapshot's file is there", node.id() + ": " + file);
+      }
+      return new ByteArrayInputStream(bytes);
+    }
+  }
+
+  /** The member's state, and the invariants that look on. */
+  private final class Machine implements Applier.Machine {
+    private final TimerChecks.Watch timers = invariants.timers().new Watch();
+    private @Nullable LogEntry called;
+
+    @Override
+    public int version() {
+      return state.version();
+    }
+
+    @Override
+    public long stateHash() {
+      return state.stateHash();
+    }
+
+    @Override
+    public void useVersion(int version) {
+      state.useVersion(version);
+    }
+
+    @Override
+    public byte[] apply(CommandContext context, LogEntry command) {
+      called = command;
+      byte[] result = state.apply(timers.of(context, Operation.idOf(command.payload())), command);
+      if (simulation.poison().harms(node, command)) { // what it has done by then is a half
+        simulation.counters().add(Counters.Kind.POISONED);
+        throw new IllegalStateException("simulated: no code for " + command);
+      }
+      return result;
+    }
+
+    @Override
+    public void timer(CommandContext context, String name) {
+      timers.due(name);
+      state.timer(timers.of(context, 0), name);
+    }
+
+    @Override
+    public void sessionEnded(CommandContext context, long session) {
+      state.sessionEnded(timers.of(context, 0), session);
+    }
+
+    @Override
+    public CompletionStage<?> carryOut(Effect effect) {
+      invariants.effects().begun(node, effect);
+      simulation.counters().add(Counters.Kind.EFFECT_BEGUN);
+      return state
+          .carryOut(effect, process::later)
+          .thenRun(() -> invariants.effects().worked(effect));
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return state.query(query);
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+      state.writeSnapshot(out);
+    }
+
+    @Override
+    public @Nullable DurableState store() {
+      if (state instanceof ApplicationState application) {
+        return application.machine() instanceof DurableState own ? own : null;
+      }
+      return simulation.workload().isOnDisk() ? new Store(() -> called = null) : null;
+    }
+
+    @Override
+    public void held(LogEntry entry) {
+      simulation.counters().add(Counters.Kind.STATE_HELD);
+      invariants.states().held(node, entry, state, applier.stateIndex());
+    }
+
+    @Override
+    public @Nullable CapturedState capture() throws IOException {
+      if (!simulation.workload().captures()) {
+        return state.capture();
+      }
+      ByteArrayOutputStream now = new ByteArrayOutputStream();
+      state.writeSnapshot(now);
+      return now::writeTo;
+    }
+
+    @Override
+    public void restore(long index, InputStream in) throws IOException {
+      called = null;
+      timers.restored();
+      state.restore(index, in);
+    }
+
+    @Override
+    public void applied(LogEntry entry, byte[] result) {
+      if (entry.kind() == LogEntry.Kind.COMMAND && called == null) {
+        invariants.states().skipped(node, entry);
+      }
+      if (entry.kind() == LogEntry.Kind.SESSION) {
+        invariants.sessions().applied(node, entry, called, applier.own());
+        timers.applied(node, entry);
+        invariants.effects().applied(node, entry);
+        invariants.versions().applied(node, entry);
+      }
+      called = null;
+      invariants.states().applied(node, entry, result, state);
+    }
+  }
+
+  /** The state of this life, and what its database has. */
+  private final class Store implements DurableState {
+    private final byte[] first = written();
+    private final Runnable wentBack;
+
+    Store(Runnable wentBack) {
+      this.wentBack = wentBack;
+    }
+
+    private byte[] written() {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      try {
+        state.writeSnapshot(out);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      return out.toByteArray();
+    }
+
+    @Override
+    public void commit(byte[] place) throws IOException {
+      if (node.disk().trouble().full) {
+        invariants.expectAlarm(node);
+        throw new IOException("simulated");
+      }
+      node.database().commit(written(), place);
+    }
+
+    @Override
+    public byte @Nullable [] rollback() throws IOException {
+      wentBack.run();
+      SimulatedDatabase.Committed newest = node.database().newest();
+      state.restore(0, new ByteArrayInputStream(newest == null ? first : newest.state()));
+      return newest == null ? null : newest.place();
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package io.pekkoraft.testkit.engine;
+
+import io.pekkoraft.layout.Pieces;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.NodeCommand.ConnectionClosed;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.transport.ListenAddress;
+import io.pekkoraft.transport.OutgoingMessage;
+import io.pekkoraft.transport.Secret;
+import io.pekkoraft.transport.TcpSettings;
+import io.pekkoraft.transport.TcpTransport;
+import java.nio.ByteBuffer;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of one life of a member: the production lane, on the simulated network. Nothing
+ * here draws from the seed.
+ */
+public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surroundings {
+  /** So few that a slow link has to drop messages at times. */
+  private static final long MAX_WAITING_BYTES = 20_000;
+
+  private static final int MOST_KNOWN = 100;
+  private static final int PORTS = 60_000;
+  private static final byte[] NO_BYTES = {};
+  private static final Pieces NOTHING = Pieces.of(NO_BYTES);
+
+  /** What connections do beside messages: nothing that concerns a role, or is counted. */
+  record Errand(Runnable task) implements Runnable {
+    @Override
+    public void run() {
+      task.run();
+    }
+  }
+
+  /** A machine, as connections see it. */
+  private record Host(Simulator simulation, SimulatedMember node) implements Wires.Host {
+    @Override
+    public @Nullable Wires wires() {
+      SimulatedProcess process = node.process();
+      SimulatedTransport lane = process == null ? null : process.lane();
+      return lane == null ? null : lane.wires;
+    }
+
+    @Override
+    public boolean isCut(Wires.Host to) {
+      return simulation.network().link(node.index(), ((Host) to).node.index()).cut;
+    }
+  }
+
+  private final Simulator simulation;
+  private final SimulatedMember node;
+  private final SimulatedProcess process;
+  private final Host host;
+  private final Wires wires;
+  private final ListenAddress place;
+  private final TcpTransport lane;
+
+  SimulatedTransport(Simulator simulation, SimulatedMember node, SimulatedProcess process) {
+    this.simulation = simulation;
+    this.node = node;
+    this.process = process;
+    this.host = new Host(simulation, node);
+    SplittableRandom chance = new SplittableRandom(process.life());
+    this.wires = new Wires(this, 1 + chance.nextInt(PORTS));
+    this.place = new ListenAddress(node.id().value(), wires.port(), Secret.random(chance));
+    this.lane =
+        new TcpTransport(
+            wires,
+            new TcpSettings(node.electionTimeoutNanos(), MAX_WAITING_BYTES, MOST_KNOWN),
+            this,
+            node.id().value(),
+            process.life(),
+            place);
+    wires.listen(lane::accept);
+  }
+
+  /** False if there is no connection: then Artery has to carry it. */
+  boolean send(Envelope envelope) {
+    NodeId to = envelope.header().to();
+    return simulation.member(to) != null
+        && lane.send(to.value(), new OutgoingMessage("member", envelope, NO_BYTES, NOTHING));
+  }
+
+  /** The process ends. Of every second one the machine does too, so that nobody is told. */
+  void end() {
+    if ((process.life() & 2) == 0) {
+      wires.closeAll();
+    }
+  }
+
+  /** Present connections to that member break, and both ends hear it. */
+  public void breakOff(SimulatedMember other) {
+    wires.breakOff(new Host(simulation, other));
+  }
+
+  /** They carry nothing more from here, and nobody is told. */
+  public void silence(SimulatedMember to) {
+    wires.silence(new Host(simulation, to));
+  }
+
+  // --- the process, for its connections
+
+  @Override
+  public Wires.Host host() {
+    return host;
+  }
+
+  @Override
+  public Wires.Host host(String name) {
+    return new Host(simulation, simulation.node(NodeId.of(name)));
+  }
+
+  @Override
+  public boolean isOver() {
+    return process.hasCrashed();
+  }
+
+  @Override
+  public void run(Runnable task) {
+    if (node.isPaused()) {
+      execute(task);
+    } else if (!isOver()) {
+      task.run();
+    }
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    process.later(0, new Errand(task));
+  }
+
+  @Override
+  public void after(long ownNanos, Runnable task) {
+    process.later(node.clock().virtualDuration(ownNanos), new Errand(task));
+  }
+
+  @Override
+  public void outside(long afterNanos, Runnable what) {
+    simulation.schedule(afterNanos, new Errand(what));
+  }
+
+  @Override
+  public void send(Wires.Host to, OutgoingMessage letter, Wires.Wire by) {
+    simulation.network().send(node, (Envelope) letter.message(), by);
+  }
+
+  @Override
+  public long waitingBytes(Wires.Host to) {
+    return simulation.network().waitingBytes(node.index(), ((Host) to).node.index());
+  }
+
+  // --- the process, for its lane
+
+  @Override
+  public void deliver(String from, ByteBuffer message) {
+    throw new IllegalStateException("messages do not come as bytes here");
+  }
+
+  /** Artery asks, unless the link is cut. */
+  @Override
+  public void ask(String name) {
+    SimulatedMember other = simulation.node(NodeId.of(name));
+    outside(2 * Wires.DELAY_NANOS, () -> answer(name, new Host(simulation, other)));
+  }
+
+  private void answer(String name, Host other) {
+    SimulatedProcess there = other.node.process();
+    SimulatedTransport found = there == null ? null : there.lane();
+    if (found != null && !host.isCut(other) && !other.isCut(host)) {
+      run(() -> lane.learn(name, found.place));
+    }
+  }
+
+  @Override
+  public void closedBy(String name) {
+    simulation.counters().add(Counters.Kind.CONNECTION_CLOSED);
+    process.later(0, new ConnectionClosed(NodeId.of(name)));
+  }
+
+  @Override
+  public void forEachKept(Consumer<String> action) {
+    for (SimulatedMember other : simulation.nodes()) {
+      if (other != node) {
+        action.accept(other.id().value());
+      }
+    }
+  }
+
+  @Override
+  public void learnt(String name, ListenAddress where) {}
+}

@@ -1,0 +1,677 @@
+package io.pekkoraft.testkit.engine;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.layout.WantedMembers;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.JournalEvent.Founded;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.testkit.MembersOperation;
+import io.pekkoraft.testkit.Operation;
+import io.pekkoraft.testkit.TransferOperation;
+import io.pekkoraft.testkit.invariant.Invariants;
+import io.pekkoraft.testkit.workload.ApplicationState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A whole group on virtual time, in one thread, from one seed: the production roles on a simulated
+ * network, simulated disks and simulated clocks. The same seed gives the same run, bit for bit.
+ * After every event {@link Invariants} looks at all that can have changed.
+ */
+public final class Simulator {
+  private static final int TRACE_LINES = 120;
+  private static final int MAX_EVENTS_WAITING = 200_000;
+
+  private final NodeSettings settings;
+  private final long electionTimeoutNanos;
+  private final SplittableRandom random;
+  private final String replay;
+  private final GroupIdentity group = new GroupIdentity("simulated", "group", 1);
+  private final Configuration founding;
+  private final List<SimulatedMember> nodes = new ArrayList<>();
+  private final Map<NodeId, SimulatedMember> byId = new HashMap<>();
+  private final EventQueue queue = new EventQueue();
+  private final SimulatedLinks network;
+  private final Counters counters = new Counters();
+  private final Poison poison = new Poison();
+  private final Invariants invariants;
+  private final Workload workload = new Workload();
+  private final Trace trace = new Trace(TRACE_LINES, workload::describe);
+  private final Tampering tampering = new Tampering();
+  private final List<TransferOperation> transfers = new ArrayList<>();
+  private final List<SimulationListener> listeners = new ArrayList<>();
+  private long nowNanos;
+  private long events;
+  private long maxEvents = Long.MAX_VALUE;
+  private long nextOperation = 1;
+
+  private long diskNanosMin = 100_000;
+  private long diskNanosMax = 300_000;
+  private long applyNanos = 10_000;
+  private boolean driftsBeyondBound;
+  private Consumer<SimulatedMember> processStarted = node -> {};
+  private Function<SimulatedMember, NodeSettings> settingsOfNextLife;
+  private boolean membersDiffer;
+  private @Nullable ToLongFunction<SimulatedMember> featuresOfNextLife;
+  private boolean lanes;
+
+  /**
+   * @param size members, called a, b, c…
+   * @param drift by how much clocks run too fast or too slow, at most, as a fraction
+   * @param replay the command that runs this seed again, for the report
+   */
+  public Simulator(int size, NodeSettings settings, double drift, long seed, String replay) {
+    this(size, 0, settings, drift, seed, replay);
+  }
+
+  /**
+   * @param others machines on the network that run no member
+   */
+  public Simulator(
+      int size, int others, NodeSettings settings, double drift, long seed, String replay) {
+    this(size, 0, others, settings, drift, seed, replay);
+  }
+
+  /**
+   * @param witnesses so many of the members, the last ones
+   */
+  public Simulator(
+      int size,
+      int witnesses,
+      int others,
+      NodeSettings settings,
+      double drift,
+      long seed,
+      String replay) {
+    this.driftsBeyondBound = drift > settings.driftBound();
+    this.settings = settings;
+    this.settingsOfNextLife = node -> settings;
+    this.electionTimeoutNanos = settings.electionTimeout().toNanos();
+    this.random = new SplittableRandom(seed);
+    this.replay = replay;
+    List<Member> members = new ArrayList<>();
+    for (int i = 0; i < size; i++) {
+      String name = String.valueOf((char) ('a' + i));
+      boolean witness = i >= size - witnesses;
+      members.add(new Member(NodeId.of(name), 100 + i, "pekko://" + name, witness));
+    }
+    this.founding = new Configuration(members);
+    this.network = new SimulatedLinks(this, size + others);
+    this.invariants = new Invariants(this);
+    for (int i = 0; i < size; i++) {
+      add(i, members.get(i), drift);
+    }
+  }
+
+  /**
+   * A process with an empty disk, which is no member yet and does not run: it has to be started and
+   * admitted.
+   */
+  public SimulatedMember join() {
+    return join(false);
+  }
+
+  /**
+   * @param witness whether it is one
+   */
+  public SimulatedMember join(boolean witness) {
+    int index = nodes.size();
+    String name = String.valueOf((char) ('a' + index));
+    if (index >= network.room() || network.copies().isAny()) {
+      throw new IllegalStateException("no machine is free for " + name);
+    }
+    Member member = new Member(NodeId.of(name), 100 + index, "pekko://" + name, witness);
+    SimulatedMember node = add(index, member, 0);
+    tell(listener -> listener.joined(node));
+    return node;
+  }
+
+  private SimulatedMember add(int index, Member member, double drift) {
+    SimulatedMember node =
+        new SimulatedMember(
+            this,
+            index,
+            member,
+            new SimulatedDisk(new Founded(group, member.id(), member.incarnation(), founding)),
+            SimulatedClock.drawn(random, drift));
+    nodes.add(node);
+    byId.put(member.id(), node);
+    return node;
+  }
+
+  /** What is to be started beside each new process of a member. */
+  public void whenProcessStarts(Consumer<SimulatedMember> also) {
+    processStarted = also;
+  }
+
+  void processStarted(SimulatedMember node) {
+    processStarted.accept(node);
+  }
+
+  /** Processes speak by connections of their own from their next start on, as in production. */
+  public void giveLanes() {
+    lanes = true;
+  }
+
+  public boolean hasLanes() {
+    return lanes;
+  }
+
+  /** Leases hold nothing in this run: what they rest on is broken on purpose. */
+  public void expectNoLeases() {
+    driftsBeyondBound = true;
+  }
+
+  /** True if clocks run worse than the group is told: then leases hold nothing. */
+  public boolean driftsBeyondBound() {
+    return driftsBeyondBound;
+  }
+
+  /**
+   * Members have settings of their own, asked for at each start. They may differ in heartbeats and
+   * election timeouts, which are not longer than those of {@link #settings}.
+   */
+  public void giveSettings(Function<SimulatedMember, NodeSettings> ofNextLife) {
+    settingsOfNextLife = ofNextLife;
+    membersDiffer = true;
+  }
+
+  /** True if members may have settings of their own. */
+  public boolean membersDiffer() {
+    return membersDiffer;
+  }
+
+  NodeSettings settingsOfNextLife(SimulatedMember node) {
+    return settingsOfNextLife.apply(node);
+  }
+
+  /**
+   * Members are of several versions: at each start it is asked which features one understands. What
+   * a member says by a feature is lost on those that lack it.
+   */
+  public void giveFeatures(ToLongFunction<SimulatedMember> ofNextLife) {
+    featuresOfNextLife = ofNextLife;
+  }
+
+  /** Whether members may be of several versions. */
+  boolean versionsDiffer() {
+    return featuresOfNextLife != null;
+  }
+
+  long featuresOfNextLife(SimulatedMember node) {
+    return featuresOfNextLife == null ? Feature.ALL : featuresOfNextLife.applyAsLong(node);
+  }
+
+  // --- what there is
+
+  /** Of all members, unless they were given some of their own. */
+  public NodeSettings settings() {
+    return settings;
+  }
+
+  /** The longest that any member has. */
+  public long electionTimeoutNanos() {
+    return electionTimeoutNanos;
+  }
+
+  public GroupIdentity group() {
+    return group;
+  }
+
+  /** The members that the group was formed with. */
+  public Configuration founding() {
+    return founding;
+  }
+
+  /** The members that are agreed on now, in truth. */
+  public Configuration configuration() {
+    return invariants.commits().membersAt(invariants.commits().index());
+  }
+
+  /** Whether the group has agreed on this one as a member. */
+  public boolean isMember(SimulatedMember node) {
+    return configuration().member(node.id()) != null;
+  }
+
+  public List<SimulatedMember> nodes() {
+    return nodes;
+  }
+
+  /** Whether any of them keeps no commands. */
+  public boolean hasWitnesses() {
+    return nodes.stream().anyMatch(node -> node.member().witness());
+  }
+
+  /** Null if nobody has this name. */
+  public @Nullable SimulatedMember member(NodeId id) {
+    return byId.get(id);
+  }
+
+  public SimulatedMember node(NodeId id) {
+    SimulatedMember node = byId.get(id);
+    if (node == null) {
+      throw new IllegalArgumentException("no node " + id);
+    }
+    return node;
+  }
+
+  /**
+   * @throws IllegalArgumentException if there is no such member; it says which there are
+   */
+  public SimulatedMember named(String name) {
+    for (SimulatedMember node : nodes) {
+      if (node.id().value().equals(name)) {
+        return node;
+      }
+    }
+    throw new IllegalArgumentException(
+        "there is no member " + name + ", but " + nodes.stream().map(SimulatedMember::id).toList());
+  }
+
+  public SimulatedLinks network() {
+    return network;
+  }
+
+  public Invariants invariants() {
+    return invariants;
+  }
+
+  public Poison poison() {
+    return poison;
+  }
+
+  public Counters counters() {
+    return counters;
+  }
+
+  public RandomGenerator random() {
+    return random;
+  }
+
+  public RandomGenerator splitRandom() {
+    return random.split();
+  }
+
+  public long nowNanos() {
+    return nowNanos;
+  }
+
+  /** How many events there were. */
+  public long events() {
+    return events;
+  }
+
+  /** Equal for two runs of the same seed, and different for others. */
+  public long traceHash() {
+    return trace.hash();
+  }
+
+  /** Tells this one too what happens, from now on. */
+  public void listen(SimulationListener listener) {
+    listeners.add(listener);
+  }
+
+  public void tell(Consumer<SimulationListener> what) {
+    for (int i = 0; i < listeners.size(); i++) {
+      what.accept(listeners.get(i));
+    }
+  }
+
+  boolean hasListeners() {
+    return !listeners.isEmpty();
+  }
+
+  /** What the members replicate, and what is proposed to them. */
+  public Workload workload() {
+    return workload;
+  }
+
+  /** What is broken on purpose, to see that the invariants notice. */
+  public Tampering tampering() {
+    return tampering;
+  }
+
+  // --- how the world is
+
+  public void setDisk(long minNanos, long maxNanos) {
+    diskNanosMin = minNanos;
+    diskNanosMax = maxNanos;
+  }
+
+  public void setApply(long nanos) {
+    applyNanos = nanos;
+  }
+
+  long diskLatency() {
+    return random.nextLong(diskNanosMin, diskNanosMax);
+  }
+
+  long applyLatency() {
+    return applyNanos;
+  }
+
+  // --- time
+
+  /**
+   * A run that goes on for longer makes no progress, and is stopped as a violation. The lowest
+   * limit holds.
+   */
+  public void limitEvents(long max) {
+    maxEvents = Math.min(maxEvents, max);
+  }
+
+  public EventQueue.Event scheduleAt(long timeNanos, SimulatedMember node, long life, Object what) {
+    return queue.add(timeNanos, node, life, what, null);
+  }
+
+  /**
+   * A message arrives, unless the connection that brings it is closed by then.
+   *
+   * @param wire null if Artery brings it
+   */
+  EventQueue.Event scheduleAt(
+      long timeNanos, SimulatedMember to, Envelope envelope, Wires.@Nullable Wire wire) {
+    return queue.add(timeNanos, to, EventQueue.ANY_LIFE, envelope, wire);
+  }
+
+  /** What had to wait comes later. */
+  EventQueue.Event scheduleAgain(EventQueue.Event event, long afterNanos) {
+    return queue.add(nowNanos + afterNanos, event.node(), event.life(), event.what(), event.wire());
+  }
+
+  public void schedule(long afterNanos, Runnable action) {
+    queue.add(nowNanos + afterNanos, null, EventQueue.ANY_LIFE, action, null);
+  }
+
+  /** Lets the next event happen; false if there is none. */
+  boolean step() {
+    EventQueue.Event event = queue.poll();
+    if (event == null) {
+      return false;
+    }
+    nowNanos = event.timeNanos();
+    SimulatedMember node = event.node();
+    if (event.what() instanceof SimulatedTransport.Errand errand) {
+      if (node == null || (node.lives(event.life()) && !node.defers(event))) {
+        errand.run();
+      }
+    } else if (node == null) {
+      events++;
+      trace.mix(nowNanos);
+      ((Runnable) event.what()).run();
+    } else if (!node.lives(event.life())) {
+      tellMissed(event);
+    } else if (!node.defers(event)) {
+      happens(node, event);
+    }
+    if (events > maxEvents) {
+      throw invariants.violation("a run comes to an end", events + " events");
+    }
+    if (queue.size() > MAX_EVENTS_WAITING) {
+      throw invariants.violation("I31 what is under way is bounded", queue.size() + " events wait");
+    }
+    return true;
+  }
+
+  private void happens(SimulatedMember node, EventQueue.Event event) {
+    Object what = event.what();
+    if (what instanceof Timeout timer && !node.running().isArmed(event, timer)) {
+      return;
+    }
+    if (event.wire() != null && !event.wire().carried()) {
+      tellMissed(event);
+      return;
+    }
+    events++;
+    if (what instanceof NodeCommand command) {
+      trace.add(nowNanos, node, command);
+      if (hasListeners()) {
+        tellDelivery(event.sequence(), node, command);
+      }
+      node.deliver(command);
+    } else {
+      ((Runnable) what).run();
+    }
+    invariants.afterEvent(node, what);
+    trace.mix(nowNanos, node, what);
+    if (hasListeners()) {
+      tell(listener -> listener.settled(node));
+    }
+  }
+
+  private void tellDelivery(long flight, SimulatedMember node, NodeCommand command) {
+    if (command instanceof Envelope envelope) {
+      tell(listener -> listener.arrived(flight, node, envelope));
+    } else {
+      tell(listener -> listener.handles(node, command));
+    }
+  }
+
+  void tellMissed(EventQueue.Event event) {
+    if (hasListeners() && event.what() instanceof Envelope) {
+      tell(listener -> listener.missed(event.sequence()));
+    }
+  }
+
+  /** Lets time pass. */
+  public void elapse(Duration time) {
+    runUntil(nowNanos + time.toNanos());
+  }
+
+  public void runUntil(long timeNanos) {
+    for (EventQueue.Event next = queue.peek();
+        next != null && next.timeNanos() <= timeNanos;
+        next = queue.peek()) {
+      step();
+    }
+    nowNanos = timeNanos;
+  }
+
+  /**
+   * Lets time pass until something is so.
+   *
+   * @return false if it was not so within {@code limit}
+   */
+  public boolean await(BooleanSupplier condition, Duration limit) {
+    long end = nowNanos + limit.toNanos();
+    while (!condition.getAsBoolean()) {
+      EventQueue.Event next = queue.peek();
+      if (next == null || next.timeNanos() > end) {
+        nowNanos = end;
+        return condition.getAsBoolean();
+      }
+      step();
+    }
+    return true;
+  }
+
+  // --- clients
+
+  /** Proposes a new command of so many bytes, at least 8, through a node. */
+  public Operation propose(SimulatedMember node, int bytes, Duration timeout) {
+    byte[] rest = workload.anyCommand(random, Math.max(0, bytes - Long.BYTES));
+    return propose(node, rest, 0, timeout, outcome -> {});
+  }
+
+  /** A number for a command. */
+  public long newOperation() {
+    return nextOperation++;
+  }
+
+  private static boolean usesTime(SimulatedMember node) {
+    return node.isRunning()
+        && node.running().state() instanceof ApplicationState application
+        && application.machine().usesTime();
+  }
+
+  /**
+   * Proposes a new command: its number, and these bytes.
+   *
+   * @param onlyInTerm {@link io.pekkoraft.message.ClientRequest#onlyInTerm}
+   * @param then told the outcome once
+   */
+  public Operation propose(
+      SimulatedMember node,
+      byte[] bytes,
+      long onlyInTerm,
+      Duration timeout,
+      Consumer<Outcome> then) {
+    Operation operation =
+        new Operation(this, newOperation(), node, bytes, usesTime(node), onlyInTerm, then);
+    invariants.clients().proposed(operation);
+    tell(listener -> listener.proposed(operation));
+    if (node.isRunning()) {
+      node.running().propose(operation);
+    }
+    schedule(timeout.toNanos(), () -> operation.deadline(timeout));
+    return operation;
+  }
+
+  /**
+   * Asks a node's state machine.
+   *
+   * @param then told the outcome once
+   */
+  public ReadOperation read(
+      SimulatedMember node,
+      byte[] query,
+      ReadConsistency consistency,
+      Duration timeout,
+      Consumer<Outcome> then) {
+    ReadOperation read = new ReadOperation(this, node, query, consistency, then);
+    if (node.isRunning()) {
+      node.running().propose(read);
+    }
+    schedule(timeout.toNanos(), () -> read.deadline(timeout));
+    return read;
+  }
+
+  /** A command that a client proposed once, who does not know what became of it. */
+  Operation proposedBefore(SimulatedMember node, byte[] bytes) {
+    Operation operation =
+        new Operation(this, nextOperation++, node, bytes, false, 0, outcome -> {});
+    invariants.clients().proposed(operation);
+    tell(listener -> listener.proposed(operation));
+    operation.complete(new Outcome.Indeterminate("it was proposed before this run began"));
+    return operation;
+  }
+
+  /** Asks for a committed command to be skipped on all members, through a node. */
+  public SkipOperation skip(SimulatedMember node, SkippedEntry skip, Duration timeout) {
+    SkipOperation operation = new SkipOperation(skip);
+    noteWorld("an operator asks " + node.id() + " for " + skip);
+    if (node.isRunning()) {
+      node.running().propose(operation);
+    }
+    schedule(timeout.toNanos(), operation::deadline);
+    return operation;
+  }
+
+  /**
+   * Asks for other members, through a node.
+   *
+   * @param patience for how long newcomers may catch up
+   */
+  public MembersOperation changeMembers(
+      SimulatedMember node,
+      Configuration expected,
+      Configuration wanted,
+      Duration patience,
+      Duration timeout) {
+    WantedMembers members = new WantedMembers(expected, wanted, patience.toNanos());
+    invariants.autopilot().asked(members);
+    MembersOperation operation = new MembersOperation(this, members);
+    invariants.members().asked(node, operation);
+    noteWorld("an operator asks " + node.id() + " for " + wanted);
+    if (node.isRunning()) {
+      scheduleAt(
+          nowNanos, node, node.running().life(), new NodeCommand.Proposals(List.of(operation)));
+    }
+    schedule(timeout.toNanos(), operation::deadline);
+    return operation;
+  }
+
+  /**
+   * Asks a node to hand its leadership over.
+   *
+   * @param to null for whom it finds best
+   */
+  public TransferOperation transfer(SimulatedMember node, @Nullable NodeId to, Duration timeout) {
+    TransferOperation operation = new TransferOperation(this, node);
+    transfers.add(operation);
+    counters.add(Counters.Kind.TRANSFER);
+    noteWorld("transfer from " + node.id() + " to " + (to == null ? "anyone" : to));
+    if (node.isRunning()) {
+      long deadline = node.localNanos() + timeout.toNanos();
+      scheduleAt(
+          nowNanos,
+          node,
+          node.running().life(),
+          new NodeCommand.TransferLeadership(to, deadline, operation::ended));
+    }
+    schedule(timeout.toNanos(), operation::deadline);
+    return operation;
+  }
+
+  public List<TransferOperation> transfers() {
+    return transfers;
+  }
+
+  // --- reports
+
+  public void note(SimulatedMember node, String text) {
+    trace.add(nowNanos, node, "* " + text);
+    tell(listener -> listener.noted(node, text));
+  }
+
+  public void noteWorld(String text) {
+    trace.add(nowNanos, null, "# " + text);
+    tell(listener -> listener.notedWorld(text));
+  }
+
+  public void checkLeases(SimulatedMember committing) {
+    if (driftsBeyondBound) {
+      return;
+    }
+    invariants.elections().checkLeases(committing);
+  }
+
+  /** The command that runs this seed again. */
+  String replay() {
+    return replay;
+  }
+
+  /** What a person needs to find out why. */
+  public String report(String invariant, String what) {
+    StringBuilder report = new StringBuilder(4096);
+    report.append(invariant).append("\n  ").append(what).append("\n  at ");
+    report.append(nowNanos / 1e6).append(" ms, event ").append(events);
+    report.append("\n  replay: ").append(replay).append('\n');
+    for (SimulatedMember node : nodes) {
+      report.append("  ").append(node).append('\n');
+    }
+    report.append("  what led to it:\n");
+    trace.lines().forEach(line -> report.append("    ").append(line).append('\n'));
+    return report.toString();
+  }
+}

@@ -1,0 +1,235 @@
+package io.pekkoraft.testkit.fault;
+
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.rules.AutopilotSettings;
+import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.Quorums;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who the members of a random run are: operators ask for others, and those that lost their disks
+ * come back as new ones. Knows whom the group can lose: by then, and by all that is asked for, a
+ * majority has to be left.
+ */
+public final class SwarmMembers {
+  private static final int MOST_MACHINES = 8;
+  private static final int MOST_VOTERS = 5;
+  private static final long OPERATOR_NANOS = 700_000_000;
+  private static final Duration READMISSION = Duration.ofSeconds(5);
+
+  /** Whatever was asked for has begun by then, or never will. */
+  private static final long LATEST_NANOS = 20_000_000_000L;
+
+  /** Members that somebody has asked for. */
+  private record Wish(Configuration members, long atNanos) {}
+
+  private final Simulator simulation;
+  private final List<Wish> wishes = new ArrayList<>();
+
+  /** Those that lost their disks and do not vote again yet. */
+  private final TreeMap<Integer, SimulatedMember> returning = new TreeMap<>();
+
+  private boolean change;
+  private boolean readmits;
+
+  SwarmMembers(Simulator simulation) {
+    this.simulation = simulation;
+  }
+
+  /** Operators change the members in this run. */
+  public void expectOthers() {
+    change = true;
+  }
+
+  /** Members whose disk is lost or damaged come back as new ones, in this run. */
+  public void readmit() {
+    readmits = true;
+    simulation.schedule(OPERATOR_NANOS, this::readmitAgain);
+  }
+
+  // --- who may be lost
+
+  /** Those left are a majority, or nothing could be asked of them. */
+  public boolean mayLose(SimulatedMember node) {
+    if (node.isOut() || (simulation.hasWitnesses() && !(readmits && node.member().witness()))) {
+      return false; // the others might not have the commands
+    }
+    if (simulation.nodes().stream().anyMatch(other -> other.needsStateOf(node))) {
+      return false;
+    }
+    if (readmits) {
+      return isMember(node) && possible().stream().allMatch(members -> canDoWithout(members, node));
+    }
+    int size = simulation.nodes().size();
+    long out = simulation.nodes().stream().filter(SimulatedMember::isOut).count();
+    return !change && out + 1 <= (size - 1) / 2;
+  }
+
+  private boolean isMember(SimulatedMember node) {
+    return simulation.configuration().isVoter(node.id());
+  }
+
+  /** All that are in force somewhere, or may come to be. */
+  private List<Configuration> possible() {
+    wishes.removeIf(wish -> simulation.nowNanos() - wish.atNanos() > LATEST_NANOS);
+    List<Configuration> all = new ArrayList<>(simulation.invariants().members().possible());
+    wishes.forEach(wish -> all.add(wish.members()));
+    AutopilotSettings autopilot = simulation.settings().autopilot();
+    if (autopilot.removeAfter() != null || autopilot.replaceAfter() != null) {
+      for (Configuration members : List.copyOf(all)) {
+        for (Member voter : members.settled().voters()) {
+          if (members.hasVoters(autopilot.voters() + 1)) {
+            all.add(members.settled().without(voter.id()));
+          }
+        }
+      }
+    }
+    return all;
+  }
+
+  private boolean canDoWithout(Configuration members, @Nullable SimulatedMember node) {
+    return Quorums.isMajority(
+        members,
+        id -> {
+          SimulatedMember voter = simulation.node(id);
+          Member member = members.member(id);
+          return voter != node && member != null && !voter.hasLost(member.incarnation());
+        });
+  }
+
+  private void ask(
+      SimulatedMember asked, Configuration now, Configuration wanted, Duration... time) {
+    wishes.add(new Wish(wanted, simulation.nowNanos()));
+    wishes.add(new Wish(now.settled().makingRoomFor(wanted), simulation.nowNanos()));
+    simulation.changeMembers(asked, now, wanted, time[0], time[1]);
+  }
+
+  // --- who stands by
+
+  /** Another process joins, and is made to learn as soon as there is somebody to ask. */
+  public void standBy() {
+    SimulatedMember standby = simulation.join();
+    standby.start();
+    simulation.schedule(OPERATOR_NANOS, () -> admitStandby(standby));
+  }
+
+  private void admitStandby(SimulatedMember standby) {
+    SimulatedMember leader = leader();
+    if (leader != null && !leader.state().configuration().isJoint()) {
+      Configuration now = leader.state().configuration();
+      if (now.has(standby.id(), standby.incarnation())) {
+        return;
+      }
+      ask(leader, now, now.withLearner(standby.member()), READMISSION, READMISSION);
+    }
+    simulation.schedule(OPERATOR_NANOS, () -> admitStandby(standby));
+  }
+
+  private @Nullable SimulatedMember leader() {
+    return simulation.nodes().stream().filter(SimulatedMember::isLeader).findFirst().orElse(null);
+  }
+
+  // --- who comes back
+
+  /** The disk of a member that is down is lost. */
+  void wipe(SimulatedMember node) {
+    if (simulation.nodes().stream()
+        .anyMatch(other -> other != node && other.isOut() && isMember(other))) {
+      simulation.counters().add(Counters.Kind.SEVERAL_LOST);
+    }
+    node.wipe();
+    returns(node);
+  }
+
+  /** This one is to vote again. */
+  public void returns(SimulatedMember node) {
+    returning.put(node.index(), node);
+  }
+
+  /** What a process does that finds its log damaged, and a leader whom a newcomer asks. */
+  private void readmitAgain() {
+    for (SimulatedMember node : simulation.nodes()) {
+      boolean lost = node.isDamaged() || node.knowsItsLoss();
+      if (lost && node.isRunning() && simulation.invariants().hasFailed(node)) {
+        node.crash();
+        wipe(node);
+        node.start();
+      }
+    }
+    returning.values().removeIf(this::isWhole);
+    SimulatedMember newcomer = returning.isEmpty() ? null : returning.firstEntry().getValue();
+    SimulatedMember leader = leader();
+    if (newcomer != null
+        && newcomer.isRunning()
+        && leader != null
+        && !leader.state().configuration().isJoint()) {
+      Configuration now = leader.state().configuration();
+      Configuration wanted = now.withVoter(newcomer.member());
+      if (wanted.tooManyWitnesses().isEmpty()) {
+        simulation.counters().add(Counters.Kind.READMISSION);
+        ask(leader, now, wanted, READMISSION, READMISSION);
+      } else {
+        returning.remove(newcomer.index()); // others have taken its place meanwhile
+      }
+    }
+    simulation.schedule(OPERATOR_NANOS, this::readmitAgain);
+  }
+
+  private boolean isWhole(SimulatedMember node) {
+    Configuration now = simulation.configuration();
+    return now.isStayingVoter(node.id()) && now.has(node.id(), node.incarnation());
+  }
+
+  /** Whether all members vote that are to come back if they lose their disks. */
+  public boolean areWhole() {
+    Configuration now = simulation.configuration();
+    return !readmits
+        || (!now.isJoint()
+            && returning.values().stream().allMatch(this::isWhole)
+            && now.members().stream().noneMatch(member -> simulation.node(member.id()).isOut()));
+  }
+
+  // --- who is asked for
+
+  /** An operator asks for other members, whoever they are; newcomers may join for that. */
+  @Nullable String change(SplittableRandom random) {
+    List<SimulatedMember> nodes = simulation.nodes();
+    if (nodes.size() < MOST_MACHINES && random.nextInt(3) == 0) {
+      simulation.join().start();
+    }
+    Configuration now = simulation.configuration();
+    List<Member> voters = new ArrayList<>();
+    List<Member> learners = new ArrayList<>();
+    for (SimulatedMember node : nodes) {
+      boolean asNow = random.nextInt(4) > 0;
+      int part = random.nextInt(5);
+      boolean votes = asNow ? now.isStayingVoter(node.id()) : part < 3;
+      if (votes && voters.size() < MOST_VOTERS) {
+        voters.add(node.member());
+      } else if (asNow ? now.member(node.id()) != null : part == 3) {
+        learners.add(node.member());
+      }
+    }
+    SimulatedMember asked = nodes.get(random.nextInt(nodes.size()));
+    if (voters.isEmpty() || !asked.isRunning()) {
+      return null;
+    }
+    Configuration wanted = new Configuration(voters, learners);
+    Duration patience = Duration.ofMillis(random.nextLong(500, 8_000));
+    Configuration expected = random.nextInt(8) == 0 ? wanted : now;
+    Duration timeout = patience.plusMillis(random.nextLong(2_000));
+    if (readmits && !canDoWithout(wanted, null)) {
+      return null; // nobody asks for a group that could not go on
+    }
+    ask(asked, expected, wanted, patience, timeout);
+    return wanted.toString();
+  }
+}

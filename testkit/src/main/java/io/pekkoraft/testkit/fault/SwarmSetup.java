@@ -1,0 +1,150 @@
+package io.pekkoraft.testkit.fault;
+
+import io.pekkoraft.codec.EnvelopeSerializer;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.rules.AutopilotSettings;
+import io.pekkoraft.testkit.engine.Simulator;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+
+/**
+ * How the group of a random run is set up, and on what machines.
+ *
+ * @param drift by how much clocks run wrong at most; beyond the group's bound in a few runs
+ * @param throughTheCodec whether messages become bytes on their way
+ * @param differ whether members have timeouts of their own, which change at restarts
+ * @param lanes whether members speak by connections of their own
+ * @param random draws those timeouts
+ */
+public record SwarmSetup(
+    NodeSettings settings,
+    double drift,
+    boolean throughTheCodec,
+    long slowestDiskNanos,
+    long applyNanos,
+    boolean differ,
+    boolean lanes,
+    SplittableRandom random) {
+  private static final long SALT = 0x5DEECE66DL;
+  private static final long WITNESS_SALT = 67L << 20;
+  private static final long AUTOPILOT_SALT = 1283;
+  private static final long STATES_SALT = 0x17L << 32;
+  private static final double BOUND = 0.1;
+  private static final double BEYOND = 0.3;
+
+  /** Of a large state, at least: several times what is under way at once. */
+  public static final int MANY_PARTS = 24;
+
+  public static SwarmSetup of(long seed) {
+    SplittableRandom random = new SplittableRandom(seed ^ SALT);
+    boolean big = random.nextInt(16) == 0;
+    NodeSettings settings = big ? bigCommands(random) : settings(random);
+    int clocks = random.nextInt(16);
+    double drift = clocks == 0 ? BEYOND : clocks < 9 ? BOUND : 0;
+    boolean codec = random.nextInt(8) == 0;
+    long disk = random.nextInt(3) == 0 ? random.nextLong(1_000_000, 30_000_000) : 300_000;
+    long apply = random.nextInt(3) == 0 ? random.nextLong(10_000, 20_000_000) : 10_000;
+    boolean differ = random.nextInt(4) == 0;
+    boolean lanes = random.nextBoolean();
+    return new SwarmSetup(settings, drift, codec, disk, apply, differ, lanes, random);
+  }
+
+  /**
+   * How many of the members are witnesses; drawn apart, so that all other runs stay as they are.
+   */
+  public static int witnesses(long seed, int members) {
+    SplittableRandom random = new SplittableRandom(seed ^ WITNESS_SALT);
+    return members >= 3 && random.nextInt(8) == 0 ? random.nextInt(1, members / 2 + 1) : 0;
+  }
+
+  /** What leaders do with the members by themselves: in one run of four something; drawn apart. */
+  public static AutopilotSettings autopilot(long seed, int members) {
+    SplittableRandom random = new SplittableRandom(seed * AUTOPILOT_SALT);
+    if (random.nextInt(4) > 0) {
+      return AutopilotSettings.OFF;
+    }
+    List<NodeId> preferred =
+        new ArrayList<>(List.of(NodeId.of("a"), NodeId.of("b"), NodeId.of("d")));
+    preferred.removeIf(member -> random.nextBoolean());
+    return new AutopilotSettings(
+        random.nextInt(4) > 0 ? Duration.ofSeconds(10) : null,
+        random.nextInt(3) == 0 ? Duration.ofSeconds(random.nextInt(10, 20)) : null,
+        Math.min(members, 3),
+        Duration.ofMillis(random.nextBoolean() ? 0 : 2_000),
+        preferred,
+        Duration.ofMillis(random.nextInt(200, 2_000)),
+        true);
+  }
+
+  /**
+   * How members keep their states; drawn apart: in one run of four not in the usual way. In one of
+   * five the states are large.
+   */
+  public static void chooseStates(long seed, Simulator simulation) {
+    SplittableRandom random = new SplittableRandom(seed ^ STATES_SALT);
+    switch (random.nextInt(8)) {
+      case 0 -> simulation.workload().capture();
+      case 1 -> simulation.workload().keepOnDisk();
+      default -> {}
+    }
+    if (random.nextInt(5) == 2) {
+      int least = MANY_PARTS * simulation.settings().snapshotPartBytes();
+      simulation.workload().enlarge(random.nextInt(least, 4 * least));
+    }
+  }
+
+  /** So large that what waits for a slow disk is more than one batch. */
+  private static NodeSettings bigCommands(SplittableRandom random) {
+    return new NodeSettings(
+        Duration.ofMillis(100),
+        Duration.ofMillis(1000),
+        BOUND,
+        64,
+        200_000,
+        8,
+        64 * 1024,
+        8_000_000,
+        random.nextLong(500_000, 4_000_000),
+        4096);
+  }
+
+  private static NodeSettings settings(SplittableRandom random) {
+    return new NodeSettings(
+        Duration.ofMillis(100),
+        Duration.ofMillis(1000),
+        BOUND,
+        random.nextInt(1, 32),
+        random.nextInt(64, 4096),
+        random.nextInt(1, 9),
+        1024,
+        random.nextLong(2_000, 30_000),
+        random.nextLong(1_000, 20_000),
+        random.nextInt(64, 400));
+  }
+
+  public void prepare(Simulator simulation) {
+    if (throughTheCodec) {
+      simulation.network().setWire(codec());
+    }
+    simulation.setDisk(100_000, slowestDiskNanos);
+    simulation.setApply(applyNanos);
+    if (lanes) {
+      simulation.giveLanes();
+    }
+    if (differ) {
+      simulation.giveSettings(new DifferentSettings(simulation.settings(), random));
+    }
+  }
+
+  /** Messages as bytes, and back. */
+  public static UnaryOperator<Envelope> codec() {
+    EnvelopeSerializer codec = new EnvelopeSerializer();
+    return envelope ->
+        (Envelope) codec.fromBinary(codec.toBinary(envelope), codec.manifest(envelope));
+  }
+}

@@ -1,0 +1,191 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.PeerMessage.InstallSnapshot;
+import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.state.NodeState;
+import io.pekkoraft.state.RaftLog;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** What is kept and what is under way has a bound: I31. */
+final class BoundChecks {
+
+  /** The ends of the appends that a leader has sent to one follower ahead of their answers. */
+  private static final class Window {
+    private final Deque<Long> ends = new ArrayDeque<>();
+    private long term;
+    private long acknowledged;
+
+    /** The same, of what the leader has let in: it knows from then on. */
+    private long known;
+
+    int sent(AppendEntries append) {
+      if (term != append.term()) {
+        term = append.term();
+        acknowledged = 0;
+        known = 0;
+        ends.clear();
+      }
+      boolean goesOn = ends.isEmpty() || append.slice().previous().index() == ends.peekLast();
+      boolean empty = append.slice().entries().isEmpty();
+      if (!goesOn || empty) {
+        ends.clear(); // a probe, which takes the place of all that was under way
+      }
+      if (!empty) {
+        ends.addLast(append.slice().lastIndex());
+      }
+      return waiting();
+    }
+
+    /** A new life that acknowledges is probed first: then what is sent is acknowledged already. */
+    private int waiting() {
+      while (!ends.isEmpty() && ends.peekFirst() <= acknowledged) {
+        ends.removeFirst();
+      }
+      return ends.size();
+    }
+
+    void acknowledged(PeerMessage answer) {
+      if (answer.term() == term) {
+        acknowledged = Math.max(acknowledged, acknowledgedBy(answer));
+      }
+    }
+
+    void known(PeerMessage answer) {
+      if (answer.term() == term) {
+        known = Math.max(known, acknowledgedBy(answer));
+      }
+    }
+  }
+
+  private final Simulator simulation;
+  private final Invariants invariants;
+  private final Window[][] windows;
+
+  BoundChecks(Simulator simulation, Invariants invariants) {
+    this.simulation = simulation;
+    this.invariants = invariants;
+    int size = simulation.network().room();
+    this.windows = new Window[size][size];
+  }
+
+  void started(SimulatedMember node) {
+    for (int follower = 0; follower < windows.length; follower++) {
+      windows[node.index()][follower] = new Window();
+    }
+  }
+
+  // --- what a leader keeps
+
+  void logChanged(SimulatedMember node, NodeState state) {
+    if (!node.isLeader()) {
+      return;
+    }
+    long bytes = uncommittedBytes(state);
+    invariants.check(
+        bytes <= simulation.settings().maxUncommittedBytes(),
+        "I31 what waits to be committed is bounded",
+        node,
+        () -> bytes + " B");
+  }
+
+  /** Of entries of the own term; how much is inherited, others have bounded. */
+  private static long uncommittedBytes(NodeState state) {
+    RaftLog log = state.log();
+    long bytes = 0;
+    for (long i = log.lastIndex(); i > state.commitIndex(); i--) {
+      LogEntry entry = log.entry(i);
+      if (entry.term() != state.term()) {
+        break;
+      }
+      bytes += entry.kind() == LogEntry.Kind.CONFIGURATION ? 0 : entry.payload().length;
+    }
+    return bytes;
+  }
+
+  // --- what is under way
+
+  /** Of a message that its receiver will let in. */
+  void arrives(SimulatedMember node, SimulatedMember from, PeerMessage message) {
+    windows[node.index()][from.index()].acknowledged(message);
+  }
+
+  /** A leader has let it in. */
+  void handled(SimulatedMember leader, SimulatedMember from, PeerMessage message) {
+    windows[leader.index()][from.index()].known(message);
+  }
+
+  /** Whoever is admitted under this name has acknowledged nothing yet. */
+  void admitted(SimulatedMember leader, SimulatedMember newcomer) {
+    windows[leader.index()][newcomer.index()] = new Window();
+  }
+
+  private static long acknowledgedBy(PeerMessage answer) {
+    if (answer instanceof AppendReply reply) {
+      return reply.success() ? reply.index() : 0;
+    } else if (answer instanceof HeartbeatReply reply) {
+      return reply.matchIndex();
+    }
+    return answer instanceof InstallSnapshotReply reply && reply.done() ? reply.snapshotIndex() : 0;
+  }
+
+  void leaves(SimulatedMember node, Envelope envelope) {
+    NodeSettings settings = simulation.settings();
+    PeerMessage message = envelope.message();
+    invariants.check(
+        simulation.network().fits(message),
+        "I31 a message fits into a frame",
+        node,
+        () -> message.getClass().getSimpleName());
+    SimulatedMember to = simulation.member(envelope.header().to());
+    if (message instanceof AppendEntries append && to != null) {
+      Window window = windows[node.index()][to.index()];
+      int inFlight = window.sent(append);
+      invariants.check(
+          append.slice().previous().index() >= window.known
+              || simulation.network().copies().isAny(), // whose answers do not count
+          "conduct: what a follower has acknowledged is not sent again",
+          node,
+          () -> append.slice() + " to " + to.id() + ", which has " + window.known);
+      invariants.check(
+          inFlight <= settings.maxInflightAppends(),
+          "I31 appends that wait for an answer are bounded",
+          node,
+          () -> inFlight + " to " + to.id());
+      invariants.check(
+          isSmall(append, settings),
+          "I31 an append is bounded",
+          node,
+          () -> append.slice().toString());
+    } else if (message instanceof InstallSnapshot || message instanceof SnapshotPart) {
+      invariants.check(
+          message.carriedBytes() <= settings.snapshotPartBytes(),
+          "I31 a part of a snapshot is bounded",
+          node,
+          () -> message.carriedBytes() + " B");
+    }
+  }
+
+  /** One entry may be as large as it is. */
+  private static boolean isSmall(AppendEntries append, NodeSettings settings) {
+    int entries = append.slice().entries().size();
+    if (entries <= 1) {
+      return true;
+    }
+    long bytes = 0;
+    for (LogEntry entry : append.slice().entries()) {
+      bytes += entry.payload().length;
+    }
+    return entries <= settings.maxAppendEntries() && bytes <= settings.maxAppendBytes();
+  }
+}

@@ -1,0 +1,219 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.PeerMessage.PreVoteRequest;
+import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a member behaves while nothing is lost yet: what the group's liveness rests on, and, of I26,
+ * that pre-votes leave the time alone at which an election begins.
+ */
+public final class ConductChecks {
+
+  /** What is known of one member beside its own word. */
+  private static final class Watched {
+    /** Since when a follower waits for a leader. */
+    long waitsSinceNanos;
+
+    /** Its disk or its state machine hangs, as it says. */
+    boolean hindered;
+
+    // while a message is being handled
+    @Nullable PeerMessage message;
+    boolean followsOn;
+
+    // as a leader: what each follower was told to be committed, in this term
+    long toldTerm;
+    final long[] told;
+
+    Watched(int size) {
+      told = new long[size];
+    }
+  }
+
+  private final Simulator simulation;
+  private final Invariants invariants;
+  private final ElectionChecks elections;
+  private final Watched[] watched;
+
+  ConductChecks(Simulator simulation, Invariants invariants, ElectionChecks elections) {
+    this.simulation = simulation;
+    this.invariants = invariants;
+    this.elections = elections;
+    this.watched = new Watched[simulation.network().room()];
+  }
+
+  void started(SimulatedMember node) {
+    watched[node.index()] = new Watched(watched.length);
+    waitsAnew(node);
+  }
+
+  private void waitsAnew(SimulatedMember node) {
+    watched[node.index()].waitsSinceNanos = node.localNanos();
+  }
+
+  public void roleChanged(SimulatedMember node, RaftStatus.Role from, RaftStatus.Role to) {
+    boolean follows = to == RaftStatus.Role.FOLLOWER;
+    watched[node.index()].followsOn = follows && from == to;
+    if (follows && from != to) {
+      waitsAnew(node);
+    }
+  }
+
+  // --- messages
+
+  void arrives(SimulatedMember node, PeerMessage message) {
+    watched[node.index()].message = message;
+  }
+
+  /** A leader's message was accepted. */
+  void accepted(SimulatedMember node) {
+    waitsAnew(node);
+  }
+
+  void handled(SimulatedMember node) {
+    watched[node.index()].message = null;
+    watched[node.index()].followsOn = false;
+  }
+
+  /** A timer is armed or cancelled. */
+  public void touched(SimulatedMember node, Timeout timer) {
+    invariants.check(
+        !(timer == Timeout.ELECTION && watched[node.index()].message instanceof PreVoteRequest),
+        "I26 a pre-vote leaves the election timer alone",
+        node,
+        () -> String.valueOf(watched[node.index()].message));
+    invariants.check(
+        !(timer == Timeout.ELECTION && watched[node.index()].followsOn),
+        "conduct: a newer term alone makes no follower wait anew",
+        node,
+        () -> String.valueOf(watched[node.index()].message));
+  }
+
+  void voteDecided(SimulatedMember node, NodeId candidate, VoteVerdict verdict) {
+    PeerMessage message = watched[node.index()].message;
+    if (message instanceof PreVoteRequest request) {
+      checkJudged(
+          node, candidate, request.last(), verdict, "conduct: a pre-vote is judged by the log");
+    } else if (message instanceof VoteRequest request) {
+      checkJudged(node, candidate, request.last(), verdict, "conduct: a vote is judged by the log");
+      if (verdict.granted()) {
+        waitsAnew(node);
+      }
+    }
+  }
+
+  private void checkJudged(
+      SimulatedMember node, NodeId candidate, LogPosition last, VoteVerdict verdict, String rule) {
+    SimulatedMember asking = simulation.member(candidate);
+    if (asking != null && invariants.lies(asking)) {
+      return;
+    }
+    boolean behind =
+        last.compareTo(node.state().log().last()) < 0
+            || last.compareTo(node.state().heardCommitted()) < 0;
+    invariants.check(
+        behind ? !verdict.granted() : verdict != VoteVerdict.LOG_BEHIND,
+        rule,
+        node,
+        () -> verdict + " for " + candidate + " with " + last);
+  }
+
+  /** A leader knows nothing of a follower's log that it has not had a moment ago. */
+  void admitted(SimulatedMember leader, Configuration before, Configuration now) {
+    for (Member member : now.members()) {
+      if (!before.has(member.id(), member.incarnation())) {
+        SimulatedMember newcomer = simulation.node(member.id());
+        watched[leader.index()].told[newcomer.index()] = 0;
+        invariants.bounds().admitted(leader, newcomer);
+      }
+    }
+  }
+
+  /** A heartbeat names what is committed, whether or not its follower has it. */
+  void leaves(SimulatedMember node, Envelope envelope) {
+    SimulatedMember to = simulation.member(envelope.header().to());
+    if (!(envelope.message() instanceof Heartbeat heartbeat)
+        || to == null
+        || simulation.network().copies().isCopied(to)) {
+      return;
+    }
+    Watched w = watched[node.index()];
+    if (w.toldTerm != heartbeat.term()) {
+      w.toldTerm = heartbeat.term();
+      Arrays.fill(w.told, 0);
+    }
+    long commit = heartbeat.commitIndex();
+    long before = w.told[to.index()];
+    invariants.check(
+        commit >= before,
+        "conduct: the commit that a follower is told never falls",
+        node,
+        () -> before + " -> " + commit + " to " + to.id());
+    w.told[to.index()] = commit;
+    invariants.check(
+        commit == 0 || commit <= node.state().commitIndex(),
+        "conduct: a heartbeat names no more than is committed",
+        node,
+        () -> commit + " to " + to);
+  }
+
+  // --- time
+
+  /** A timer has fired and was handled. */
+  public void timedOut(SimulatedMember node, Timeout timer) {
+    if (timer == Timeout.HEARTBEAT) {
+      heartbeat(node);
+    } else if (timer == Timeout.ELECTION
+        && node.kind() == RaftStatus.Role.FOLLOWER
+        && simulation.configuration().isVoter(node.id())
+        && node.state().configuration().isVoter(node.id())
+        && !node.isOut()
+        && !node.member().witness()
+        && !simulation.network().copies().isCopied(node)) {
+      long quiet = node.localNanos() - watched[node.index()].waitsSinceNanos;
+      invariants.check(
+          quiet < 2 * simulation.electionTimeoutNanos(),
+          "conduct: a follower that hears no leader asks for an election",
+          node,
+          () -> "it waits for " + quiet / 1_000_000 + " ms");
+    }
+  }
+
+  void hindered(SimulatedMember node, boolean hindered) {
+    watched[node.index()].hindered = hindered;
+  }
+
+  /** A leader waits an election timeout for its peers, in which it could hear them. */
+  private void heartbeat(SimulatedMember node) {
+    long quiet = elections.quietNanosAtBeat(node);
+    boolean lost = quiet >= node.electionTimeoutNanos();
+    invariants.check(
+        !(lost && node.isLeader()),
+        "conduct: a leader without a majority gives up",
+        node,
+        () -> "none has answered for " + quiet / 1_000_000 + " ms");
+    invariants.check(
+        lost
+            || node.kind() != RaftStatus.Role.FOLLOWER
+            || watched[node.index()].hindered
+            || !node.state().configuration().isVoter(node.id())
+            || simulation.network().copies().isAny(), // whose answers do not count
+        "conduct: a leader gives its peers time to answer",
+        node,
+        () -> "it gave up after " + quiet / 1_000_000 + " ms");
+  }
+}

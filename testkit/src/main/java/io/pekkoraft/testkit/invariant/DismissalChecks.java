@@ -1,0 +1,107 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.log.HardState;
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.rules.LossRule;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Who is dismissed lacks what was promised in its name, or may: I34. So of two processes of one
+ * name the one stays that the others know.
+ */
+final class DismissalChecks {
+
+  /** One data directory, and its copies. */
+  private record Identity(NodeId id, long incarnation) {
+    static Identity of(SimulatedMember node) {
+      return new Identity(node.id(), node.incarnation());
+    }
+  }
+
+  /** One start, the disk as it found it, and the newest that it has promised. */
+  private static final class Start {
+    final LogPosition recovered;
+    final long before;
+    final long number;
+    final SimulatedMember process;
+    final long sinceNanos;
+    long spokeNanos;
+    LogPosition promised = LogPosition.ZERO;
+
+    Start(SimulatedMember process, long nowNanos, LogPosition recovered, long before, long life) {
+      this.process = process;
+      this.sinceNanos = nowNanos;
+      this.spokeNanos = nowNanos;
+      this.recovered = recovered;
+      this.before = before;
+      this.number = LossRule.nextStart(before, life);
+    }
+  }
+
+  private final Simulator simulation;
+  private final Invariants invariants;
+  private final Map<Identity, Map<Long, Start>> starts = new HashMap<>();
+
+  DismissalChecks(Simulator simulation, Invariants invariants) {
+    this.simulation = simulation;
+    this.invariants = invariants;
+  }
+
+  private Map<Long, Start> starts(SimulatedMember node) {
+    return starts.computeIfAbsent(Identity.of(node), unknown -> new HashMap<>());
+  }
+
+  void started(SimulatedMember node, long life) {
+    LogPosition disk = new LogPosition(node.disk().hardState().term(), node.disk().lastIndex());
+    starts(node)
+        .put(life, new Start(node, simulation.nowNanos(), disk, knownStart(node, node), life));
+  }
+
+  /** Of a member, as it is written down on a disk. */
+  private static long knownStart(SimulatedMember by, SimulatedMember of) {
+    return by.disk().hardState().startOf(of.id(), of.incarnation());
+  }
+
+  void leaves(SimulatedMember node, PeerMessage message) {
+    Start start = starts(node).get(node.running().life());
+    LogPosition now = LossRule.promisedBy(message);
+    if (start != null) {
+      start.spokeNanos = simulation.nowNanos();
+    }
+    if (start != null && now.compareTo(start.promised) > 0) {
+      start.promised = now;
+    }
+  }
+
+  void stores(SimulatedMember node, HardState hardState) {
+    if (!hardState.needsReadmission() || node.knowsItsLoss() || node.hasOlderCopy()) {
+      return;
+    }
+    Start own = Objects.requireNonNull(starts(node).get(node.running().life()));
+    boolean lacksPromise =
+        starts(node).values().stream()
+            .anyMatch(other -> other != own && other.promised.compareTo(own.recovered) > 0);
+    boolean anotherIsKnown =
+        simulation.nodes().stream()
+            .mapToLong(other -> knownStart(other, node))
+            .anyMatch(known -> known != own.number && LossRule.isLater(known, own.before));
+    boolean anotherStays =
+        starts(node).values().stream()
+            .anyMatch(
+                other ->
+                    other.process != node
+                        && !other.process.knowsItsLoss()
+                        && other.spokeNanos > own.sinceNanos);
+    invariants.check(
+        lacksPromise || anotherIsKnown || anotherStays,
+        "I34 only who may lack what was promised in its name is dismissed",
+        node,
+        () -> "its disk had " + own.recovered);
+  }
+}

@@ -1,0 +1,43 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.layout.SessionEntry;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Effects are carried out of what is applied, and until it has worked: I38. */
+public final class EffectChecks {
+  private final Invariants invariants;
+  private final Set<String> done = new HashSet<>();
+
+  EffectChecks(Invariants invariants) {
+    this.invariants = invariants;
+  }
+
+  public void begun(SimulatedMember node, Effect effect) {
+    invariants.check(
+        effect.index() <= invariants.appliedIndex(node),
+        "I38 only an effect of what is applied is carried out",
+        node,
+        effect::id);
+  }
+
+  public void worked(Effect effect) {
+    done.add(effect.index() + "-" + effect.number());
+  }
+
+  /** A member has applied an entry of the kind {@code SESSION}. */
+  public void applied(SimulatedMember node, LogEntry entry) {
+    if (SessionEntry.ofPayload(entry.payload()).request() instanceof SessionRequest.EffectDone it) {
+      String id = it.index() + "-" + it.number();
+      invariants.check(
+          done.contains(id),
+          "I38 what the log says to be done has been carried out",
+          node,
+          () -> id);
+    }
+  }
+}

@@ -1,0 +1,443 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.HardState;
+import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.message.PeerMessage.PreVoteReply;
+import io.pekkoraft.message.PeerMessage.PreVoteRequest;
+import io.pekkoraft.message.PeerMessage.VoteReply;
+import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.rules.LeaderLease;
+import io.pekkoraft.rules.TermRule;
+import io.pekkoraft.state.NodeState;
+import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Terms, votes and leaders: I1, I9 to I12, I23, I26, I29 and the hold-off rule. */
+public final class ElectionChecks {
+
+  /** What is known of one member beside its own word. */
+  private static final class Watched {
+    long life;
+    long contactNanos;
+
+    /** What earlier lives may have promised, for how long from the start. */
+    long owedNanos;
+
+    @Nullable NodeId contactLeader;
+    long round;
+    long roundTerm;
+    long preVotes;
+    long votes;
+
+    /** As a leader: for how long it could hear others, in this term, up to its last heartbeat. */
+    long ranNanos;
+
+    long beatAtNanos;
+
+    /** How long that was when each other answered last. */
+    final long[] heardNanos;
+
+    final long[] provenNanos;
+    // before the message that is being handled
+    long term;
+    long commitIndex;
+    long lastHash;
+    HardState hardState = HardState.INITIAL;
+    RaftStatus.Role kind = RaftStatus.Role.FAILED;
+    boolean foreign;
+    boolean heldOff;
+
+    Watched(int size) {
+      heardNanos = new long[size];
+      provenNanos = new long[size];
+    }
+  }
+
+  private final Simulator simulation;
+  private final Invariants invariants;
+  private final LeadershipChecks leaderships;
+  private final Watched[] watched;
+  private final HardState[] newestOnDisk;
+  private final StickinessPromises[] promises;
+  private final Map<Long, String> leaders = new HashMap<>();
+  private long highestTerm;
+  private boolean heldOff = true;
+
+  ElectionChecks(Simulator simulation, Invariants invariants, LeadershipChecks leaderships) {
+    this.simulation = simulation;
+    this.invariants = invariants;
+    this.leaderships = leaderships;
+    this.watched = new Watched[simulation.network().room()];
+    this.newestOnDisk = new HardState[watched.length];
+    Arrays.fill(newestOnDisk, HardState.INITIAL);
+    this.promises = new StickinessPromises[watched.length];
+    Arrays.setAll(promises, index -> new StickinessPromises());
+  }
+
+  /** The members are made to vote in spite of the hold-off rule. */
+  public void withoutHoldOff() {
+    heldOff = false;
+  }
+
+  void started(SimulatedMember node, long life) {
+    Watched w = new Watched(watched.length);
+    w.life = life;
+    w.contactNanos = node.localNanos();
+    w.owedNanos = node.disk().hardState().holdOffNanos();
+    watched[node.index()] = w;
+  }
+
+  /** Another identity at this place: what was promised before was promised by somebody else. */
+  void wiped(SimulatedMember node) {
+    newestOnDisk[node.index()] = HardState.INITIAL;
+    promises[node.index()].clear();
+  }
+
+  private long bit(SimulatedMember node) {
+    return 1L << simulation.node(node.id()).index();
+  }
+
+  /** Of the members, as the one who counts knows them. */
+  private boolean isMajority(SimulatedMember counting, long nodes) {
+    return Quorums.isMajority(
+        counting.state().configuration(), id -> (nodes & bit(simulation.node(id))) != 0);
+  }
+
+  // --- a message arrives
+
+  void arrives(SimulatedMember node, Envelope envelope) {
+    Watched w = watched[node.index()];
+    NodeState state = node.state();
+    w.term = state.term();
+    w.commitIndex = state.commitIndex();
+    w.lastHash = state.log().lastHash();
+    w.hardState = state.hardState();
+    w.kind = node.kind();
+    w.heldOff = false;
+    PeerMessage message = envelope.message();
+    SimulatedMember from = simulation.member(envelope.header().from());
+    w.foreign = ForeignSenders.isForeign(simulation, node, envelope);
+    if (w.foreign || from == null || message.term() >= TermRule.LIMIT) {
+      return;
+    }
+    boolean meantForThisLife = envelope.header().toLife() == w.life;
+    if (message instanceof PreVoteReply reply && reply.verdict().granted() && meantForThisLife) {
+      boolean current = reply.round() == w.round && reply.term() == w.roundTerm;
+      if (current && w.kind == RaftStatus.Role.PRE_CANDIDATE) {
+        w.preVotes |= bit(from);
+      }
+    } else if (message instanceof VoteReply reply
+        && reply.verdict().granted()
+        && meantForThisLife
+        && reply.term() == w.term
+        && w.kind == RaftStatus.Role.CANDIDATE) {
+      w.votes |= bit(from);
+    } else if (w.kind == RaftStatus.Role.LEADER && meantForThisLife && message.term() == w.term) {
+      acknowledged(w, node, from, message);
+      invariants.bounds().arrives(node, from, message);
+    }
+  }
+
+  private static void acknowledged(
+      Watched w, SimulatedMember leader, SimulatedMember from, PeerMessage message) {
+    long sent =
+        message instanceof HeartbeatReply reply
+            ? reply.sentNanos()
+            : message instanceof AppendReply reply
+                ? reply.sentNanos()
+                : message instanceof InstallSnapshotReply reply
+                    ? reply.sentNanos()
+                    : Long.MIN_VALUE;
+    if (sent != Long.MIN_VALUE) {
+      w.heardNanos[from.index()] = w.ranNanos;
+    }
+    long promised = StickinessPromises.of(message);
+    if (promised > 0) {
+      long missing = Math.max(0, leader.electionTimeoutNanos() - promised);
+      w.provenNanos[from.index()] = Math.max(w.provenNanos[from.index()], sent - missing);
+    }
+  }
+
+  /**
+   * A leader's heartbeat timer has fired.
+   *
+   * @return for how long it has heard no majority; a heartbeat that is late counts for two at most
+   */
+  long quietNanosAtBeat(SimulatedMember leader) {
+    Watched w = watched[leader.index()];
+    long now = leader.localNanos();
+    long interval = leader.settings().heartbeatInterval().toNanos();
+    w.ranNanos += Math.min(now - w.beatAtNanos, 2 * interval);
+    w.beatAtNanos = now;
+    return w.ranNanos - byQuorum(leader, w.heardNanos, w.ranNanos);
+  }
+
+  private long byQuorum(SimulatedMember leader, long[] ofOthers, long own) {
+    return Quorums.reached(
+        leader.state().configuration(),
+        id -> id.equals(leader.id()) ? own : ofOthers[simulation.node(id).index()]);
+  }
+
+  /** Whether a majority acknowledged something that this leader sent less than a lease ago. */
+  private boolean hasLease(SimulatedMember leader) {
+    long quorum = byQuorum(leader, watched[leader.index()].provenNanos, leader.localNanos());
+    return quorum > leaderships.namedSentNanos(leader)
+        && LeaderLease.holds(quorum, leader.localNanos(), leaseNanos(leader));
+  }
+
+  private static long leaseNanos(SimulatedMember leader) {
+    return LeaderLease.durationNanos(leader.electionTimeoutNanos(), leader.settings().driftBound());
+  }
+
+  /** For how long this leader has not heard another member, of the time in which it could. */
+  long silentNanos(SimulatedMember leader, SimulatedMember other) {
+    Watched w = watched[leader.index()];
+    return other == leader ? 0 : w.ranNanos - w.heardNanos[other.index()];
+  }
+
+  /** For how long this leader has led, of the time in which it could hear. */
+  long ledNanos(SimulatedMember leader) {
+    return watched[leader.index()].ranNanos;
+  }
+
+  void handled(SimulatedMember node, Envelope envelope, boolean dropped) {
+    Watched w = watched[node.index()];
+    NodeState state = node.state();
+    PeerMessage message = envelope.message();
+    boolean believable = !w.foreign && message.term() < TermRule.LIMIT;
+    if (LeadershipChecks.leaderSpeaks(message)
+        && believable
+        && !dropped
+        && message.term() == state.term()
+        && !isUnable(node)) {
+      invariants.check(
+          node.kind() == RaftStatus.Role.FOLLOWER,
+          "I26 whoever hears the leader follows it",
+          node,
+          () -> message.toString());
+      w.contactNanos = node.localNanos();
+      w.contactLeader = envelope.header().from();
+      w.round = 0;
+      leaderships.accepted(node, message);
+      invariants.conduct().accepted(node);
+    }
+    SimulatedMember from = simulation.member(envelope.header().from());
+    if (believable && !dropped && from != null && node.isLeader()) {
+      invariants.bounds().handled(node, from, message);
+    }
+    String innocent = innocent(w, envelope, believable, dropped);
+    if (innocent != null) {
+      invariants.check(
+          state.hardState().equals(w.hardState)
+              && state.commitIndex() == w.commitIndex
+              && state.log().lastHash() == w.lastHash
+              && node.kind() == w.kind,
+          innocent,
+          node,
+          () -> message.toString());
+    }
+  }
+
+  /** What says that this message changes nothing; null if it may. */
+  private static @Nullable String innocent(
+      Watched w, Envelope envelope, boolean believable, boolean dropped) {
+    PeerMessage message = envelope.message();
+    if (!believable && !dropped) {
+      return "I29 what is foreign changes nothing";
+    }
+    if (dropped || (message.answers() && envelope.header().toLife() != w.life)) {
+      return "I29 what is meant for another life changes nothing";
+    }
+    boolean stale =
+        message instanceof PreVoteReply reply
+            && reply.verdict().granted()
+            && w.kind != RaftStatus.Role.PRE_CANDIDATE;
+    if (stale || message instanceof PreVoteRequest) {
+      return "I26 a pre-vote changes nothing";
+    }
+    return w.heldOff ? "conduct: a vote request that is held off changes nothing" : null;
+  }
+
+  private static boolean isUnable(SimulatedMember node) {
+    return node.kind() == RaftStatus.Role.FAILED || node.kind() == RaftStatus.Role.RECOVERING;
+  }
+
+  // --- a message leaves
+
+  void leaves(SimulatedMember node, Envelope envelope) {
+    Watched w = watched[node.index()];
+    invariants.check(
+        envelope.header().fromLife() == w.life,
+        "I29 a life that is over says nothing",
+        node,
+        () -> envelope.toString());
+    NodeId to = envelope.header().to();
+    if (to.equals(w.contactLeader)) {
+      promises[node.index()].given(to, w.contactNanos, envelope.message());
+    }
+    if (envelope.message() instanceof PreVoteRequest request && request.round() != w.round) {
+      w.round = request.round();
+      w.roundTerm = request.term();
+      w.preVotes = 0;
+      simulation.counters().add(Counters.Kind.PRE_VOTE_ROUND);
+    } else if (envelope.message() instanceof VoteReply reply && reply.verdict().granted()) {
+      HardState durable = node.disk().hardState();
+      invariants.check(
+          durable.term() == reply.term() && envelope.header().to().equals(durable.votedFor()),
+          "I11 a vote that is granted is durable",
+          node,
+          () -> "on disk is " + durable + ", leaving is " + envelope);
+    }
+  }
+
+  // --- votes and roles
+
+  void voteDecided(SimulatedMember node, NodeId candidate, boolean preVote, VoteVerdict verdict) {
+    invariants.conduct().voteDecided(node, candidate, verdict);
+    if (verdict == VoteVerdict.HOLD_OFF) {
+      watched[node.index()].heldOff = !preVote;
+      simulation.counters().add(Counters.Kind.HELD_OFF);
+      if (watched[node.index()].contactLeader == null) {
+        simulation.counters().add(Counters.Kind.HELD_OFF_AFTER_START);
+      }
+    } else if (verdict.granted() && !node.isLeader()) {
+      if (preVote || !leaderships.isLiftedFor(node)) {
+        checkHoldOff(node, candidate, preVote ? "a pre-vote" : "a vote");
+      }
+    }
+  }
+
+  private void checkHoldOff(SimulatedMember node, NodeId asker, String what) {
+    if (!heldOff) {
+      return;
+    }
+    Watched w = watched[node.index()];
+    long quiet = node.localNanos() - w.contactNanos;
+    invariants.check(
+        asker.equals(w.contactLeader)
+            || quiet
+                >= Math.max(node.electionTimeoutNanos(), w.contactLeader == null ? w.owedNanos : 0),
+        "the hold-off rule",
+        node,
+        () ->
+            what
+                + " for "
+                + asker
+                + ", "
+                + quiet / 1e6
+                + " ms after "
+                + (w.contactLeader == null ? "its start" : "hearing " + w.contactLeader));
+    long leftNanos = promises[node.index()].leftNanos(asker, node.localNanos());
+    invariants.check(
+        leftNanos == 0,
+        "the hold-off rule",
+        node,
+        () -> what + " for " + asker + ", " + leftNanos / 1e6 + " ms before a promise is over");
+  }
+
+  void roleChanged(SimulatedMember node, RaftStatus.Role from, RaftStatus.Role to, long term) {
+    Watched w = watched[node.index()];
+    highestTerm = Math.max(highestTerm, term);
+    leaderships.roleChanged(node, from, to, term);
+    invariants.conduct().roleChanged(node, from, to);
+    if (to == RaftStatus.Role.CANDIDATE) {
+      if (!(from == RaftStatus.Role.FOLLOWER && leaderships.isOrdered(node))) {
+        invariants.check(
+            from == RaftStatus.Role.PRE_CANDIDATE && isMajority(node, w.preVotes | bit(node)),
+            "I26 an election follows a round that was won, or a live transfer",
+            node,
+            () -> "round " + w.round + " had " + Long.bitCount(w.preVotes) + " grants of others");
+        checkHoldOff(node, node.id(), "its own vote");
+      }
+      w.votes = 0;
+      simulation.counters().add(Counters.Kind.ELECTION);
+    } else if (to == RaftStatus.Role.LEADER) {
+      elected(node, w, term);
+    } else if (from == RaftStatus.Role.LEADER && term == w.term) {
+      simulation.counters().add(Counters.Kind.ABDICATION);
+    } else if (from == RaftStatus.Role.CANDIDATE) {
+      simulation.counters().add(Counters.Kind.ELECTION_LOST);
+    }
+    if (to != RaftStatus.Role.PRE_CANDIDATE) {
+      w.round = 0;
+    }
+  }
+
+  private void elected(SimulatedMember node, Watched w, long term) {
+    String earlier = leaders.putIfAbsent(term, node.id() + " in life " + w.life);
+    invariants.check(
+        earlier == null,
+        "I1 one leader a term",
+        node,
+        () -> "term " + term + " was led by " + earlier);
+    HardState durable = node.disk().hardState();
+    invariants.check(
+        durable.term() == term && node.id().equals(durable.votedFor()),
+        "I12 a leader's own vote is durable",
+        node,
+        () -> "on disk is " + durable);
+    invariants.check(
+        isMajority(node, w.votes | bit(node)),
+        "I1 a leader has a majority of votes",
+        node,
+        () -> Long.bitCount(w.votes) + " of others");
+    w.ranNanos = 0;
+    w.beatAtNanos = node.localNanos();
+    Arrays.fill(w.heardNanos, 0);
+    Arrays.fill(w.provenNanos, Long.MIN_VALUE);
+    invariants.commits().elected(node);
+  }
+
+  /** A leader commits: no older one may still have a lease. */
+  public void checkLeases(SimulatedMember committing) {
+    for (SimulatedMember other : simulation.nodes()) {
+      boolean older =
+          other != committing
+              && other.isLeader()
+              && other.state().term() < committing.state().term();
+      if (older) {
+        invariants.check(
+            !hasLease(other),
+            "I23 a lease outlives no successor's commit",
+            other,
+            () -> committing + " commits");
+      }
+    }
+  }
+
+  // --- the disk
+
+  void stores(SimulatedMember node, LogBatch batch) {
+    HardState before = newestOnDisk[node.index()];
+    HardState after = batch.hardState();
+    newestOnDisk[node.index()] = after;
+    invariants.check(
+        after.term() >= before.term(),
+        "I9 the term on disk never falls",
+        node,
+        () -> before + " -> " + after);
+    NodeId vote = before.votedFor();
+    invariants.check(
+        after.term() > before.term() || vote == null || vote.equals(after.votedFor()),
+        "I10 one vote a term on disk",
+        node,
+        () -> before + " -> " + after);
+  }
+
+  /** Of all that were ever taken, by members that are down too: it may still be under way. */
+  public long highestTerm() {
+    return highestTerm;
+  }
+}

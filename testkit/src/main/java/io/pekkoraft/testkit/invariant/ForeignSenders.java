@@ -1,0 +1,47 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.log.Member;
+import io.pekkoraft.message.Header;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.state.NodeState;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+
+/** Which messages nobody of the group can have meant for a member, judged by the truth. */
+final class ForeignSenders {
+  private ForeignSenders() {}
+
+  /**
+   * True for what must change nothing: of another group or data directory, for another data
+   * directory, or of somebody who has never been a member, unless it asks for a vote of one who
+   * does not know it. A life is not looked at here.
+   */
+  static boolean isForeign(Simulator simulation, SimulatedMember node, Envelope envelope) {
+    Header header = envelope.header();
+    if (!header.group().equals(simulation.group())
+        || !header.to().equals(node.id())
+        || header.toIncarnation() != node.incarnation()) {
+      return true;
+    }
+    boolean asksForVote =
+        envelope.message() instanceof PeerMessage.PreVoteRequest
+            || envelope.message() instanceof PeerMessage.VoteRequest;
+    NodeState receiver = node.known();
+    Member known = receiver == null ? null : receiver.configuration().member(header.from());
+    if (known == null ? asksForVote && receiver != null : isOf(header, known)) {
+      return false;
+    }
+    if (known != null) {
+      // A receiver that lags believes a later data directory that was admitted meanwhile.
+      return header.fromIncarnation() < known.incarnation()
+          || !simulation.invariants().commits().hasBeenMember(known.id(), header.fromIncarnation());
+    }
+    SimulatedMember sender = simulation.member(header.from());
+    return sender == null || !isOf(header, sender.member());
+  }
+
+  private static boolean isOf(Header header, Member member) {
+    return header.fromIncarnation() == member.incarnation();
+  }
+}

@@ -1,0 +1,55 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/** Counts votes in its own way: how the members do it is what is looked at. */
+public final class Quorums {
+  private Quorums() {}
+
+  /** Of the voters and, while joint, of the old ones too. */
+  public static boolean isMajority(Configuration members, Predicate<NodeId> counts) {
+    return isMajority(members.voters(), counts)
+        && (members.outgoing().isEmpty() || isMajority(members.outgoing(), counts));
+  }
+
+  private static boolean isMajority(List<Member> voters, Predicate<NodeId> counts) {
+    return 2 * voters.stream().filter(voter -> counts.test(voter.id())).count() > voters.size();
+  }
+
+  /** What a majority has reached. */
+  static long reached(Configuration members, ToLongFunction<NodeId> value) {
+    long reached = reached(members.voters(), value);
+    return members.outgoing().isEmpty()
+        ? reached
+        : Math.min(reached, reached(members.outgoing(), value));
+  }
+
+  private static long reached(List<Member> voters, ToLongFunction<NodeId> value) {
+    long[] values = new long[voters.size()];
+    Arrays.setAll(values, i -> value.applyAsLong(voters.get(i).id()));
+    Arrays.sort(values);
+    return values[(values.length - 1) / 2];
+  }
+
+  /**
+   * Whether any majority of one has a member in any majority of the other, as the steps of a change
+   * have to see to (Raft 6).
+   */
+  static boolean isStep(Configuration from, Configuration to) {
+    boolean sameVoters = ids(from.voters()).equals(ids(to.voters()));
+    boolean sameOutgoing = ids(from.outgoing()).equals(ids(to.outgoing()));
+    boolean enters = !from.isJoint() && ids(to.outgoing()).equals(ids(from.voters()));
+    boolean leaves = from.isJoint() && !to.isJoint() && sameVoters;
+    return (sameVoters && sameOutgoing) || enters || leaves;
+  }
+
+  private static List<NodeId> ids(List<Member> members) {
+    return members.stream().map(Member::id).toList();
+  }
+}

@@ -1,0 +1,98 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.layout.SessionEntry;
+import io.pekkoraft.log.ChainHash;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.machine.ProtocolState;
+import io.pekkoraft.testkit.Operation;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Commands of sessions take effect once, and every answer is that of the first time: I20. */
+public final class SessionChecks {
+  private final Invariants invariants;
+
+  /** Where each command had its effect, by its number. */
+  private final Map<Long, Long> effects = new HashMap<>();
+
+  /** A hash over the sessions after an entry, as the first member has them that applied it. */
+  private final Map<Long, Long> tables = new HashMap<>();
+
+  SessionChecks(Invariants invariants) {
+    this.invariants = invariants;
+  }
+
+  /**
+   * A member has applied an entry of a session.
+   *
+   * @param command what its state machine was given; null if it was given nothing
+   */
+  public void applied(
+      SimulatedMember node, LogEntry entry, @Nullable LogEntry command, ProtocolState own) {
+    long operation = command == null ? Operation.NONE : Operation.idOf(command.payload());
+    if (operation != Operation.NONE) {
+      Long first = effects.putIfAbsent(operation, entry.index());
+      invariants.check(
+          first == null || first == entry.index(),
+          "I20 a command of a session takes effect once",
+          node,
+          () -> "operation " + operation + " at " + first + " and at " + entry.index());
+    }
+    checkTable(node, entry, own);
+    long stamp = SessionEntry.ofPayload(entry.payload()).logTimeNanos();
+    invariants.check(
+        stamp == own.logTimeNanos() || stamp == SessionEntry.UNKNOWN,
+        "I20 log time never goes back",
+        node,
+        () -> stamp + " in " + entry + " after " + own.logTimeNanos());
+  }
+
+  private void checkTable(SimulatedMember node, LogEntry entry, ProtocolState own) {
+    if (invariants.commits().skips().isEmpty()) { // else answers may be those of another history
+      long hash = hash(own);
+      Long first = tables.putIfAbsent(entry.index(), hash);
+      invariants.check(
+          first == null || first == hash,
+          "I20 all members hold the same sessions",
+          node,
+          () -> "after " + entry);
+    }
+  }
+
+  private static long hash(ProtocolState own) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try {
+      own.write(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return ChainHash.xxh64(out.toByteArray(), 0, out.size(), 0);
+  }
+
+  /**
+   * A client knows how its command ended, and asks no more.
+   *
+   * @param operation its number
+   * @param doubtful whether an earlier attempt may have had the effect
+   */
+  public void answered(long operation, Outcome outcome, boolean doubtful) {
+    Long effect = effects.get(operation);
+    boolean right =
+        outcome instanceof Outcome.Committed committed
+            ? effect != null
+                && effect == committed.index()
+                && invariants.states().isResult(committed.index(), committed.result())
+            : effect == null || doubtful;
+    if (!right) {
+      throw invariants.violation(
+          "I20 a session is told what became of its command",
+          "operation " + operation + ", with its effect at " + effect + ", was told " + outcome);
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Which commands the present state of each member lacks, because an entry of the log has them
+ * skipped: I33. Behind that entry all states lack them; before it a member that knows it already
+ * has another state than one that does not, and each is held against its like.
+ */
+final class SkipChecks {
+  private final Invariants invariants;
+  private final CommitChecks commits;
+  private final List<Set<Long>> lacking = new ArrayList<>();
+
+  /** The entry that names a command, by the index of the command. */
+  private final Map<Long, Long> namedAt = new HashMap<>();
+
+  private int known;
+
+  SkipChecks(Invariants invariants, CommitChecks commits, int members) {
+    this.invariants = invariants;
+    this.commits = commits;
+    for (int member = 0; member < members; member++) {
+      lacking.add(Set.of());
+    }
+  }
+
+  private Map<Long, Long> namedAt() {
+    for (; known < commits.skips().size(); known++) {
+      LogEntry skip = commits.skips().get(known);
+      namedAt.put(SkippedEntry.ofPayload(skip.payload()).index(), skip.index());
+    }
+    return namedAt;
+  }
+
+  /** A member goes on after a command without having applied it. */
+  void skipped(SimulatedMember node, LogEntry command) {
+    invariants.check(
+        namedAt().containsKey(command.index()),
+        "I33 only what a committed entry names is skipped",
+        node,
+        () -> command.toString());
+    Set<Long> more = new TreeSet<>(lacking.get(node.index()));
+    more.add(command.index());
+    lacking.set(node.index(), more);
+  }
+
+  /** A member has gone past an entry. */
+  void passed(SimulatedMember node, LogEntry entry) {
+    if (entry.kind() != LogEntry.Kind.SKIP) {
+      return;
+    }
+    long named = SkippedEntry.ofPayload(entry.payload()).index();
+    invariants.check(
+        lacking.get(node.index()).contains(named),
+        "I33 what is skipped is in no state behind that",
+        node,
+        () -> "it holds " + named + " after " + entry);
+  }
+
+  /** A member's state is that of a snapshot now, which holds what was not skipped before it. */
+  void restored(SimulatedMember node, long index) {
+    Set<Long> without = new TreeSet<>();
+    namedAt()
+        .forEach(
+            (named, at) -> {
+              if (at <= index) {
+                without.add(named);
+              }
+            });
+    lacking.set(node.index(), without);
+  }
+
+  /** What the member's state lacks, though others may hold it at this index. */
+  Set<Long> early(SimulatedMember node, long index) {
+    Set<Long> without = lacking.get(node.index());
+    if (without.isEmpty()) {
+      return without;
+    }
+    Set<Long> early = new TreeSet<>(without);
+    early.removeIf(named -> namedAt.getOrDefault(named, 0L) <= index);
+    return early;
+  }
+
+  /** Only what is skipped and was tried leads back to a state from before it. */
+  boolean mayGoBack(SimulatedMember node, long toIndex, long tried) {
+    return namedAt().keySet().stream()
+        .anyMatch(
+            named ->
+                named > toIndex && named <= tried && !lacking.get(node.index()).contains(named));
+  }
+}

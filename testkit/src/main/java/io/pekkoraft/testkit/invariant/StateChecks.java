@@ -1,0 +1,340 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.workload.ApplicationState;
+import io.pekkoraft.testkit.workload.BytesText;
+import io.pekkoraft.testkit.workload.SimulatedState;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is handed to the state machines, I16, and what applying it led to, on each member at the
+ * same index: I5, and what a snapshot holds, I27. Who applies an entry first says what it leads to;
+ * all others are held against that.
+ */
+public final class StateChecks {
+  /** So many of the newest states are kept in words; of older ones a difference shows one side. */
+  private static final int KEPT_IN_WORDS = 64;
+
+  /**
+   * A life of a member, as far as it bears on its state.
+   *
+   * @param number of its lives
+   * @param restored the index of the snapshot that its state was restored from; 0 for none
+   * @param over what it had applied before that, in this life; 0 for nothing
+   */
+  private record Life(String member, int number, long restored, long over) {
+    String restoredFrom() {
+      return restored == 0
+          ? ""
+          : "the snapshot of "
+              + restored
+              + (over == 0 ? "" : " over what it had applied up to " + over);
+    }
+
+    @Override
+    public String toString() {
+      return restored == 0 ? member : member + ", restored from " + restoredFrom() + ",";
+    }
+  }
+
+  /** What the first member that applied an entry got. */
+  private static final class First {
+    final Life by;
+    final byte[] result;
+    final boolean compared;
+    final long hash;
+    @Nullable String state;
+
+    First(Life by, byte[] result, boolean compared, long hash) {
+      this.by = by;
+      this.result = result;
+      this.compared = compared;
+      this.hash = hash;
+    }
+  }
+
+  private final Simulator simulation;
+  private final Invariants invariants;
+  private final CommitChecks commits;
+  private final SkipChecks skips;
+
+  /** By index; null where nobody has such a state. */
+  private final List<@Nullable First> firsts = new ArrayList<>();
+
+  /** The same for those that lack a command already which is skipped further on. */
+  private final Map<Long, Map<Set<Long>, First>> early = new HashMap<>();
+
+  /** How far each member has handed its log over, and how far its state machine is. */
+  private final long[] handed;
+
+  private final long[] applied;
+
+  private final Life[] lives;
+
+  StateChecks(Simulator simulation, Invariants invariants, CommitChecks commits) {
+    this.simulation = simulation;
+    this.invariants = invariants;
+    this.commits = commits;
+    this.handed = new long[simulation.network().room()];
+    this.applied = new long[handed.length];
+    this.lives = new Life[handed.length];
+    this.skips = new SkipChecks(invariants, commits, handed.length);
+    Arrays.fill(lives, new Life("", 0, 0, 0));
+  }
+
+  void started(SimulatedMember node) {
+    handed[node.index()] = 0;
+    applied[node.index()] = 0;
+    lives[node.index()] = new Life(node.id().value(), lives[node.index()].number + 1, 0, 0);
+    skips.restored(node, 0);
+  }
+
+  long appliedIndex(SimulatedMember node) {
+    return applied[node.index()];
+  }
+
+  long handedIndex(SimulatedMember node) {
+    return handed[node.index()];
+  }
+
+  // --- what is handed over, before it is applied
+
+  public void handed(SimulatedMember node, List<LogEntry> entries) {
+    for (LogEntry entry : entries) {
+      long before = handed[node.index()];
+      invariants.check(
+          entry.index() == before + 1 && entry.index() <= node.state().commitIndex(),
+          "I16 what is committed is handed over in order, once",
+          node,
+          () -> entry + " after " + before);
+      handed[node.index()] = entry.index();
+    }
+  }
+
+  public void handed(SimulatedMember node, SnapshotDescriptor snapshot) {
+    long before = handed[node.index()];
+    invariants.check(
+        snapshot.index() >= before
+            || (node.stoppedAt() > 0 && snapshot.index() >= node.stoppedAt())
+            || skips.mayGoBack(node, snapshot.index(), before),
+        "I8 the commit that the application is told never falls",
+        node,
+        () -> before + " -> " + snapshot);
+    if (snapshot.index() < before) {
+      simulation.counters().add(Counters.Kind.STATE_MADE_ANEW);
+    }
+    handed[node.index()] = snapshot.index();
+  }
+
+  // --- what is applied
+
+  /** The next entry that is applied is a command which has no effect on this member. */
+  public void skipped(SimulatedMember node, LogEntry command) {
+    simulation.counters().add(Counters.Kind.SKIPPED);
+    skips.skipped(node, command);
+  }
+
+  public void applied(SimulatedMember node, LogEntry entry, byte[] result, SimulatedState state) {
+    long before = applied[node.index()];
+    invariants.check(
+        entry.index() == before + 1,
+        "I16 entries are applied in order, once",
+        node,
+        () -> entry + " after " + before);
+    invariants.check(
+        commits.isCommitted(entry),
+        "I5 what is applied is committed",
+        node,
+        () -> entry.toString());
+    applied[node.index()] = entry.index();
+    if (!node.member().witness()) {
+      skips.passed(node, entry);
+      compare(node, entry, result, state);
+    }
+  }
+
+  /**
+   * An entry went by whose effect the state holds since an earlier life.
+   *
+   * @param stateIndex up to where it goes
+   */
+  public void held(SimulatedMember node, LogEntry entry, SimulatedState state, long stateIndex) {
+    long before = applied[node.index()];
+    invariants.check(
+        entry.index() == before + 1 && commits.isCommitted(entry),
+        "I16 entries go by in order, once",
+        node,
+        () -> entry + " after " + before);
+    applied[node.index()] = entry.index();
+    skips.restored(node, stateIndex);
+    checkRestored(node, stateIndex, state, () -> "its database");
+  }
+
+  private void compare(SimulatedMember node, LogEntry entry, byte[] result, SimulatedState state) {
+    boolean compared = state.isComparedAt(entry.index());
+    First first = firstAt(node, entry.index());
+    if (first == null) {
+      add(node, entry.index(), result, compared, state);
+      return;
+    }
+    if (!Arrays.equals(first.result, result)) {
+      Life now = lives[node.index()];
+      throw invariants.violation(
+          node,
+          "I5 all state machines agree",
+          differs(entry, first, node, "result")
+              + BytesText.difference(
+                  label(first.by, now), first.result, label(now, first.by), result));
+    }
+    if (compared && first.hash != state.hash()) {
+      throw invariants.violation(
+          node,
+          "I5 all state machines agree",
+          differs(entry, first, node, "state") + lines(first, node, state));
+    }
+  }
+
+  private @Nullable First firstAt(SimulatedMember node, long index) {
+    Set<Long> without = skips.early(node, index);
+    if (!without.isEmpty()) {
+      return early.getOrDefault(index, Map.of()).get(without);
+    }
+    return index > firsts.size() ? null : firsts.get((int) index - 1);
+  }
+
+  private void add(
+      SimulatedMember node, long index, byte[] result, boolean compared, SimulatedState state) {
+    First first =
+        new First(lives[node.index()], kept(result), compared, compared ? state.hash() : 0);
+    if (compared && simulation.workload().runsApplication()) {
+      first.state = state.describe();
+    }
+    Set<Long> without = skips.early(node, index);
+    if (!without.isEmpty()) {
+      early.computeIfAbsent(index, at -> new HashMap<>()).put(without, first);
+      return;
+    }
+    while (firsts.size() < index) {
+      firsts.add(null);
+    }
+    firsts.set((int) index - 1, first);
+    First old = index > KEPT_IN_WORDS ? firsts.get((int) index - 1 - KEPT_IN_WORDS) : null;
+    if (old != null) {
+      old.state = null;
+    }
+  }
+
+  /** A state machine that goes on using its result's array must not change what is compared. */
+  private byte[] kept(byte[] result) {
+    return simulation.workload().runsApplication() ? result.clone() : result;
+  }
+
+  public void restored(SimulatedMember node, SnapshotDescriptor snapshot, SimulatedState state) {
+    restored(node, snapshot, state, snapshot.index());
+  }
+
+  /**
+   * A member's state is that of a snapshot now.
+   *
+   * @param stateIndex that of the snapshot, or of a later one if the member had it
+   */
+  public void restored(
+      SimulatedMember node, SnapshotDescriptor snapshot, SimulatedState state, long stateIndex) {
+    long before = applied[node.index()];
+    invariants.check(
+        snapshot.index() >= before || skips.mayGoBack(node, snapshot.index(), before + 1),
+        "I16 a state machine never goes back",
+        node,
+        () -> before + " -> " + snapshot);
+    applied[node.index()] = snapshot.index();
+    if (node.member().witness()) {
+      return;
+    }
+    skips.restored(node, stateIndex);
+    Life life = lives[node.index()];
+    Life now = new Life(life.member, life.number, snapshot.index(), before);
+    lives[node.index()] = now;
+    simulation.note(node, "restored " + now.restoredFrom());
+    checkRestored(node, stateIndex, state, snapshot::toString);
+  }
+
+  private void checkRestored(
+      SimulatedMember node, long index, SimulatedState state, Supplier<String> from) {
+    First first = index == 0 || index > firsts.size() ? null : firsts.get((int) index - 1);
+    if (first != null && first.compared && first.hash != state.hash()) {
+      Life now = lives[node.index()];
+      throw invariants.violation(
+          node,
+          "I27 a snapshot holds the state of its index",
+          "the state of %s differs from that of %s at that index; %s%s"
+              .formatted(now, before(first.by, now), from.get(), lines(first, node, state)));
+    }
+  }
+
+  boolean isResult(long index, byte[] result) {
+    First first = index > firsts.size() ? null : firsts.get((int) index - 1);
+    return (first != null && Arrays.equals(first.result, result))
+        || early.getOrDefault(index, Map.of()).values().stream()
+            .anyMatch(other -> Arrays.equals(other.result, result));
+  }
+
+  /** Whether an answer is the state that some member had there, as far as anybody can tell. */
+  boolean isState(long index, byte[] answer) {
+    if (index == 0 || simulation.workload().runsApplication()) {
+      return true;
+    }
+    long hash = ByteBuffer.wrap(answer).getLong();
+    First first = index > firsts.size() ? null : firsts.get((int) index - 1);
+    return (first != null && first.hash == hash)
+        || early.getOrDefault(index, Map.of()).values().stream()
+            .anyMatch(other -> other.hash == hash);
+  }
+
+  private String differs(LogEntry entry, First first, SimulatedMember node, String what) {
+    Life now = lives[node.index()];
+    return "at index %d the %s of %s differs from that of %s, after %s"
+        .formatted(
+            entry.index(),
+            what,
+            now,
+            before(first.by, now),
+            simulation.workload().runsApplication() ? ApplicationState.describe(entry) : entry);
+  }
+
+  /** Who was first, told apart from the same member's present life. */
+  private static String before(Life first, Life now) {
+    String who = first.toString();
+    return first.member.equals(now.member) ? who + " before its restart" : who;
+  }
+
+  /** What stands before a value of one of two, so that both are told apart. */
+  private static String label(Life life, Life other) {
+    if (!life.member.equals(other.member)) {
+      return life.member + ": ";
+    }
+    return life.member + (life.number < other.number ? " before: " : " now:    ");
+  }
+
+  private String lines(First first, SimulatedMember node, SimulatedState state) {
+    Life now = lives[node.index()];
+    String one = first.state == null ? "hash " + Long.toHexString(first.hash) : first.state;
+    return "\n    "
+        + label(first.by, now)
+        + one
+        + "\n    "
+        + label(now, first.by)
+        + state.describe();
+  }
+}

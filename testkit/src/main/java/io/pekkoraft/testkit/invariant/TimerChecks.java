@@ -1,0 +1,201 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.layout.SessionEntry;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Timers are due once, at the same entry on all members, and neither before their time by any clock
+ * nor later than the log knows: I37. Counts anew what was started and cancelled.
+ */
+public final class TimerChecks {
+  private static final long UNKNOWN = -1;
+
+  /** What happened to a timer while an entry was applied. */
+  private record Event(String what, String name, long afterNanos, long operation) {
+    @Override
+    public String toString() {
+      return what + " " + name + (afterNanos == 0 ? "" : " of " + afterNanos / 1e9 + " s");
+    }
+  }
+
+  /**
+   * @param sinceNanos the virtual time at which it was started, at the earliest
+   * @param startedNanos the log time, or {@link #UNKNOWN}
+   */
+  private record Running(long sinceNanos, long startedNanos, long afterNanos) {}
+
+  private final Simulator simulation;
+  private final Invariants invariants;
+  private final Map<Long, Long> asked = new HashMap<>();
+  private final Map<String, Running> running = new HashMap<>();
+
+  /** What the first member did that applied an entry. */
+  private final Map<Long, List<Event>> firsts = new HashMap<>();
+
+  TimerChecks(Simulator simulation, Invariants invariants) {
+    this.simulation = simulation;
+    this.invariants = invariants;
+  }
+
+  /** A client asks for a command for the first time. */
+  public void asked(long operation) {
+    asked.put(operation, simulation.nowNanos());
+  }
+
+  /** What one entry does to the timers of one member. */
+  public final class Watch {
+    private List<Event> events = new ArrayList<>();
+
+    /** The same context, whose timers are noted. */
+    public CommandContext of(CommandContext context, long operation) {
+      return new CommandContext() {
+        @Override
+        public long index() {
+          return context.index();
+        }
+
+        @Override
+        public long term() {
+          return context.term();
+        }
+
+        @Override
+        public Duration time() {
+          return context.time();
+        }
+
+        @Override
+        public int version() {
+          return context.version();
+        }
+
+        @Override
+        public long session() {
+          return context.session();
+        }
+
+        @Override
+        public void startTimer(String name, Duration after) {
+          context.startTimer(name, after);
+          started(name, after.toNanos(), operation);
+        }
+
+        @Override
+        public void cancelTimer(String name) {
+          context.cancelTimer(name);
+          events.add(new Event("cancel", name, 0, 0));
+        }
+
+        @Override
+        public void effect(byte[] content) {
+          context.effect(content);
+        }
+      };
+    }
+
+    public void started(String name, long afterNanos, long operation) {
+      events.add(new Event("start", name, afterNanos, operation));
+    }
+
+    public void due(String name) {
+      simulation.counters().add(Counters.Kind.TIMER_DUE);
+      events.add(new Event("due", name, 0, 0));
+    }
+
+    /** Another state takes the place of that in which it happened. */
+    public void restored() {
+      events = new ArrayList<>();
+    }
+
+    public void applied(SimulatedMember node, LogEntry entry) {
+      List<Event> happened = events;
+      events = new ArrayList<>();
+      if (!invariants.commits().skips().isEmpty()) {
+        return; // it may be what happened in another history
+      }
+      List<Event> first = firsts.putIfAbsent(entry.index(), happened);
+      if (first == null) {
+        happens(node, entry, happened);
+      } else {
+        invariants.check(
+            first.equals(happened),
+            "I37 timers are due at the same entry on all members",
+            node,
+            () -> first + " elsewhere, " + happened + " here, at " + entry);
+      }
+    }
+  }
+
+  private void happens(SimulatedMember node, LogEntry entry, List<Event> events) {
+    long said = SessionEntry.ofPayload(entry.payload()).logTimeNanos();
+    long now = said == SessionEntry.UNKNOWN ? UNKNOWN : said;
+    if (now != UNKNOWN) {
+      running.replaceAll(
+          (name, timer) ->
+              timer.startedNanos() == UNKNOWN
+                  ? new Running(timer.sinceNanos(), now, timer.afterNanos())
+                  : timer);
+    }
+    Running last = null;
+    for (Event event : events) {
+      Running timer = running.remove(event.name());
+      if (event.what().equals("start")) {
+        running.put(event.name(), new Running(since(event, last), now, event.afterNanos()));
+      } else if (event.what().equals("due")) {
+        checkDue(node, event, timer, now);
+        last = timer;
+      }
+    }
+    if (now != UNKNOWN) {
+      running.forEach(
+          (name, timer) ->
+              invariants.check(
+                  timer.startedNanos() + Math.max(1, timer.afterNanos()) > now,
+                  "I37 a timer is due once the log knows that its time is over",
+                  node,
+                  () -> name + " " + timer + " is not due at " + now + " in " + entry));
+    }
+  }
+
+  /** One that was started by another that was due began at the end of that, at the earliest. */
+  private long since(Event start, @Nullable Running last) {
+    Long byCommand = asked.get(start.operation());
+    if (byCommand != null) {
+      return byCommand;
+    }
+    return last == null ? 0 : last.sinceNanos() + shortest(last.afterNanos());
+  }
+
+  private void checkDue(SimulatedMember node, Event event, @Nullable Running timer, long now) {
+    if (timer == null) {
+      throw invariants.violation(node, "I37 a timer is due once", event + " does not run");
+    }
+    boolean byLog = timer.startedNanos() + timer.afterNanos() <= now;
+    boolean byTruth =
+        simulation.nowNanos() - timer.sinceNanos() >= shortest(timer.afterNanos()) - 1_000;
+    invariants.check(
+        byLog && byTruth,
+        "I37 a timer is never early",
+        node,
+        () -> event + ", " + timer + ", at log time " + now + ", really " + simulation.nowNanos());
+  }
+
+  /** What the fastest clock takes for so long. */
+  private long shortest(long nanos) {
+    double fastest = 1;
+    for (SimulatedMember node : simulation.nodes()) {
+      fastest = Math.max(fastest, node.clock().rate());
+    }
+    return (long) (nanos / fastest);
+  }
+}

@@ -1,0 +1,36 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.layout.SessionEntry;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+
+/**
+ * No version of the state machine comes into force that a member does not know, unless it has one
+ * put back that it had before: I39.
+ */
+public final class VersionChecks {
+  private final Simulator simulation;
+  private final Invariants invariants;
+
+  VersionChecks(Simulator simulation, Invariants invariants) {
+    this.simulation = simulation;
+    this.invariants = invariants;
+  }
+
+  /** A member has applied an entry of the kind {@code SESSION}. */
+  public void applied(SimulatedMember node, LogEntry entry) {
+    if (SessionEntry.ofPayload(entry.payload()).request()
+        instanceof SessionRequest.RaiseVersion raise) {
+      for (Member member : invariants.commits().membersAt(entry.index()).members()) {
+        invariants.check(
+            member.witness() || simulation.workload().hasKnown(member.id(), raise.version()),
+            "I39 a version is in force once all members have known it",
+            node,
+            () -> raise + " at " + entry + ", and " + member.id());
+      }
+    }
+  }
+}

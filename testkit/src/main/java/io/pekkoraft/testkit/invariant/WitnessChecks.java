@@ -1,0 +1,55 @@
+package io.pekkoraft.testkit.invariant;
+
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What a witness is sent: I35. A witness that is ahead of the disks of all full members refuses its
+ * vote to each of them after a crash, and cannot lead itself.
+ */
+final class WitnessChecks {
+  private final Invariants invariants;
+
+  /** For each term, the highest index that a full member has acknowledged. */
+  private final Map<Long, Long> acknowledged = new HashMap<>();
+
+  WitnessChecks(Invariants invariants) {
+    this.invariants = invariants;
+  }
+
+  void leaves(SimulatedMember node, Envelope envelope) {
+    PeerMessage message = envelope.message();
+    long index = acknowledgedBy(message);
+    if (index > 0 && !node.member().witness()) {
+      acknowledged.merge(message.term(), index, Math::max);
+    }
+    if (message instanceof AppendEntries append
+        && !append.slice().isEmpty()
+        && node.state().configuration().isWitness(envelope.header().to())) {
+      long own = Math.max(node.disk().lastIndex(), node.disk().snapshotIndex());
+      long stored = Math.max(own, acknowledged.getOrDefault(append.term(), 0L));
+      invariants.check(
+          append.slice().lastIndex() <= stored,
+          "I35 a witness gets only entries that a full member has on disk",
+          node,
+          () -> "full members have stored up to " + stored + ", and it sends " + append);
+    }
+  }
+
+  private static long acknowledgedBy(PeerMessage message) {
+    if (message instanceof AppendReply reply && reply.success()) {
+      return reply.index();
+    }
+    if (message instanceof InstallSnapshotReply reply && reply.done()) {
+      return reply.snapshotIndex();
+    }
+    return message instanceof HeartbeatReply reply ? reply.matchIndex() : 0;
+  }
+}

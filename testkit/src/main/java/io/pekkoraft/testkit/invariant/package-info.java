@@ -1,0 +1,10 @@
+/**
+ * What must hold in every run, whatever goes wrong. Start with {@link
+ * io.pekkoraft.testkit.invariant.Invariants}; docs/simulation.md lists them by number.
+ */
+@InternalApi
+@NullMarked
+package io.pekkoraft.testkit.invariant;
+
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.NullMarked;

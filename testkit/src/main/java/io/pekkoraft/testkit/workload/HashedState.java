@@ -1,0 +1,163 @@
+package io.pekkoraft.testkit.workload;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.coordination.CoordinationTable;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.testkit.Operation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+
+/**
+ * What a member keeps when the test is about Raft itself: a hash over all commands, cheap to
+ * compare; and, if commands are such, a coordination table, made of what comes after their numbers.
+ */
+public final class HashedState implements SimulatedState {
+  private final HashStateMachine machine = new HashStateMachine();
+  private final CoordinationTable table = new CoordinationTable();
+  private final boolean commandsAreForTheTable;
+  private final int version;
+  private final int ballastBytes;
+  private int inForce = 1;
+  private int attempts;
+
+  /** Commands with such a number, or a higher one, start and cancel timers too. */
+  public static final long FIRST_FOR_TIMERS = 1L << 41;
+
+  private static final int TIMERS = 5;
+  private static final int LONGEST_MILLIS = 8_000;
+
+  /**
+   * @param version the newest that it knows: each leads to other hashes
+   * @param ballastBytes by so much its snapshots are larger than they need to be
+   */
+  public HashedState(boolean commandsAreForTheTable, int version, int ballastBytes) {
+    this.commandsAreForTheTable = commandsAreForTheTable;
+    this.version = version;
+    this.ballastBytes = ballastBytes;
+  }
+
+  public CoordinationTable table() {
+    return table;
+  }
+
+  @Override
+  public int version() {
+    return version;
+  }
+
+  @Override
+  public long stateHash() {
+    return hash();
+  }
+
+  @Override
+  public void useVersion(int now) {
+    inForce = now;
+  }
+
+  @Override
+  public byte[] apply(CommandContext context, LogEntry entry) {
+    byte[] command = entry.payload();
+    if (inForce > 1 || context.version() > 1) {
+      machine.apply(context.version(), bytes(inForce));
+    }
+    byte[] result = machine.apply(entry.index(), command);
+    long operation = Operation.idOf(command);
+    if (operation >= FIRST_FOR_TIMERS) {
+      String name = "timer " + operation % TIMERS;
+      if (operation % 4 == 3) {
+        context.cancelTimer(name);
+      } else {
+        context.startTimer(name, Duration.ofMillis(operation * 7_919 % LONGEST_MILLIS));
+      }
+      if (operation % 5 == 1) {
+        context.effect(bytes(operation));
+      }
+    }
+    if (commandsAreForTheTable) {
+      table.apply(entry.index(), Arrays.copyOfRange(command, Long.BYTES, command.length));
+    }
+    return result;
+  }
+
+  /** One in three starts itself anew. */
+  @Override
+  public void timer(CommandContext context, String name) {
+    machine.apply(context.index(), bytes(name.hashCode()));
+    if (context.index() % 3 == 0) {
+      context.startTimer(name, Duration.ofMillis(context.index() % 2 * 500));
+    }
+  }
+
+  @Override
+  public void sessionEnded(CommandContext context, long session) {
+    machine.apply(context.index(), bytes(session));
+  }
+
+  /** Takes some time; now and then it does not work. */
+  @Override
+  public CompletionStage<?> carryOut(Effect effect, BiConsumer<Long, Runnable> later) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    long attempt = effect.index() + ++attempts;
+    later.accept(
+        attempt * 7_919 % 200 * 1_000_000,
+        () -> {
+          if (attempt % 3 == 0) {
+            done.completeExceptionally(new IllegalStateException("simulated"));
+          } else {
+            done.complete(true);
+          }
+        });
+    return done;
+  }
+
+  private static byte[] bytes(long value) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+  }
+
+  /** Whatever is asked, the answer is the whole state, in short. */
+  @Override
+  public byte[] query(byte[] query) {
+    return bytes(hash());
+  }
+
+  @Override
+  public void writeSnapshot(OutputStream out) throws IOException {
+    machine.writeSnapshot(out);
+    out.write(ballast());
+    table.writeSnapshot(out);
+  }
+
+  /** Differs from state to state and from place to place, so that no part passes for another. */
+  private byte[] ballast() {
+    byte[] bytes = new byte[ballastBytes];
+    new SplittableRandom(hash()).nextBytes(bytes);
+    return bytes;
+  }
+
+  @Override
+  public void restore(long index, InputStream in) throws IOException {
+    machine.restore(in);
+    in.skipNBytes(ballastBytes);
+    table.restore(in);
+  }
+
+  @Override
+  public long hash() {
+    return machine.stateHash();
+  }
+
+  @Override
+  public String describe() {
+    return Long.toHexString(hash());
+  }
+}
