@@ -21,6 +21,7 @@ import io.pekkoraft.testkit.fault.RandomFaults;
 import io.pekkoraft.testkit.fault.Recovery;
 import io.pekkoraft.testkit.fault.SwarmSetup;
 import io.pekkoraft.testkit.fault.SwarmWorld;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import java.time.Duration;
@@ -98,7 +99,7 @@ public final class Cluster extends MessagesInHand {
   /** All members start at once. */
   public static Cluster of(int size, NodeSettings settings, long seed) {
     String replay = "a scenario of " + size + ", seed " + seed;
-    Cluster cluster = new Cluster(new Simulator(size, settings, 0, seed, replay));
+    Cluster cluster = new Cluster(CheckedSimulator.of(size, settings, 0, seed, replay));
     cluster.simulation.nodes().forEach(SimulatedMember::start);
     return cluster;
   }
@@ -110,7 +111,7 @@ public final class Cluster extends MessagesInHand {
    */
   public static Cluster withWitnesses(int size, int witnesses) {
     String replay = "a scenario of " + size + ", " + witnesses + " of them witnesses";
-    Cluster cluster = new Cluster(new Simulator(size, witnesses, 0, SETTINGS, 0, 1, replay));
+    Cluster cluster = new Cluster(CheckedSimulator.of(size, witnesses, 0, SETTINGS, 0, 1, replay));
     cluster.simulation.nodes().forEach(SimulatedMember::start);
     return cluster;
   }

@@ -31,7 +31,7 @@ public final class InvariantViolation extends AssertionError {
     return longer;
   }
 
-  /** The short name of what was violated, as in "I11 a grant is durable". */
+  /** The short name of what was violated, as in "I11 a vote that is granted is durable". */
   public String invariant() {
     return invariant;
   }

@@ -52,7 +52,7 @@ public final class MembersOperation extends OperatorRequest {
   public void answered(Outcome outcome) {
     MembershipOutcome read = OutcomeEncoding.decodeMembership(outcome);
     simulation.noteWorld("the change of members ends: " + read);
-    simulation.schedule(0, () -> simulation.invariants().members().ended(this, read));
+    simulation.schedule(0, () -> simulation.invariants().changeEnded(this, read));
     then.accept(read);
   }
 

@@ -187,7 +187,7 @@ public final class Operation implements ClientRequest {
                       ? Counters.Kind.INDETERMINATE
                       : Counters.Kind.REFUSED);
       simulation.tell(listener -> listener.answered(this, answer));
-      simulation.invariants().clients().answered(this, answer);
+      simulation.invariants().answered(this, answer);
       then.accept(answer);
     }
   }

@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit;
 
-import io.pekkoraft.testkit.engine.PictureListener;
+import io.pekkoraft.testkit.engine.SimulatorRecorder;
 import io.pekkoraft.testkit.picture.Page;
 import io.pekkoraft.testkit.picture.Recorder;
 import io.pekkoraft.testkit.picture.Recording;
@@ -38,7 +38,7 @@ public final class Picture {
    * @param maxSteps how many steps are kept
    */
   public static Picture of(Simulation simulation, int maxSteps) {
-    return new Picture(PictureListener.attach(simulation.simulator(), maxSteps));
+    return new Picture(SimulatorRecorder.attach(simulation.simulator(), maxSteps));
   }
 
   /** Of whatever is recorded already. */

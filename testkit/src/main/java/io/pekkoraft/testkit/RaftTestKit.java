@@ -9,6 +9,7 @@ import io.pekkoraft.host.SettingsReader;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.BytesText;
 import java.time.Duration;
@@ -252,7 +253,7 @@ public final class RaftTestKit {
     for (double rate : clocks.values()) {
       worst = Math.max(worst, Math.abs(rate - 1));
     }
-    Simulator simulation = new Simulator(members, settings, worst, seed, how);
+    Simulator simulation = CheckedSimulator.of(members, settings, worst, seed, how);
     if (drift == 0) {
       simulation.nodes().forEach(node -> node.clock().runAt(1, 0));
     }

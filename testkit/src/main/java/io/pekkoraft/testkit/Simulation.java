@@ -4,6 +4,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.HashMap;
@@ -30,7 +31,7 @@ public final class Simulation {
    * @param replay the command that runs this seed again, for the report
    */
   public Simulation(int size, NodeSettings settings, double drift, long seed, String replay) {
-    this(new Simulator(size, settings, drift, seed, replay));
+    this(CheckedSimulator.of(size, settings, drift, seed, replay));
   }
 
   Simulation(Simulator simulator) {

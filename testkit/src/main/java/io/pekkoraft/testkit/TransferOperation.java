@@ -41,7 +41,7 @@ public final class TransferOperation {
     if (outcome == null) {
       outcome = answer;
       simulation.tell(listener -> listener.transferEnded(node, answer));
-      simulation.invariants().leaderships().ended(node, answer);
+      simulation.invariants().transferEnded(node, answer);
       then.accept(answer);
     }
   }

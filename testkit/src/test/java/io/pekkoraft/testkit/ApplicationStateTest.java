@@ -10,6 +10,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -63,7 +64,7 @@ class ApplicationStateTest {
   }
 
   private static Simulator run(Supplier<StateMachine> machines, int commands) {
-    Simulator simulation = new Simulator(3, SETTINGS, 0, 1, "this test");
+    Simulator simulation = CheckedSimulator.of(3, SETTINGS, 0, 1, "this test");
     simulation.workload().runApplication(() -> new ApplicationState(machines.get(), null, 1));
     simulation.nodes().forEach(SimulatedMember::start);
     assertThat(

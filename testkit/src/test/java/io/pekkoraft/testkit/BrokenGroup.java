@@ -19,6 +19,7 @@ import io.pekkoraft.testkit.engine.ReadOperation;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.fault.Recovery;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import io.pekkoraft.testkit.invariant.Invariants;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -32,8 +33,8 @@ import java.util.List;
  * have: the invariants must say so, by name.
  */
 final class BrokenGroup {
-  final Simulator simulation = new Simulator(3, Cluster.SETTINGS, 0, 1, "InvariantsTest");
-  final Invariants invariants = simulation.invariants();
+  final Simulator simulation = CheckedSimulator.of(3, Cluster.SETTINGS, 0, 1, "InvariantsTest");
+  final Invariants invariants = Invariants.of(simulation);
   final SimulatedMember leader;
   final SimulatedMember follower;
   final SimulatedMember other;

@@ -7,6 +7,7 @@ import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.engine.SimulatedClock;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,7 +53,7 @@ final class CoordinationSimulation {
       long seed,
       String replay,
       CoordinationFaults faults) {
-    this.simulation = new Simulator(size, others, settings, drift, seed, replay);
+    this.simulation = CheckedSimulator.of(size, others, settings, drift, seed, replay);
     this.faults = faults;
     this.grantsSettings =
         faults.settings(

@@ -6,6 +6,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +22,7 @@ class CopiedMemberTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final Simulator simulation =
-      new Simulator(3, 1, RaftTestKit.SETTINGS, 0, 7, "CopiedMemberTest");
+      CheckedSimulator.of(3, 1, RaftTestKit.SETTINGS, 0, 7, "CopiedMemberTest");
   private final SimulatedMember a = simulation.nodes().get(0);
   private final SimulatedMember b = simulation.nodes().get(1);
   private final SimulatedMember c = simulation.nodes().get(2);

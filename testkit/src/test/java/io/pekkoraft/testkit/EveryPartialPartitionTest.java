@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.fault.Recovery;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import io.pekkoraft.testkit.quality.QualityFigures;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -100,7 +101,8 @@ class EveryPartialPartitionTest {
     final SimulatedMember leader;
 
     Run(int members, int graph, boolean directed) {
-      simulation = new Simulator(members, Cluster.SETTINGS, 0, SEED, "the graph of links " + graph);
+      simulation =
+          CheckedSimulator.of(members, Cluster.SETTINGS, 0, SEED, "the graph of links " + graph);
       simulation.nodes().forEach(SimulatedMember::start);
       assertThat(
               simulation.await(

@@ -7,6 +7,8 @@ import io.pekkoraft.testkit.fault.Recovery;
 import io.pekkoraft.testkit.fault.StepKind;
 import io.pekkoraft.testkit.fault.SwarmSetup;
 import io.pekkoraft.testkit.fault.SwarmWorld;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -37,7 +39,7 @@ public final class FaultSwarm {
     SwarmSetup surroundings = SwarmSetup.of(plan.seed());
     this.plan = plan;
     this.simulation =
-        new Simulator(
+        CheckedSimulator.of(
             plan.members(),
             SwarmSetup.witnesses(plan.seed(), plan.members()),
             0,
@@ -87,7 +89,7 @@ public final class FaultSwarm {
         done.events(),
         done.nowNanos(),
         done.traceHash(),
-        done.invariants().clients().proposed(),
+        Invariants.of(done).clients().proposed(),
         done.counters());
   }
 

@@ -62,7 +62,7 @@ final class HungMember {
    * state machine that is to hang may be the only one that can write it.
    */
   private void awaitLostStates() {
-    Invariants invariants = simulation.invariants();
+    Invariants invariants = Invariants.of(simulation);
     long committed = invariants.commits().index();
     for (SimulatedMember node : simulation.nodes()) {
       if (simulation.workload().mayLoseState(node)

@@ -3,9 +3,11 @@ package io.pekkoraft.testkit;
 import io.pekkoraft.testkit.engine.SimulatedDisk;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.engine.Weather;
 import io.pekkoraft.testkit.fault.Recovery;
 import io.pekkoraft.testkit.fault.SwarmWorld;
-import io.pekkoraft.testkit.fault.Weather;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +43,8 @@ final class IdentitySwarm {
     this.random = new SplittableRandom(seed);
     this.leaders = new SplittableRandom(~seed);
     this.simulation =
-        new Simulator(random.nextBoolean() ? 3 : 5, 1, RaftTestKit.SETTINGS, 0.05, seed, replay);
+        CheckedSimulator.of(
+            random.nextBoolean() ? 3 : 5, 1, RaftTestKit.SETTINGS, 0.05, seed, replay);
     this.world = new SwarmWorld(simulation);
   }
 
@@ -155,7 +158,7 @@ final class IdentitySwarm {
     (left == first ? second : first).crash();
     others.forEach(other -> simulation.network().copies().route(other, left));
     world.calm();
-    long next = simulation.invariants().commits().index() + 1;
+    long next = Invariants.of(simulation).commits().index() + 1;
     must(
         "who is left of two counts again, or has lost what the other one promised",
         UNTIL_TRUSTED,

@@ -9,6 +9,7 @@ import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.SimulationListener;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,7 @@ class InterruptedFetchTest {
           2000,
           512);
 
-  private final Simulator simulation = new Simulator(3, SETTINGS, 0, 1, "this test");
+  private final Simulator simulation = CheckedSimulator.of(3, SETTINGS, 0, 1, "this test");
   private final Cluster cluster = new Cluster(simulation);
   private final String leader;
   private final String source;

@@ -43,6 +43,7 @@ class InvariantsTest {
           "ReadChecks",
           "ReadOperation",
           "Recovery",
+          "SafetyChecks",
           "SessionChecks",
           "SimulatedProcess",
           "SimulatedStateMachine",

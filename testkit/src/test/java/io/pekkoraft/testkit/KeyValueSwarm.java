@@ -5,6 +5,8 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.fault.RandomFaults;
 import io.pekkoraft.testkit.fault.Recovery;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients;
 import io.pekkoraft.testkit.keyvalue.KeyValueMachine;
 import io.pekkoraft.testkit.linearizability.KeyValueSpecification;
@@ -70,7 +72,7 @@ final class KeyValueSwarm {
     SplittableRandom random = new SplittableRandom(seed);
     int size = random.nextInt(4) < 3 ? 3 : 5;
     Simulator simulation =
-        new Simulator(size, settings(random), random.nextBoolean() ? 0.1 : 0, seed, replay);
+        CheckedSimulator.of(size, settings(random), random.nextBoolean() ? 0.1 : 0, seed, replay);
     simulation
         .workload()
         .runApplication(
@@ -81,7 +83,7 @@ final class KeyValueSwarm {
                     1));
     variant.tamper().accept(simulation);
     @Nullable KeyValueOracle oracle =
-        variant.oracle() ? new KeyValueOracle(simulation.invariants()) : null;
+        variant.oracle() ? new KeyValueOracle(Invariants.of(simulation)) : null;
     if (oracle != null) {
       simulation.listen(oracle);
     }

@@ -7,6 +7,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.testkit.engine.SimulatedDisk;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class OldCopyTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final Simulator simulation =
-      new Simulator(3, 0, RaftTestKit.SETTINGS, 0, 7, "OldCopyTest");
+      CheckedSimulator.of(3, 0, RaftTestKit.SETTINGS, 0, 7, "OldCopyTest");
   private SimulatedMember leader;
   private SimulatedMember restored;
   private SimulatedMember third;

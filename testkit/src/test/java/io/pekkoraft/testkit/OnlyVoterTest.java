@@ -3,13 +3,14 @@ package io.pekkoraft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A leader that needs another member's state, and has no voter to hand its leadership to. */
 class OnlyVoterTest {
-  private final Simulator simulation = new Simulator(1, Cluster.SETTINGS, 0, 1, "this test");
+  private final Simulator simulation = CheckedSimulator.of(1, Cluster.SETTINGS, 0, 1, "this test");
   private final Cluster cluster = new Cluster(simulation);
 
   private void startWithLearner() {

@@ -4,6 +4,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -60,7 +61,7 @@ final class PreferredLeaders {
   }
 
   private long term() {
-    return simulation.invariants().elections().highestTerm();
+    return Invariants.of(simulation).elections().highestTerm();
   }
 
   private boolean leadsWhoShould() {

@@ -5,6 +5,7 @@ import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 import io.pekkoraft.testkit.workload.HashedState;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
@@ -90,7 +91,7 @@ final class SessionClients {
   }
 
   private byte[] command(long operation) {
-    simulation.invariants().timers().asked(operation);
+    Invariants.of(simulation).timers().asked(operation);
     return ByteBuffer.allocate(Long.BYTES).putLong(operation).array();
   }
 
@@ -170,7 +171,7 @@ final class SessionClients {
           later(300, this::ask);
           return;
         }
-        simulation.invariants().sessions().answered(operation, outcome, doubtful);
+        Invariants.of(simulation).sessions().answered(operation, outcome, doubtful);
         waiting.remove(number);
         if (outcome instanceof Outcome.Committed) {
           simulation.counters().add(Counters.Kind.SESSION_ANSWERED);

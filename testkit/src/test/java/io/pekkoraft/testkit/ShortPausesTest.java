@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class ShortPausesTest {
 
   private static Simulator led(long seed) {
     Simulator simulation =
-        new Simulator(3, NodeSettings.DEFAULTS, 0, seed, "ShortPausesTest, seed " + seed);
+        CheckedSimulator.of(3, NodeSettings.DEFAULTS, 0, seed, "ShortPausesTest, seed " + seed);
     simulation.nodes().forEach(SimulatedMember::start);
     assertThat(simulation.await(() -> leaders(simulation) == 1, Duration.ofSeconds(10))).isTrue();
     simulation.elapse(Duration.ofSeconds(1));

@@ -9,6 +9,7 @@ import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.engine.SkipOperation;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class SkipWithDatabaseTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  private final Simulator simulation = new Simulator(3, Cluster.SETTINGS, 0, 1, "this test");
+  private final Simulator simulation = CheckedSimulator.of(3, Cluster.SETTINGS, 0, 1, "this test");
   private final Cluster cluster = new Cluster(simulation);
   private String leader;
 

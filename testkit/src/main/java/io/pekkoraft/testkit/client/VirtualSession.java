@@ -114,7 +114,7 @@ final class VirtualSession implements RaftSession {
         left,
         outcome -> {
           boolean doubtful = outcome instanceof Outcome.Indeterminate;
-          simulation.invariants().sessions().answered(operation, outcome, doubtful);
+          simulation.invariants().answeredInSession(operation, outcome, doubtful);
           answered(number, outcome, answer);
         });
   }

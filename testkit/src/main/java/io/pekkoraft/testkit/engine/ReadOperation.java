@@ -34,7 +34,7 @@ public final class ReadOperation implements ClientRequest {
     this.consistency = consistency;
     this.then = then;
     this.askedNanos = simulation.nowNanos();
-    this.mustSee = simulation.invariants().reads().mustSee(node, consistency);
+    this.mustSee = simulation.invariants().mustSee(node, consistency);
   }
 
   public SimulatedMember node() {
@@ -87,7 +87,7 @@ public final class ReadOperation implements ClientRequest {
               answer instanceof Outcome.Committed
                   ? Counters.Kind.READ_ANSWERED
                   : Counters.Kind.READ_REFUSED);
-      simulation.invariants().reads().answered(this, answer);
+      simulation.invariants().answered(this, answer);
       then.accept(answer);
     }
   }

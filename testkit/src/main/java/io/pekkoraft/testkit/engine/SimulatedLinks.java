@@ -11,7 +11,6 @@ import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.testkit.Counters;
-import io.pekkoraft.testkit.fault.Weather;
 import io.pekkoraft.transport.RemotingCheck;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -19,7 +19,6 @@ import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.Counters;
-import io.pekkoraft.testkit.invariant.Invariants;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedProcess implements NodePorts {
   private final Simulator simulation;
   private final SimulatedMember node;
-  private final Invariants invariants;
+  private final Checks invariants;
   private final long life;
   private final long features;
   private final RandomGenerator random;
@@ -357,7 +356,7 @@ public final class SimulatedProcess implements NodePorts {
   @Override
   public void arm(Timeout timer, long afterNanos) {
     if (!crashed) {
-      invariants.conduct().touched(node, timer);
+      invariants.timerChanged(node, timer);
       long after = node.clock().virtualDuration(afterNanos);
       if (lateTimerNanos > 0) {
         after += simulation.random().nextLong(lateTimerNanos);
@@ -369,7 +368,7 @@ public final class SimulatedProcess implements NodePorts {
 
   @Override
   public void cancel(Timeout timer) {
-    invariants.conduct().touched(node, timer);
+    invariants.timerChanged(node, timer);
     timers.remove(timer);
   }
 
@@ -536,7 +535,7 @@ public final class SimulatedProcess implements NodePorts {
   public void leading(@Nullable Leadership now) {
     if (!crashed) {
       leadership = now;
-      invariants.leaderships().published(node, now);
+      invariants.published(node, now);
     }
   }
 

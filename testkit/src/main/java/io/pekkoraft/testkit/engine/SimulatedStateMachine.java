@@ -13,8 +13,6 @@ import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.Operation;
-import io.pekkoraft.testkit.invariant.Invariants;
-import io.pekkoraft.testkit.invariant.TimerChecks;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import io.pekkoraft.testkit.workload.StateMachineFailure;
@@ -42,8 +40,9 @@ final class SimulatedStateMachine {
   private final Simulator simulation;
   private final SimulatedMember node;
   private final SimulatedProcess process;
-  private final Invariants invariants;
+  private final Checks invariants;
   private final SimulatedState state;
+  private final Checks.OfStateMachine checks;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private long freeNanos;
   private long factor = 1;
@@ -62,6 +61,7 @@ final class SimulatedStateMachine {
     this.process = process;
     this.invariants = simulation.invariants();
     this.state = simulation.workload().newState(node.id());
+    this.checks = invariants.stateMachineOf(node, state);
     this.applier =
         node.member().witness() ? witness() : new Applier(new Machine(), files, simulation.group());
   }
@@ -71,7 +71,7 @@ final class SimulatedStateMachine {
         new Witness() {
           @Override
           public void applied(LogEntry entry, byte[] result) {
-            invariants.states().applied(node, entry, result, state);
+            checks.witnessed(entry, result);
           }
         };
     return new Applier(nothing, nothing, simulation.group());
@@ -238,7 +238,7 @@ final class SimulatedStateMachine {
         () -> {
           NodeCommand report = applier.restore(snapshot);
           if (report instanceof NodeCommand.Applied) {
-            invariants.states().restored(node, snapshot, state, applier.stateIndex());
+            checks.restored(snapshot, applier.stateIndex());
           }
           tell(report);
         });
@@ -275,7 +275,7 @@ final class SimulatedStateMachine {
 
   /** The member's state, and the invariants that look on. */
   private final class Machine implements Applier.Machine {
-    private final TimerChecks.Watch timers = invariants.timers().new Watch();
+
     private @Nullable LogEntry called;
 
     @Override
@@ -296,7 +296,8 @@ final class SimulatedStateMachine {
     @Override
     public byte[] apply(CommandContext context, LogEntry command) {
       called = command;
-      byte[] result = state.apply(timers.of(context, Operation.idOf(command.payload())), command);
+      byte[] result =
+          state.apply(checks.watched(context, Operation.idOf(command.payload())), command);
       if (simulation.poison().harms(node, command)) { // what it has done by then is a half
         simulation.counters().add(Counters.Kind.POISONED);
         throw new IllegalStateException("simulated: no code for " + command);
@@ -306,22 +307,20 @@ final class SimulatedStateMachine {
 
     @Override
     public void timer(CommandContext context, String name) {
-      timers.due(name);
-      state.timer(timers.of(context, 0), name);
+      checks.timerDue(name);
+      state.timer(checks.watched(context, 0), name);
     }
 
     @Override
     public void sessionEnded(CommandContext context, long session) {
-      state.sessionEnded(timers.of(context, 0), session);
+      state.sessionEnded(checks.watched(context, 0), session);
     }
 
     @Override
     public CompletionStage<?> carryOut(Effect effect) {
-      invariants.effects().begun(node, effect);
+      checks.effectBegun(effect);
       simulation.counters().add(Counters.Kind.EFFECT_BEGUN);
-      return state
-          .carryOut(effect, process::later)
-          .thenRun(() -> invariants.effects().worked(effect));
+      return state.carryOut(effect, process::later).thenRun(() -> checks.effectWorked(effect));
     }
 
     @Override
@@ -345,7 +344,7 @@ final class SimulatedStateMachine {
     @Override
     public void held(LogEntry entry) {
       simulation.counters().add(Counters.Kind.STATE_HELD);
-      invariants.states().held(node, entry, state, applier.stateIndex());
+      checks.held(entry, applier.stateIndex());
     }
 
     @Override
@@ -361,23 +360,15 @@ final class SimulatedStateMachine {
     @Override
     public void restore(long index, InputStream in) throws IOException {
       called = null;
-      timers.restored();
+      checks.restoring();
       state.restore(index, in);
     }
 
     @Override
     public void applied(LogEntry entry, byte[] result) {
-      if (entry.kind() == LogEntry.Kind.COMMAND && called == null) {
-        invariants.states().skipped(node, entry);
-      }
-      if (entry.kind() == LogEntry.Kind.SESSION) {
-        invariants.sessions().applied(node, entry, called, applier.own());
-        timers.applied(node, entry);
-        invariants.effects().applied(node, entry);
-        invariants.versions().applied(node, entry);
-      }
+      LogEntry command = called;
       called = null;
-      invariants.states().applied(node, entry, result, state);
+      checks.applied(entry, result, command, applier.own());
     }
   }
 

@@ -81,7 +81,9 @@ public interface SimulationListener {
 
   default void transferEnded(SimulatedMember from, TransferOutcome outcome) {}
 
-  /** Something worth telling about one member: a crash, a start, an alarm. */
+  default void alarm(SimulatedMember node, String what) {}
+
+  /** Something else worth telling about one member: a crash, a start. */
   default void noted(SimulatedMember node, String text) {}
 
   /** Something worth telling about the world: a fault, a heal. */

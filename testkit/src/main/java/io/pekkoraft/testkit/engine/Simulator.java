@@ -18,7 +18,6 @@ import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.MembersOperation;
 import io.pekkoraft.testkit.Operation;
 import io.pekkoraft.testkit.TransferOperation;
-import io.pekkoraft.testkit.invariant.Invariants;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A whole group on virtual time, in one thread, from one seed: the production roles on a simulated
  * network, simulated disks and simulated clocks. The same seed gives the same run, bit for bit.
- * After every event {@link Invariants} looks at all that can have changed.
+ * After every event its {@link Checks} look at all that can have changed.
  */
 public final class Simulator {
   private static final int TRACE_LINES = 120;
@@ -54,7 +53,7 @@ public final class Simulator {
   private final SimulatedLinks network;
   private final Counters counters = new Counters();
   private final Poison poison = new Poison();
-  private final Invariants invariants;
+  private final Checks invariants;
   private final Workload workload = new Workload();
   private final Trace trace = new Trace(TRACE_LINES, workload::describe);
   private final Tampering tampering = new Tampering();
@@ -77,23 +76,11 @@ public final class Simulator {
 
   /**
    * @param size members, called a, b, c…
+   * @param witnesses so many of the members, the last ones
+   * @param others machines on the network that run no member
    * @param drift by how much clocks run too fast or too slow, at most, as a fraction
    * @param replay the command that runs this seed again, for the report
-   */
-  public Simulator(int size, NodeSettings settings, double drift, long seed, String replay) {
-    this(size, 0, settings, drift, seed, replay);
-  }
-
-  /**
-   * @param others machines on the network that run no member
-   */
-  public Simulator(
-      int size, int others, NodeSettings settings, double drift, long seed, String replay) {
-    this(size, 0, others, settings, drift, seed, replay);
-  }
-
-  /**
-   * @param witnesses so many of the members, the last ones
+   * @param checks makes the checks of this run, when it has a network and no members yet
    */
   public Simulator(
       int size,
@@ -102,7 +89,8 @@ public final class Simulator {
       NodeSettings settings,
       double drift,
       long seed,
-      String replay) {
+      String replay,
+      Function<Simulator, Checks> checks) {
     this.driftsBeyondBound = drift > settings.driftBound();
     this.settings = settings;
     this.settingsOfNextLife = node -> settings;
@@ -117,7 +105,7 @@ public final class Simulator {
     }
     this.founding = new Configuration(members);
     this.network = new SimulatedLinks(this, size + others);
-    this.invariants = new Invariants(this);
+    this.invariants = checks.apply(this);
     for (int i = 0; i < size; i++) {
       add(i, members.get(i), drift);
     }
@@ -245,7 +233,7 @@ public final class Simulator {
 
   /** The members that are agreed on now, in truth. */
   public Configuration configuration() {
-    return invariants.commits().membersAt(invariants.commits().index());
+    return invariants.committedMembers();
   }
 
   /** Whether the group has agreed on this one as a member. */
@@ -292,7 +280,7 @@ public final class Simulator {
     return network;
   }
 
-  public Invariants invariants() {
+  public Checks invariants() {
     return invariants;
   }
 
@@ -538,7 +526,7 @@ public final class Simulator {
       Consumer<Outcome> then) {
     Operation operation =
         new Operation(this, newOperation(), node, bytes, usesTime(node), onlyInTerm, then);
-    invariants.clients().proposed(operation);
+    invariants.proposed(operation);
     tell(listener -> listener.proposed(operation));
     if (node.isRunning()) {
       node.running().propose(operation);
@@ -570,7 +558,7 @@ public final class Simulator {
   Operation proposedBefore(SimulatedMember node, byte[] bytes) {
     Operation operation =
         new Operation(this, nextOperation++, node, bytes, false, 0, outcome -> {});
-    invariants.clients().proposed(operation);
+    invariants.proposed(operation);
     tell(listener -> listener.proposed(operation));
     operation.complete(new Outcome.Indeterminate("it was proposed before this run began"));
     return operation;
@@ -599,9 +587,9 @@ public final class Simulator {
       Duration patience,
       Duration timeout) {
     WantedMembers members = new WantedMembers(expected, wanted, patience.toNanos());
-    invariants.autopilot().asked(members);
+
     MembersOperation operation = new MembersOperation(this, members);
-    invariants.members().asked(node, operation);
+    invariants.changeAsked(node, operation);
     noteWorld("an operator asks " + node.id() + " for " + wanted);
     if (node.isRunning()) {
       scheduleAt(
@@ -640,20 +628,18 @@ public final class Simulator {
   // --- reports
 
   public void note(SimulatedMember node, String text) {
-    trace.add(nowNanos, node, "* " + text);
+    trace(node, text);
     tell(listener -> listener.noted(node, text));
+  }
+
+  /** Adds a line to the trace only: listeners have an event of their own for it. */
+  public void trace(SimulatedMember node, String text) {
+    trace.add(nowNanos, node, "* " + text);
   }
 
   public void noteWorld(String text) {
     trace.add(nowNanos, null, "# " + text);
     tell(listener -> listener.notedWorld(text));
-  }
-
-  public void checkLeases(SimulatedMember committing) {
-    if (driftsBeyondBound) {
-      return;
-    }
-    invariants.elections().checkLeases(committing);
   }
 
   /** The command that runs this seed again. */

@@ -3,6 +3,7 @@ package io.pekkoraft.testkit.fault;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 
 /** L6: a follower that lacks what is committed gets nearer to it, as its own disk shows. */
 final class CatchingUp {
@@ -50,8 +51,7 @@ final class CatchingUp {
       return;
     }
     long still = simulation.nowNanos() - sinceNanos[index];
-    simulation
-        .invariants()
+    Invariants.of(simulation)
         .check(
             still < ELECTION_TIMEOUTS * simulation.electionTimeoutNanos(),
             "L6 a follower that lags gets on",

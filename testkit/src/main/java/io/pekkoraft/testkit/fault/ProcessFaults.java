@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.fault;
 
+import io.pekkoraft.testkit.engine.Weather;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 

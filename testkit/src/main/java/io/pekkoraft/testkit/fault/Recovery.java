@@ -4,6 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.testkit.Operation;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class Recovery {
   public void check(Runnable stopClients) {
     long healed = simulation.nowNanos();
     simulation.runUntil(healed); // what waited for a paused member may bring a forged term
-    long termBefore = Math.max(highestTerm(), simulation.invariants().elections().highestTerm());
+    long termBefore = Math.max(highestTerm(), Invariants.of(simulation).elections().highestTerm());
     must("L1 a leader is elected", longestElection.multipliedBy(4), this::hasLeader);
     List<Operation> probes = new ArrayList<>();
     Duration rest = longestElection.multipliedBy(5).minusNanos(simulation.nowNanos() - healed);
@@ -117,7 +118,7 @@ public final class Recovery {
     if (simulation.configuration().isJoint()) {
       return false; // whoever leads leaves it
     }
-    long last = simulation.invariants().commits().index();
+    long last = Invariants.of(simulation).commits().index();
     long hash = 0;
     long stateHash = 0;
     boolean first = true;
@@ -157,7 +158,7 @@ public final class Recovery {
   }
 
   private boolean allAnswered() {
-    return simulation.invariants().clients().unanswered() == 0
+    return Invariants.of(simulation).clients().unanswered() == 0
         && simulation.transfers().stream().allMatch(transfer -> transfer.outcome() != null);
   }
 }

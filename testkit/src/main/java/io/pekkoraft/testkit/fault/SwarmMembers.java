@@ -6,6 +6,7 @@ import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 import io.pekkoraft.testkit.invariant.Quorums;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ public final class SwarmMembers {
   /** All that are in force somewhere, or may come to be. */
   private List<Configuration> possible() {
     wishes.removeIf(wish -> simulation.nowNanos() - wish.atNanos() > LATEST_NANOS);
-    List<Configuration> all = new ArrayList<>(simulation.invariants().members().possible());
+    List<Configuration> all = new ArrayList<>(Invariants.of(simulation).members().possible());
     wishes.forEach(wish -> all.add(wish.members()));
     AutopilotSettings autopilot = simulation.settings().autopilot();
     if (autopilot.removeAfter() != null || autopilot.replaceAfter() != null) {

@@ -6,6 +6,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,9 +37,6 @@ public record SwarmSetup(
   private static final long STATES_SALT = 0x17L << 32;
   private static final double BOUND = 0.1;
   private static final double BEYOND = 0.3;
-
-  /** Of a large state, at least: several times what is under way at once. */
-  public static final int MANY_PARTS = 24;
 
   public static SwarmSetup of(long seed) {
     SplittableRandom random = new SplittableRandom(seed ^ SALT);
@@ -93,7 +91,7 @@ public record SwarmSetup(
       default -> {}
     }
     if (random.nextInt(5) == 2) {
-      int least = MANY_PARTS * simulation.settings().snapshotPartBytes();
+      int least = Invariants.MANY_PARTS * simulation.settings().snapshotPartBytes();
       simulation.workload().enlarge(random.nextInt(least, 4 * least));
     }
   }

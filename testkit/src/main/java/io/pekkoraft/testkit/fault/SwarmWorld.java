@@ -16,6 +16,7 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.SimulatedProcess;
 import io.pekkoraft.testkit.engine.SimulatedTransport;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.engine.Weather;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;

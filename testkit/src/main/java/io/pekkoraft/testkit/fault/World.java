@@ -2,6 +2,7 @@ package io.pekkoraft.testkit.fault;
 
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.testkit.engine.Weather;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;

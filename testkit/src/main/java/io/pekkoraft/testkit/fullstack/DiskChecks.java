@@ -2,8 +2,10 @@ package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.testkit.fullstack.DurableLog.StateMark;
+import io.pekkoraft.testkit.safety.SafetyChecks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +22,7 @@ final class DiskChecks {
   private final VirtualWorld world;
   private final List<Machine> machines;
   private final Function<Machine, DurableLog> read;
-  private final LogMatching matching;
+  private final SafetyChecks<Machine> safety = new SafetyChecks<>(new SafetyRun());
   private final ClientHistory history;
   private final Map<String, Long> versions = new HashMap<>();
   private final Map<String, DurableLog> logs = new HashMap<>();
@@ -43,13 +45,34 @@ final class DiskChecks {
       VirtualWorld world,
       List<Machine> machines,
       Function<Machine, DurableLog> read,
-      LogMatching matching,
       ClientHistory history) {
     this.world = world;
     this.machines = machines;
     this.read = read;
-    this.matching = matching;
+
     this.history = history;
+  }
+
+  /** The checks that both simulators share. They read a member's term and vote from these disks. */
+  SafetyChecks<Machine> safety() {
+    return safety;
+  }
+
+  private final class SafetyRun implements SafetyChecks.Run<Machine> {
+    @Override
+    public NodeId idOf(Machine machine) {
+      return NodeId.of(machine.name());
+    }
+
+    @Override
+    public HardState durable(Machine machine) {
+      return look(machine).hardState();
+    }
+
+    @Override
+    public void violated(Machine machine, String invariant, String what) {
+      world.violation(invariant, machine.name() + ": " + what);
+    }
   }
 
   /** How often a disk was looked at. */
@@ -68,27 +91,15 @@ final class DiskChecks {
       for (DurableLog.Defect defect : now.defects()) {
         world.violation(defect.invariant(), name + ": " + defect.what());
       }
+      safety.stored(machine, now.hardState());
       if (before != null) {
-        compareHardState(name, before.hardState(), now.hardState());
         compareCommitted(name, before, now);
       }
-      match(name, before, now);
+      match(machine, before, now);
       compareState(name, before, now);
     }
     looks++;
     return Objects.requireNonNull(logs.get(name));
-  }
-
-  private void compareHardState(String name, HardState before, HardState now) {
-    if (now.term() < before.term()) {
-      world.violation(
-          "I9 the term on a disk never falls", name + ": from " + before + " to " + now);
-    } else if (now.term() == before.term()
-        && before.votedFor() != null
-        && !before.votedFor().equals(now.votedFor())) {
-      world.violation(
-          "I10 a vote on a disk stays in its term", name + ": from " + before + " to " + now);
-    }
   }
 
   /** What was there, and is committed, is there. */
@@ -104,11 +115,11 @@ final class DiskChecks {
     }
   }
 
-  private void match(String name, @Nullable DurableLog before, DurableLog now) {
+  private void match(Machine machine, @Nullable DurableLog before, DurableLog now) {
     for (LogEntry entry : now.entries().values()) {
       LogEntry known = before == null ? null : before.entries().get(entry.index());
       if (known == null || known.hash() != entry.hash()) {
-        matching.note(name + "'s disk", entry);
+        safety.entrySeen(machine, entry.position(), entry.hash(), () -> "its disk");
       }
     }
   }

@@ -67,11 +67,10 @@ public final class FullStackCluster {
           machine, new Member(NodeId.of(machine.name()), i + 1, machine.address().toString()));
     }
     this.history = new ClientHistory(world);
-    LogMatching matching = new LogMatching(world);
-    MessageChecks messages = new MessageChecks(world, matching);
+
     this.disks =
-        new DiskChecks(
-            world, List.copyOf(voters.keySet()), FullStackMember::durable, matching, history);
+        new DiskChecks(world, List.copyOf(voters.keySet()), FullStackMember::durable, history);
+    MessageChecks messages = new MessageChecks(world, disks.safety());
     this.checks = new ProtocolChecks(world, disks, messages);
     FullStackMember.Group group =
         new FullStackMember.Group(

@@ -2,6 +2,8 @@ package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.EntrySlice;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.Header;
@@ -13,10 +15,12 @@ import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.testkit.safety.SafetyChecks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,24 +29,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageChecks {
   private final VirtualWorld world;
-  private final LogMatching matching;
+  private final SafetyChecks<Machine> safety;
   private final Map<String, Long> starts = new HashMap<>();
   private final Map<String, Long> livesOfStarts = new HashMap<>();
   private final Map<String, Long> startsOfLives = new HashMap<>();
-  private final Map<Request, Long> appended = new HashMap<>();
-  private final Map<Request, Long> offsets = new HashMap<>();
 
-  /**
-   * What is answered.
-   *
-   * @param sentNanos by the leader's clock
-   * @param index of an append, the one before it; of a part, the snapshot's
-   */
-  private record Request(String leader, String follower, long term, long sentNanos, long index) {}
+  private final Map<Transfer, Long> offsets = new HashMap<>();
 
-  MessageChecks(VirtualWorld world, LogMatching matching) {
+  /** The transfer of one snapshot to one follower. */
+  private record Transfer(String leader, String follower, long term, long snapshotIndex) {}
+
+  MessageChecks(VirtualWorld world, SafetyChecks<Machine> safety) {
     this.world = world;
-    this.matching = matching;
+    this.safety = safety;
   }
 
   /** A member starts anew; nothing of an earlier start is said any more. */
@@ -53,37 +52,35 @@ final class MessageChecks {
 
   void sent(Flight flight, Envelope envelope) {
     lives(flight.from().name(), envelope.header());
-    String from = flight.from().name();
+    Machine sender = flight.from();
+    String from = sender.name();
     String to = flight.to().name();
     PeerMessage message = envelope.message();
     if (message instanceof AppendEntries append) {
       EntrySlice slice = append.slice();
-      String where = from + "'s append of term " + append.term();
-      matching.note(where, slice.previous(), slice.previousHash());
-      slice.entries().forEach(entry -> matching.note(where, entry));
-      appended.merge(
-          new Request(from, to, append.term(), append.sentNanos(), slice.previous().index()),
-          slice.previous().index() + slice.entries().size(),
-          Math::max);
+      Supplier<String> where = () -> "its append of term " + append.term();
+      safety.entrySeen(sender, slice.previous(), slice.previousHash(), where);
+      for (LogEntry entry : slice.entries()) {
+        safety.entrySeen(sender, entry.position(), entry.hash(), where);
+      }
+      safety.offered(flight.to(), NodeId.of(from), append);
     } else if (message instanceof AppendReply reply && reply.success()) {
-      Long end =
-          appended.get(
-              new Request(to, from, reply.term(), reply.sentNanos(), reply.previousIndex()));
-      if (end == null || reply.index() > end) {
+      if (!safety.wasOffered(sender, NodeId.of(to), reply)) {
         world.violation(
             "I14 an acknowledgement goes no further than its request",
-            flight + " answers an append up to " + end);
+            flight + " answers no append that was sent");
       }
+      safety.acknowledged(sender, reply);
     } else if (message instanceof InstallSnapshot install) {
       SnapshotDescriptor snapshot = install.snapshot();
-      matching.note(from + "'s snapshot", snapshot.position(), snapshot.chainHash());
+      safety.entrySeen(sender, snapshot.position(), snapshot.chainHash(), () -> "its snapshot");
     } else if (message instanceof InstallSnapshotReply reply) {
-      stored(flight, reply, new Request(to, from, reply.term(), 0, reply.snapshotIndex()));
+      stored(flight, reply, new Transfer(to, from, reply.term(), reply.snapshotIndex()));
     }
   }
 
   /** Nothing damages what is under way or half stored, so nothing need be sent again. */
-  private void stored(Flight flight, InstallSnapshotReply reply, Request snapshot) {
+  private void stored(Flight flight, InstallSnapshotReply reply, Transfer snapshot) {
     Long before = offsets.put(snapshot, reply.nextOffset());
     if (before != null && reply.nextOffset() < before) {
       world.violation(

@@ -1,8 +1,6 @@
 package io.pekkoraft.testkit.fullstack;
 
-import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
@@ -13,7 +11,9 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Looks at every message of a member when it leaves: what it says must be on the sender's disk by
@@ -24,7 +24,10 @@ final class ProtocolChecks {
   private final VirtualWorld world;
   private final DiskChecks disks;
   private final MessageChecks messages;
-  private final Map<Long, String> leaders = new HashMap<>();
+
+  /** The members that have spoken as the leader of each term. */
+  private final Map<Long, Set<Machine>> leaders = new HashMap<>();
+
   private final Map<Long, Map<Long, Long>> leadersHashes = new HashMap<>();
   private long acknowledgedIndex;
   private long highestTerm;
@@ -65,7 +68,7 @@ final class ProtocolChecks {
       note(append);
       disks.committedByLeader(from, append.commitIndex());
     } else if (message instanceof VoteReply reply && reply.verdict().granted()) {
-      granted(from, reply, envelope.header());
+      disks.safety().granted(from, reply.term(), envelope.header().to());
     } else if (message instanceof AppendReply reply && reply.success()) {
       holds("I13 an acknowledgement is durable", from, reply.term(), reply.index());
     } else if (message instanceof HeartbeatReply reply) {
@@ -76,25 +79,11 @@ final class ProtocolChecks {
   }
 
   private void leads(Machine from, long term) {
-    String before = leaders.putIfAbsent(term, from.name());
-    if (before != null) {
-      if (!before.equals(from.name())) {
-        world.violation(
-            "I1 one leader a term", before + " and " + from.name() + " lead term " + term);
-      }
+    if (!leaders.computeIfAbsent(term, absent -> new HashSet<>()).add(from)) {
       return;
     }
+    disks.safety().elected(from, term);
     DurableLog log = disks.look(from);
-    HardState hard = log.hardState();
-    boolean voted =
-        hard.term() == term
-            && hard.votedFor() != null
-            && hard.votedFor().value().equals(from.name());
-    if (!voted) {
-      world.violation(
-          "I12 a leader's own vote is durable",
-          from.name() + " leads term " + term + " with " + hard + " on its disk");
-    }
     if (!log.holds(acknowledgedIndex)) {
       world.violation(
           "I18 no acknowledged command is lost",
@@ -119,23 +108,6 @@ final class ProtocolChecks {
         world.violation(
             "I2 a leader only appends", "term " + append.term() + " at " + entry.index());
       }
-    }
-  }
-
-  private void granted(Machine from, VoteReply reply, Header header) {
-    HardState hard = disks.look(from).hardState();
-    boolean voted = hard.term() == reply.term() && header.to().equals(hard.votedFor());
-    if (!voted) {
-      world.violation(
-          "I11 a grant is durable",
-          from.name()
-              + " grants "
-              + header.to()
-              + " term "
-              + reply.term()
-              + " with "
-              + hard
-              + " on its disk");
     }
   }
 

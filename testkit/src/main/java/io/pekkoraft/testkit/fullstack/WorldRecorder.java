@@ -1,18 +1,10 @@
 package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.rules.IdentityRule;
 import io.pekkoraft.testkit.fullstack.MachineRow.Instance;
-import io.pekkoraft.testkit.picture.Cuts;
-import io.pekkoraft.testkit.picture.MessageWords;
-import io.pekkoraft.testkit.picture.OutcomeWords;
-import io.pekkoraft.testkit.picture.Recorder;
+import io.pekkoraft.testkit.picture.MemberRow;
 import io.pekkoraft.testkit.picture.Recording;
 import io.pekkoraft.testkit.picture.Recording.Answer;
 import io.pekkoraft.testkit.picture.Recording.Fate;
@@ -20,29 +12,29 @@ import io.pekkoraft.testkit.picture.Recording.Kind;
 import io.pekkoraft.testkit.picture.Recording.Message;
 import io.pekkoraft.testkit.picture.Recording.Operation;
 import io.pekkoraft.testkit.picture.Recording.Sort;
+import io.pekkoraft.testkit.picture.RunRecorder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.pekko.actor.ActorSelectionMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a {@link Recording} what happens in a world. What happens on a machine at one instant is
- * one step, unless several messages come then: what a mailbox makes of a message happens at the
- * instant at which it came, or later as something of its own.
+ * Records a run of the full-stack simulator. What happens on a machine at one instant is one step,
+ * unless several messages arrive then. An actor handles a message in the step in which it arrived,
+ * or later in a step of its own.
  *
- * <p>A lane shows one member, of the group that started first in this world; others are told of in
- * words.
+ * <p>A lane shows one member, of the group that started first in this world. Members of other
+ * groups appear in the text of the steps only.
  */
-final class WorldRecorder implements WorldListener, Recorder {
+final class WorldRecorder extends RunRecorder implements WorldListener {
   private static final String OWN = "goes on: a timer, or something that has ended";
   private static final @Nullable Object[] NO_VALUES = {};
 
   private final VirtualWorld world;
-  private final Recording recording;
-  private final Cuts cuts;
   private final Map<String, MachineRow> lanes = new HashMap<>();
   private final List<MachineRow> inOrder = new ArrayList<>();
   private final IdentityHashMap<Flight, Message> flights = new IdentityHashMap<>();
@@ -53,27 +45,20 @@ final class WorldRecorder implements WorldListener, Recorder {
   private final Map<Class<?>, Integer> kinds = new HashMap<>();
   private final Map<String, Long> newestTokens = new HashMap<>();
   private String shownGroup = "";
-  private int stepLane = Integer.MIN_VALUE;
-  private long stepNanos;
+
   private int ranLane = Recording.WORLD;
   private long ranNanos;
   private long requests;
 
   WorldRecorder(VirtualWorld world, int maxSteps) {
+    super(List.of(), Set.of("applied"), maxSteps);
     this.world = world;
-    this.recording = new Recording(List.of(), MachineRow.FIELDS, MessageWords.KINDS, maxSteps);
-    this.cuts = new Cuts(recording);
     step(Recording.WORLD, Sort.NOTE, "recording begins", null);
     for (Machine machine : world.machines()) {
       added(machine);
       machine.members().forEach(this::member);
     }
-    linksChanged();
-  }
-
-  @Override
-  public Recording recording() {
-    return recording;
+    recordCuts();
   }
 
   @Override
@@ -88,10 +73,10 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   @Override
   public void added(Machine machine) {
-    MachineRow lane = new MachineRow(recording.addLane(machine.name()), machine);
+    MachineRow lane = new MachineRow(recording().addLane(machine.name()), machine);
     lanes.put(machine.name(), lane);
     inOrder.add(lane);
-    look(lane);
+    recordState(lane.number);
   }
 
   private MachineRow lane(Machine machine) {
@@ -104,39 +89,25 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   // --- steps
 
-  private void step(int lane, Sort sort, String what, @Nullable Message message) {
-    recording.step(nowNanos(), lane, sort, what, message);
-    stepLane = lane;
-    stepNanos = nowNanos();
-  }
-
-  private boolean goesOn(int lane) {
-    return stepLane == lane && stepNanos == nowNanos();
-  }
-
+  /** Begins a step on this lane, unless the present step is its own. */
   private void goOn(int lane) {
-    if (!goesOn(lane)) {
+    if (!continuesStep(lane)) {
       step(lane, Sort.OWN, OWN, null);
     }
   }
 
-  /** A line in the step that goes on, or a step of its own. */
-  private void tell(int lane, Sort sort, String what) {
-    if (goesOn(lane)) {
-      recording.note(what);
-    } else {
-      step(lane, sort, what, null);
-    }
+  @Override
+  protected void read(int lane, MemberRow row) {
+    MachineRow machine = inOrder.get(lane);
+    machine.read(
+        row,
+        singleton -> newestTokens.getOrDefault(singleton, 0L),
+        world.knownOnDisk(machine.machine));
   }
 
-  /** Into the present step, which is that of the lane unless another one has changed it. */
-  private void look(MachineRow lane) {
-    recording.state(lane.number, values(lane));
-  }
-
-  private @Nullable Object[] values(MachineRow lane) {
-    return lane.look(
-        singleton -> newestTokens.getOrDefault(singleton, 0L), world.knownOnDisk(lane.machine));
+  @Override
+  protected boolean isCut(int from, int to) {
+    return world.network().isCut(inOrder.get(from).machine, inOrder.get(to).machine);
   }
 
   @Override
@@ -147,17 +118,16 @@ final class WorldRecorder implements WorldListener, Recorder {
     }
     ranLane = lane.number;
     ranNanos = nowNanos();
-    @Nullable Object[] now = values(lane);
-    if (recording.differs(lane.number, now)) {
+    if (hasChanged(lane.number)) {
       goOn(lane.number);
-      recording.state(lane.number, now);
+      recordState(lane.number);
     }
   }
 
   /** What its process had taken on comes to nothing. */
   private void ended(MachineRow lane) {
     for (Operation operation : lane.open) {
-      recording.answered(nowNanos(), operation, Answer.UNKNOWN, "its process has ended");
+      recording().answered(nowNanos(), operation, Answer.UNKNOWN, "its process has ended");
     }
     lane.open.clear();
     lane.instances.clear();
@@ -176,10 +146,9 @@ final class WorldRecorder implements WorldListener, Recorder {
     goOn(from);
     PeerMessage peer = flight.peerMessage();
     if (peer == null) {
-      return recording.sent(nowNanos(), kind(flight.message()), from, to, NO_VALUES);
+      return recording().sent(nowNanos(), kind(flight.message()), from, to, NO_VALUES);
     }
-    MessageWords.Words words = MessageWords.of(peer);
-    return recording.sent(nowNanos(), words.kind(), from, to, words.values());
+    return sent(from, to, peer, command -> "");
   }
 
   /** By its class alone: what is in it may be large, and another in each run of the seed. */
@@ -191,8 +160,8 @@ final class WorldRecorder implements WorldListener, Recorder {
           String name = type.getName();
           String words = name.substring(name.lastIndexOf('.') + 1).replace('$', '.');
           boolean ours = name.startsWith("io.pekkoraft.") || name.startsWith("org.apache.pekko.");
-          return recording.addKind(
-              new Kind(words, words, ours ? "other" : "application", false, List.of()));
+          return recording()
+              .addKind(new Kind(words, words, ours ? "other" : "application", false, List.of()));
         });
   }
 
@@ -230,12 +199,6 @@ final class WorldRecorder implements WorldListener, Recorder {
     end(waited == null ? flights.remove(flight) : waited, Fate.NOBODY_THERE);
   }
 
-  private void end(@Nullable Message message, Fate fate) {
-    if (message != null) {
-      recording.end(message, fate, nowNanos());
-    }
-  }
-
   @Override
   public void waits(Flight flight) {
     Message message = flights.remove(flight);
@@ -261,14 +224,8 @@ final class WorldRecorder implements WorldListener, Recorder {
     MachineRow lane = lanes.get(who);
     step(lane == null ? Recording.WORLD : lane.number, Sort.FAULT, what, null);
     if (lane == null) {
-      linksChanged();
+      recordCuts();
     }
-  }
-
-  private void linksChanged() {
-    cuts.changed(
-        nowNanos(),
-        (from, to) -> world.network().isCut(inOrder.get(from).machine, inOrder.get(to).machine));
   }
 
   @Override
@@ -288,65 +245,11 @@ final class WorldRecorder implements WorldListener, Recorder {
       shownGroup = member.group();
     }
     MachineRow lane = lane(member.life().machine());
-    if (member.group().equals(shownGroup)) {
-      lane.shows(member);
+    boolean shown = member.group().equals(shownGroup);
+    if (shown && lane.show(member)) {
+      row(lane.number).leaderKnown(null);
     }
-    return new Heard(lane, member.group());
-  }
-
-  /** Writes down what one member decides. */
-  private final class Heard implements NodeObserver {
-    private final MachineRow lane;
-    private final boolean shown;
-    private final String prefix;
-
-    Heard(MachineRow lane, String group) {
-      this.lane = lane;
-      this.shown = group.equals(shownGroup);
-      this.prefix = shown ? "" : group + ": ";
-    }
-
-    private void tells(Sort sort, String what) {
-      tell(lane.number, sort, prefix + what);
-    }
-
-    @Override
-    public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
-      if (shown && to != RaftStatus.Role.LEADER) {
-        lane.leaderKnown(null);
-      }
-      tells(Sort.OWN, from + " -> " + to + " in term " + term + ": " + reason);
-    }
-
-    @Override
-    public void leaderKnown(NodeId leader, long term) {
-      if (shown) {
-        lane.leaderKnown(leader);
-      }
-    }
-
-    @Override
-    public void voteDecided(NodeId candidate, boolean preVote, VoteVerdict verdict) {
-      tells(Sort.OWN, (preVote ? "pre-vote for " : "vote for ") + candidate + ": " + verdict);
-    }
-
-    @Override
-    public void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {
-      if (goesOn(lane.number)) {
-        recording.refused();
-      }
-      tells(Sort.OWN, "not let in: " + verdict);
-    }
-
-    @Override
-    public void alarm(String what) {
-      step(lane.number, Sort.NOTE, prefix + "alarm: " + what, null);
-    }
-
-    @Override
-    public void failed(String reason, Throwable cause) {
-      step(lane.number, Sort.NOTE, prefix + "takes no part any more: " + reason, null);
-    }
+    return decisionsOf(lane.number, shown ? "" : member.group() + ": ");
   }
 
   // --- clients and singletons
@@ -356,7 +259,7 @@ final class WorldRecorder implements WorldListener, Recorder {
     MachineRow lane = lane(machine);
     String text = "request " + ++requests;
     tell(lane.number, Sort.CLIENT, text + " is proposed, " + bytes + " bytes");
-    Operation operation = recording.asked(nowNanos(), lane.number, text);
+    Operation operation = recording().asked(nowNanos(), lane.number, text);
     lane.open.add(operation);
     return operation;
   }
@@ -365,9 +268,7 @@ final class WorldRecorder implements WorldListener, Recorder {
   public void answered(Machine machine, @Nullable Operation operation, Outcome outcome) {
     MachineRow lane = lane(machine);
     if (operation != null && lane.open.remove(operation)) {
-      String text = OutcomeWords.of(outcome);
-      tell(lane.number, Sort.CLIENT, "a request is answered: " + text);
-      recording.answered(nowNanos(), operation, OutcomeWords.answer(outcome), text);
+      recordAnswer(lane.number, operation, "a request", outcome);
     }
   }
 
@@ -377,7 +278,7 @@ final class WorldRecorder implements WorldListener, Recorder {
     here.instances.add(new Instance(singleton, token));
     newestTokens.merge(singleton, token, Math::max);
     goOn(here.number);
-    inOrder.forEach(this::look);
+    inOrder.forEach(lane -> recordState(lane.number));
   }
 
   @Override
@@ -385,7 +286,7 @@ final class WorldRecorder implements WorldListener, Recorder {
     MachineRow here = lane(machine);
     here.instances.remove(new Instance(singleton, token));
     goOn(here.number);
-    look(here);
+    recordState(here.number);
   }
 
   // --- the end
@@ -397,12 +298,6 @@ final class WorldRecorder implements WorldListener, Recorder {
 
   @Override
   public void failed(String violated, String how) {
-    if (recording.invariant().isEmpty()) {
-      inOrder.forEach(this::look);
-      int lane =
-          stepNanos == nowNanos() ? stepLane : ranNanos == nowNanos() ? ranLane : Recording.WORLD;
-      recording.violated(nowNanos(), lane, violated, how);
-      stepLane = Integer.MIN_VALUE;
-    }
+    recordFailure(stepLaneOr(ranNanos == nowNanos() ? ranLane : Recording.WORLD), violated, how);
   }
 }

@@ -234,13 +234,13 @@ public final class Incident {
   }
 
   private Recording.Message message(Event event, Message message, long atNanos) {
-    int kind = HeaderWords.kind(message);
+    MessageWords.Words words = MessageWords.of(message);
     return recording.sent(
         atNanos,
-        kind,
+        words.kind(),
         members.indexOf(Event.from(event, message)),
         members.indexOf(Event.to(event, message)),
-        HeaderWords.values(MessageWords.KINDS.get(kind), message));
+        words.values());
   }
 
   private void sent(Event event, Message message) {

@@ -1,7 +1,6 @@
 package io.pekkoraft.testkit.invariant;
 
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
@@ -11,68 +10,23 @@ import io.pekkoraft.testkit.engine.SimulatedDisk;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 
-/** What followers acknowledge: I13, I14. */
+/** Checks that a follower has on disk what it acknowledges: I13. */
 final class AcknowledgementChecks {
-  private static final int REMEMBERED = 128;
-
-  /**
-   * The appends that one member handled last, so that an answer can be held against its request.
-   */
-  private static final class Appends {
-    private final long[] keys = new long[REMEMBERED];
-    private final long[] ends = new long[REMEMBERED];
-    private int count;
-
-    void add(AppendEntries append) {
-      int slot = count++ % REMEMBERED;
-      keys[slot] = key(append.term(), append.sentNanos(), append.slice().previous().index());
-      ends[slot] = append.slice().lastIndex();
-    }
-
-    /** How far the append went that is answered; negative if it was handled too long ago. */
-    long endOfRequest(AppendReply reply) {
-      long key = key(reply.term(), reply.sentNanos(), reply.previousIndex());
-      long end = -1;
-      for (int i = count - 1; i >= Math.max(0, count - REMEMBERED); i--) {
-        if (keys[i % REMEMBERED] == key) {
-          end = Math.max(end, ends[i % REMEMBERED]);
-        }
-      }
-      return end;
-    }
-
-    private static long key(long term, long sentNanos, long previous) {
-      return (sentNanos * 31 + previous) * 31 + term;
-    }
-  }
-
   private final Simulator simulation;
   private final Invariants invariants;
   private final CommitChecks commits;
-  private final Appends[] handled;
 
   AcknowledgementChecks(Simulator simulation, Invariants invariants, CommitChecks commits) {
     this.simulation = simulation;
     this.invariants = invariants;
     this.commits = commits;
-    this.handled = new Appends[simulation.network().room()];
-  }
-
-  void started(SimulatedMember node) {
-    handled[node.index()] = new Appends();
-  }
-
-  void arrives(SimulatedMember node, PeerMessage message) {
-    if (message instanceof AppendEntries append) {
-      handled[node.index()].add(append);
-    }
   }
 
   void leaves(SimulatedMember node, PeerMessage message) {
     if (message instanceof AppendReply reply) {
       if (reply.success()) {
         checkAcknowledged(node, reply.index(), reply.term(), message);
-        checkBoundedByRequest(node, reply);
+        invariants.safety().acknowledged(node, reply);
       } else {
         simulation.counters().add(Counters.Kind.CONFLICT);
       }
@@ -106,14 +60,5 @@ final class AcknowledgementChecks {
             () -> "to " + other + " leaves " + message);
       }
     }
-  }
-
-  private void checkBoundedByRequest(SimulatedMember node, AppendReply reply) {
-    long end = handled[node.index()].endOfRequest(reply);
-    invariants.check(
-        end < 0 || reply.index() <= end,
-        "I14 an acknowledgement goes no further than its request",
-        node,
-        () -> reply + " answers an append up to " + end);
   }
 }

@@ -217,7 +217,9 @@ public final class CommitChecks {
       clients.committed(entry);
       simulation.tell(listener -> listener.committed(entry));
     }
-    simulation.checkLeases(node);
+    if (!simulation.driftsBeyondBound()) {
+      invariants.elections().checkLeases(node);
+    }
   }
 
   private Set<NodeId> holders(Configuration members, long index, long hash) {

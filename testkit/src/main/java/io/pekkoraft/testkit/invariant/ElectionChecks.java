@@ -2,7 +2,6 @@ package io.pekkoraft.testkit.invariant;
 
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.HardState;
-import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
@@ -20,11 +19,9 @@ import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Terms, votes and leaders: I1, I9 to I12, I23, I26, I29 and the hold-off rule. */
+/** Terms, votes and leaders: the majority of I1, I23, I26, I29 and the hold-off rule. */
 public final class ElectionChecks {
 
   /** What is known of one member beside its own word. */
@@ -69,9 +66,7 @@ public final class ElectionChecks {
   private final Invariants invariants;
   private final LeadershipChecks leaderships;
   private final Watched[] watched;
-  private final HardState[] newestOnDisk;
   private final StickinessPromises[] promises;
-  private final Map<Long, String> leaders = new HashMap<>();
   private long highestTerm;
   private boolean heldOff = true;
 
@@ -80,8 +75,6 @@ public final class ElectionChecks {
     this.invariants = invariants;
     this.leaderships = leaderships;
     this.watched = new Watched[simulation.network().room()];
-    this.newestOnDisk = new HardState[watched.length];
-    Arrays.fill(newestOnDisk, HardState.INITIAL);
     this.promises = new StickinessPromises[watched.length];
     Arrays.setAll(promises, index -> new StickinessPromises());
   }
@@ -101,7 +94,6 @@ public final class ElectionChecks {
 
   /** Another identity at this place: what was promised before was promised by somebody else. */
   void wiped(SimulatedMember node) {
-    newestOnDisk[node.index()] = HardState.INITIAL;
     promises[node.index()].clear();
   }
 
@@ -293,12 +285,7 @@ public final class ElectionChecks {
       w.preVotes = 0;
       simulation.counters().add(Counters.Kind.PRE_VOTE_ROUND);
     } else if (envelope.message() instanceof VoteReply reply && reply.verdict().granted()) {
-      HardState durable = node.disk().hardState();
-      invariants.check(
-          durable.term() == reply.term() && envelope.header().to().equals(durable.votedFor()),
-          "I11 a vote that is granted is durable",
-          node,
-          () -> "on disk is " + durable + ", leaving is " + envelope);
+      invariants.safety().granted(node, reply.term(), to);
     }
   }
 
@@ -376,18 +363,7 @@ public final class ElectionChecks {
   }
 
   private void elected(SimulatedMember node, Watched w, long term) {
-    String earlier = leaders.putIfAbsent(term, node.id() + " in life " + w.life);
-    invariants.check(
-        earlier == null,
-        "I1 one leader a term",
-        node,
-        () -> "term " + term + " was led by " + earlier);
-    HardState durable = node.disk().hardState();
-    invariants.check(
-        durable.term() == term && node.id().equals(durable.votedFor()),
-        "I12 a leader's own vote is durable",
-        node,
-        () -> "on disk is " + durable);
+    invariants.safety().elected(node, term);
     invariants.check(
         isMajority(node, w.votes | bit(node)),
         "I1 a leader has a majority of votes",
@@ -415,25 +391,6 @@ public final class ElectionChecks {
             () -> committing + " commits");
       }
     }
-  }
-
-  // --- the disk
-
-  void stores(SimulatedMember node, LogBatch batch) {
-    HardState before = newestOnDisk[node.index()];
-    HardState after = batch.hardState();
-    newestOnDisk[node.index()] = after;
-    invariants.check(
-        after.term() >= before.term(),
-        "I9 the term on disk never falls",
-        node,
-        () -> before + " -> " + after);
-    NodeId vote = before.votedFor();
-    invariants.check(
-        after.term() > before.term() || vote == null || vote.equals(after.votedFor()),
-        "I10 one vote a term on disk",
-        node,
-        () -> before + " -> " + after);
   }
 
   /** Of all that were ever taken, by members that are down too: it may still be under way. */

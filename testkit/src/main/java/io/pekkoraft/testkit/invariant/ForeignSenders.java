@@ -35,7 +35,9 @@ final class ForeignSenders {
     if (known != null) {
       // A receiver that lags believes a later data directory that was admitted meanwhile.
       return header.fromIncarnation() < known.incarnation()
-          || !simulation.invariants().commits().hasBeenMember(known.id(), header.fromIncarnation());
+          || !Invariants.of(simulation)
+              .commits()
+              .hasBeenMember(known.id(), header.fromIncarnation());
     }
     SimulatedMember sender = simulation.member(header.from());
     return sender == null || !isOf(header, sender.member());

@@ -1,8 +1,14 @@
 package io.pekkoraft.testkit.invariant;
 
 import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
@@ -19,9 +25,14 @@ import io.pekkoraft.rules.IdentityRule;
 import io.pekkoraft.rules.TermRule;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.InvariantViolation;
+import io.pekkoraft.testkit.MembersOperation;
+import io.pekkoraft.testkit.Operation;
+import io.pekkoraft.testkit.engine.Checks;
+import io.pekkoraft.testkit.engine.ReadOperation;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
-import io.pekkoraft.testkit.fault.SwarmSetup;
+import io.pekkoraft.testkit.safety.SafetyChecks;
+import io.pekkoraft.testkit.workload.SimulatedState;
 import io.pekkoraft.testkit.workload.StateMachineFailure;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,10 +48,14 @@ import org.jspecify.annotations.Nullable;
  * cause: when a promise leaves, when a role begins, when a batch reaches the disk. Knows the truth
  * of the whole run, and nothing that the members tell themselves.
  */
-public final class Invariants {
+public final class Invariants implements Checks {
+  /** A received snapshot of so many parts counts as large: several times what is in flight. */
+  public static final int MANY_PARTS = 24;
+
   private static final int FRAMES_SHOWN = 4;
 
   private final Simulator simulation;
+  private final SafetyChecks<SimulatedMember> safety = new SafetyChecks<>(new SafetyRun());
   private final ElectionChecks elections;
   private final ConductChecks conduct;
   private final LeadershipChecks leaderships;
@@ -62,7 +77,7 @@ public final class Invariants {
   private final List<Observer> observers = new ArrayList<>();
   private final Set<SimulatedMember> liars = new HashSet<>();
 
-  public Invariants(Simulator simulation) {
+  Invariants(Simulator simulation) {
     this.simulation = simulation;
     this.clients = new ClientChecks(this);
     this.timers = new TimerChecks(simulation, this);
@@ -79,6 +94,11 @@ public final class Invariants {
     this.leaderships = new LeadershipChecks(simulation, this);
     this.elections = new ElectionChecks(simulation, this, leaderships);
     this.conduct = new ConductChecks(simulation, this, elections);
+  }
+
+  /** The invariants of a simulator that {@link CheckedSimulator} has made. */
+  public static Invariants of(Simulator simulation) {
+    return (Invariants) simulation.invariants();
   }
 
   public ElectionChecks elections() {
@@ -99,6 +119,10 @@ public final class Invariants {
 
   public AutopilotChecks autopilot() {
     return autopilot;
+  }
+
+  SafetyChecks<SimulatedMember> safety() {
+    return safety;
   }
 
   BoundChecks bounds() {
@@ -137,7 +161,7 @@ public final class Invariants {
     return versions;
   }
 
-  /** To be thrown: stops the run and tells how to see it again. */
+  @Override
   public InvariantViolation violation(String invariant, String what) {
     return violation(null, invariant, what);
   }
@@ -149,7 +173,7 @@ public final class Invariants {
     return violation(node, invariant, invariant, what, null);
   }
 
-  /** An application's own exception, told as such, with it as the cause. */
+  @Override
   public InvariantViolation violation(SimulatedMember node, StateMachineFailure failure) {
     return violation(
         node,
@@ -159,9 +183,7 @@ public final class Invariants {
         failure.origin());
   }
 
-  /**
-   * @param headline stands over the report in place of the invariant, and says more
-   */
+  @Override
   public InvariantViolation violation(
       @Nullable SimulatedMember node,
       String invariant,
@@ -196,6 +218,7 @@ public final class Invariants {
 
   // --- lives
 
+  @Override
   public void started(SimulatedMember node, long life) {
     while (observers.size() <= node.index()) {
       observers.add(new Observer(node));
@@ -207,17 +230,18 @@ public final class Invariants {
     commits.started(node);
     logs.started(node);
     states.started(node);
-    acknowledgements.started(node);
+    safety.forgetAppends(node);
     bounds.started(node);
     autopilot.started(node, life);
     dismissals.started(node, life);
   }
 
+  @Override
   public void recovered(SimulatedMember node) {
     logs.recovered(node);
   }
 
-  /** This node may fail in this life, and why is known. */
+  @Override
   public void expectFailure(SimulatedMember node) {
     observers.get(node.index()).failureExpected = true;
   }
@@ -231,34 +255,98 @@ public final class Invariants {
     return liars.contains(node);
   }
 
+  @Override
   public boolean mayFail(SimulatedMember node) {
     return observers.get(node.index()).failureExpected;
   }
 
+  @Override
   public boolean hasFailed(SimulatedMember node) {
     return observers.get(node.index()).failed;
   }
 
-  /** This node may raise an alarm in this life, and why is known. */
+  @Override
   public void expectAlarm(SimulatedMember node) {
     observers.get(node.index()).alarmExpected = true;
   }
 
-  /** What its disk had promised is gone with its identity. */
+  @Override
   public void wiped(SimulatedMember node) {
+    safety.diskReplaced(node);
     elections.wiped(node);
   }
 
+  @Override
   public List<String> alarms(SimulatedMember node) {
     return observers.get(node.index()).alarms;
   }
 
+  @Override
   public NodeObserver observerOf(SimulatedMember node) {
     return observers.get(node.index());
   }
 
+  @Override
+  public void timerChanged(SimulatedMember node, Timeout timer) {
+    conduct.touched(node, timer);
+  }
+
+  @Override
+  public void published(SimulatedMember node, @Nullable Leadership leadership) {
+    leaderships.published(node, leadership);
+  }
+
+  // --- clients and operators
+
+  @Override
+  public void proposed(Operation operation) {
+    clients.proposed(operation);
+  }
+
+  @Override
+  public void answered(Operation operation, Outcome outcome) {
+    clients.answered(operation, outcome);
+  }
+
+  @Override
+  public void answered(ReadOperation read, Outcome outcome) {
+    reads.answered(read, outcome);
+  }
+
+  @Override
+  public long mustSee(SimulatedMember node, ReadConsistency consistency) {
+    return reads.mustSee(node, consistency);
+  }
+
+  @Override
+  public void answeredInSession(long operation, Outcome outcome, boolean doubtful) {
+    sessions.answered(operation, outcome, doubtful);
+  }
+
+  @Override
+  public void changeAsked(SimulatedMember node, MembersOperation change) {
+    autopilot.asked(change.members());
+    members.asked(node, change);
+  }
+
+  @Override
+  public void changeEnded(MembersOperation change, MembershipOutcome outcome) {
+    members.ended(change, outcome);
+  }
+
+  @Override
+  public void transferEnded(SimulatedMember asked, TransferOutcome outcome) {
+    leaderships.ended(asked, outcome);
+  }
+
+  @Override
+  public Configuration committedMembers() {
+    return commits.membersAt(commits.index());
+  }
+
   // --- messages
 
+  @Override
   public void arrives(SimulatedMember node, Envelope envelope) {
     Observer observer = observers.get(node.index());
     observer.droppedNow = false;
@@ -268,9 +356,12 @@ public final class Invariants {
     conduct.arrives(node, envelope.message());
     logs.arrives(node, envelope);
     autopilot.arrives(node, envelope.header());
-    acknowledgements.arrives(node, envelope.message());
+    if (envelope.message() instanceof PeerMessage.AppendEntries append) {
+      safety.offered(node, envelope.header().from(), append);
+    }
   }
 
+  @Override
   public void handled(SimulatedMember node, Envelope envelope) {
     elections.handled(node, envelope, observers.get(node.index()).droppedNow);
     logs.handled(node, envelope);
@@ -278,6 +369,7 @@ public final class Invariants {
     leaderships.handled(node);
   }
 
+  @Override
   public void leaves(SimulatedMember node, Envelope envelope) {
     PeerMessage message = envelope.message();
     boolean failed = observers.get(node.index()).failed;
@@ -303,35 +395,38 @@ public final class Invariants {
 
   // --- disk and state machine
 
+  @Override
   public void stores(SimulatedMember node, LogBatch batch) {
     dismissals.stores(node, batch.hardState());
-    elections.stores(node, batch);
+    safety.stored(node, batch.hardState());
     logs.stores(node, batch);
   }
 
-  /** Committed entries are handed to the state machine. */
+  @Override
   public void handed(SimulatedMember node, List<LogEntry> entries) {
     logs.look(node);
     states.handed(node, entries);
   }
 
-  /**
-   * The state machine is to take the state of a snapshot; what leads back is committed just now.
-   */
+  @Override
   public void handed(SimulatedMember node, SnapshotDescriptor snapshot) {
     if (snapshot.index() < states.handedIndex(node)) {
-      logs.look(node);
+      logs.look(node); // the entry that leads back to an older state was committed just now
     }
     states.handed(node, snapshot);
   }
 
+  @Override
+  public OfStateMachine stateMachineOf(SimulatedMember node, SimulatedState state) {
+    return new StateMachineChecks(this, node, state);
+  }
+
+  @Override
   public long appliedIndex(SimulatedMember node) {
     return states.appliedIndex(node);
   }
 
-  /**
-   * @param what happened to this node
-   */
+  @Override
   public void afterEvent(SimulatedMember node, Object what) {
     leaderships.afterEvent();
     if (node.isRunning()) {
@@ -344,6 +439,24 @@ public final class Invariants {
           "I28 a failed member stays so",
           node,
           () -> "");
+    }
+  }
+
+  /** This run, as the checks that both simulators share see it. */
+  private final class SafetyRun implements SafetyChecks.Run<SimulatedMember> {
+    @Override
+    public NodeId idOf(SimulatedMember node) {
+      return node.id();
+    }
+
+    @Override
+    public HardState durable(SimulatedMember node) {
+      return node.disk().hardState();
+    }
+
+    @Override
+    public void violated(SimulatedMember node, String invariant, String what) {
+      check(false, invariant, node, () -> what);
     }
   }
 
@@ -364,7 +477,7 @@ public final class Invariants {
 
     @Override
     public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
-      simulation.note(node, from + " -> " + to + "  term " + term + "  (" + reason + ")");
+      simulation.trace(node, from + " -> " + to + "  term " + term + "  (" + reason + ")");
       simulation.tell(listener -> listener.roleChanged(node, from, to, term, reason));
       check(
           !node.isDamaged() || to == RaftStatus.Role.FAILED,
@@ -392,7 +505,7 @@ public final class Invariants {
     @Override
     public void snapshotMoved(SnapshotWay way, long bytes, long nanos) {
       long parts = bytes / simulation.settings().snapshotPartBytes();
-      if (way == SnapshotWay.RECEIVED && parts >= SwarmSetup.MANY_PARTS) {
+      if (way == SnapshotWay.RECEIVED && parts >= MANY_PARTS) {
         simulation.counters().add(Counters.Kind.MANY_PARTS_RECEIVED);
       }
     }
@@ -435,7 +548,8 @@ public final class Invariants {
     @Override
     public void alarm(String what) {
       alarms.add(what);
-      simulation.note(node, "alarm: " + what);
+      simulation.trace(node, "alarm: " + what);
+      simulation.tell(listener -> listener.alarm(node, what));
       if (absurdNow) {
         simulation.counters().add(Counters.Kind.ABSURD_TERM);
       }

@@ -18,15 +18,13 @@ import io.pekkoraft.testkit.engine.SimulatedDisk;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs, and the snapshots below them: I2, I3, I8, I15, I24, I27. Rests on the chain hash: two logs
- * with the same hash at an index are equal up to there, so that each check costs no more than what
- * has changed.
+ * Logs, and the snapshots below them: I2, I8, I15, I24, I27. Rests on the chain hash: two logs with
+ * the same hash at an index are equal up to there, so that each check costs no more than what has
+ * changed.
  */
 final class LogChecks {
 
@@ -92,7 +90,6 @@ final class LogChecks {
   private final BoundChecks bounds;
   private final MembersChecks members;
   private final Watched[] watched;
-  private final Map<Long, long[]> hashesByTerm = new HashMap<>();
 
   LogChecks(
       Simulator simulation,
@@ -207,7 +204,7 @@ final class LogChecks {
     for (long i = Math.max(same, base) + 1; i <= log.lastIndex(); i++) {
       LogEntry entry = log.entry(i);
       w.set(entry);
-      checkMatching(node, entry);
+      invariants.safety().entrySeen(node, entry.position(), entry.hash(), () -> "its log");
       checkPayload(node, entry);
       if (entry.kind() == LogEntry.Kind.CONFIGURATION
           && node.isLeader()
@@ -271,19 +268,6 @@ final class LogChecks {
         "I35 witnesses have no commands, and all others have all",
         node,
         () -> entry.toString());
-  }
-
-  /** A term has one log, however far each member has it. */
-  private void checkMatching(SimulatedMember node, LogEntry entry) {
-    long[] hashes = hashesByTerm.computeIfAbsent(entry.term(), term -> new long[64]);
-    if (entry.index() >= hashes.length) {
-      hashes = Arrays.copyOf(hashes, (int) Math.max(entry.index() + 1, hashes.length * 2L));
-      hashesByTerm.put(entry.term(), hashes);
-    }
-    long known = hashes[(int) entry.index()];
-    invariants.check(
-        known == 0 || known == entry.hash(), "I3 log matching", node, () -> entry.toString());
-    hashes[(int) entry.index()] = entry.hash();
   }
 
   // --- snapshots

@@ -1,25 +1,23 @@
 package io.pekkoraft.testkit.picture;
 
 import java.util.List;
-import org.apache.pekko.annotation.InternalApi;
 
 /** The links that are cut, as bands of a {@link Recording}: one for each pair of lanes. */
-@InternalApi
-public final class Cuts {
+final class Cuts {
   /** Whether the second hears nothing of the first; both are lanes. */
   @FunctionalInterface
-  public interface Links {
+  interface Links {
     boolean isCut(int from, int to);
   }
 
   private final Recording recording;
 
-  public Cuts(Recording recording) {
+  Cuts(Recording recording) {
     this.recording = recording;
   }
 
   /** Links may have been cut or healed. */
-  public void changed(long timeNanos, Links links) {
+  void changed(long timeNanos, Links links) {
     List<String> lanes = recording.lanes();
     for (int one = 0; one < lanes.size(); one++) {
       for (int other = one + 1; other < lanes.size(); other++) {

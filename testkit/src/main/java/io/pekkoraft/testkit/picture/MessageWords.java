@@ -1,12 +1,13 @@
 package io.pekkoraft.testkit.picture;
 
+import static io.pekkoraft.testkit.picture.MessageDescription.reply;
+import static io.pekkoraft.testkit.picture.MessageDescription.request;
+
 import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.message.PeerMessage.AboutNamesakes;
-import io.pekkoraft.message.PeerMessage.AboutSnapshots;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
@@ -30,6 +31,9 @@ import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
+import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.observe.FlightRecord;
+import io.pekkoraft.testkit.picture.MessageDescription.FromHeader;
 import io.pekkoraft.testkit.picture.Recording.Kind;
 import java.util.List;
 import java.util.function.Function;
@@ -38,157 +42,200 @@ import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** The messages of the protocol in a picture: what stands at an arrow, and what a person reads. */
+/**
+ * The messages of the protocol in a picture, one description each. Pictures of both simulators and
+ * of incidents use them.
+ */
 @InternalApi
-public final class MessageWords implements PeerMessage.Visitor<MessageWords.Words> {
-
+public final class MessageWords {
   private static final int COMMANDS_SHOWN = 8;
+
+  private static final FromHeader NUMBER = FlightRecord.Message::number;
+  private static final FromHeader INDEX = FlightRecord.Message::index;
+  private static final FromHeader VERDICT = h -> VoteVerdict.of((byte) h.detail()).name();
+
+  private static final String SENT = "sent by its clock, ns";
+  private static final String REQUEST_SENT = "of the one sent at, ns";
+
+  private static final List<MessageDescription<?>> DESCRIPTIONS =
+      List.of(
+          request(PreVoteRequest.class, "pre-vote? {term}", "pre-vote")
+              .field("round", PreVoteRequest::round, NUMBER)
+              .field("end of log", m -> m.last().toString(), INDEX),
+          reply(PreVoteReply.class, "{verdict} {term}", "pre-vote")
+              .field("round", PreVoteReply::round, NUMBER)
+              .field("verdict", m -> m.verdict().name(), VERDICT),
+          request(VoteRequest.class, "vote? {term}", "vote")
+              .field("end of log", m -> m.last().toString(), INDEX)
+              .field("transfer", m -> transfer(m.transferId())),
+          reply(VoteReply.class, "{verdict} {term}", "vote")
+              .field("verdict", m -> m.verdict().name(), VERDICT),
+          request(TimeoutNow.class, "stand now", "transfer")
+              .field("transfer", TimeoutNow::transferId)
+              .field("end of log", m -> m.last().toString(), INDEX),
+          request(Heartbeat.class, "heartbeat", "heartbeat")
+              .field("commit", Heartbeat::commitIndex, INDEX)
+              .field(SENT, Heartbeat::sentNanos, NUMBER)
+              .field("transfer", m -> transfer(m.transferId())),
+          reply(HeartbeatReply.class, "alive {match}", "heartbeat")
+              .field(REQUEST_SENT, HeartbeatReply::sentNanos, NUMBER)
+              .field("match", HeartbeatReply::matchIndex, INDEX)
+              .field("last", HeartbeatReply::lastIndex),
+          request(AppendEntries.class, "append {entries}", "append")
+              .field("after", m -> m.slice().previous().toString())
+              .field(
+                  "entries",
+                  m -> indexes(m.slice().lastIndex(), m.slice().entries().size()),
+                  h -> indexes(h.index(), h.detail()))
+              .field("terms of entries", m -> terms(m.slice()))
+              .field("commit", AppendEntries::commitIndex)
+              .field(SENT, AppendEntries::sentNanos, NUMBER)
+              .field("transfer", m -> transfer(m.transferId()))
+              .commands((m, commands) -> inWords(commandsOf(m.slice()), commands))
+              .field("the receiver's requests", MessageWords::placed),
+          reply(AppendReply.class, "{success} {index}", "append")
+              .field(REQUEST_SENT, AppendReply::sentNanos, NUMBER)
+              .field("success", m -> has(m.success()), h -> has(h.detail() == 1))
+              .field("after", AppendReply::previousIndex)
+              .field("index", AppendReply::index, INDEX)
+              .field(
+                  "conflicting term", m -> m.conflictTerm() == 0 ? null : (Long) m.conflictTerm()),
+          request(InstallSnapshot.class, "snapshot {snapshot}", "snapshot")
+              .field("snapshot", m -> position(m.snapshot()), INDEX)
+              .field("offset", InstallSnapshot::offset)
+              .field("bytes", m -> (long) m.bytes().length())
+              .field("of bytes", m -> m.snapshot().length())
+              .field(SENT, InstallSnapshot::sentNanos, NUMBER)
+              .field("transfer", m -> transfer(m.transferId())),
+          reply(InstallSnapshotReply.class, "has {next offset}", "snapshot")
+              .field(REQUEST_SENT, InstallSnapshotReply::sentNanos, NUMBER)
+              .field("snapshot", InstallSnapshotReply::snapshotIndex, INDEX)
+              .field("next offset", InstallSnapshotReply::nextOffset)
+              .field("done", m -> yes(m.done()), h -> yes(h.detail() == 1)),
+          request(OtherLife.class, "I have started", "other"),
+          request(ForwardProposal.class, "forward {request}", "forward")
+              .field(
+                  "request",
+                  m -> firstFew(m.requests().stream().map(one -> Long.toString(one.requestId()))),
+                  NUMBER)
+              .field(
+                  "bytes",
+                  m -> m.requests().stream().mapToLong(one -> one.command().length()).sum())
+              .commands(
+                  (m, commands) ->
+                      inWords(m.requests().stream().map(one -> one.command().array()), commands)),
+          reply(ForwardReply.class, "{outcome}", "forward")
+              .field(
+                  "request",
+                  m -> firstFew(m.outcomes().stream().map(one -> Long.toString(one.requestId()))),
+                  NUMBER)
+              .field(
+                  "outcome",
+                  m -> firstFew(m.outcomes().stream().map(one -> OutcomeWords.of(one.outcome())))),
+          request(LivesHeard.class, "duplicate process?", "other")
+              .field("of", m -> m.member().value())
+              .field("boot ids", m -> (long) m.lives().size())
+              .field("two run", m -> yes(m.doubted())),
+          reply(StillHere.class, "still here", "other")
+              .field("beside", m -> (long) m.others().size()),
+          request(Acknowledged.class, "you confirmed {promised}", "other")
+              .field("promised", m -> m.promised().toString(), INDEX)
+              .field("committed", m -> m.committed().toString(), INDEX),
+          request(Removed.class, "you are removed", "other")
+              .field("committed", m -> m.committed().toString(), INDEX),
+          request(Introduction.class, "a member by {members}", "other")
+              .field("members", m -> m.members().toString()),
+          request(ReadIndexRequest.class, "read index? {round}", "forward")
+              .field("round", ReadIndexRequest::round, NUMBER)
+              .field("by lease", m -> yes(m.byLease())),
+          reply(ReadIndexReply.class, "read {index}", "forward")
+              .field("round", ReadIndexReply::round, NUMBER)
+              .field("index", ReadIndexReply::index, INDEX),
+          request(FetchSnapshot.class, "fetch {up to}", "snapshot")
+              .field("up to", m -> m.last().toString())
+              .field("from", MessageWords::sources),
+          request(SnapshotWanted.class, "part? {offset}", "snapshot")
+              .field("index", SnapshotWanted::index, INDEX)
+              .field("snapshot", m -> position(m.snapshot()), INDEX)
+              .field("offset", SnapshotWanted::offset)
+              .field("bytes", m -> (long) m.maxBytes()),
+          reply(SnapshotPart.class, "part {offset}", "snapshot")
+              .field("snapshot", m -> position(m.snapshot()), INDEX)
+              .field("offset", SnapshotPart::offset)
+              .field("bytes", m -> (long) m.bytes().length())
+              .field("of bytes", m -> length(m.snapshot())));
+
+  /** What a {@link Recording} is told of each kind of message. */
+  public static final List<Kind> KINDS =
+      DESCRIPTIONS.stream().map(MessageDescription::kind).toList();
 
   /**
    * A message, without the bytes that it carries.
    *
    * @param kind its place in {@link #KINDS}
-   * @param values one for each field of the kind
+   * @param values one for each field of the kind; null for a field that is not shown
    */
   @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
-  public record Words(int kind, @Nullable Object[] values) {
-    private static Words of(int kind, @Nullable Object... values) {
-      return new Words(kind, values);
-    }
-  }
+  public record Words(int kind, @Nullable Object[] values) {}
 
-  /** In the order of {@link PeerMessage.Visitor}. */
-  public static final List<Kind> KINDS =
-      List.of(
-          ask("PreVoteRequest", "pre-vote? {term}", "pre-vote", "term", "round", "end of log"),
-          answer("PreVoteReply", "{verdict} {term}", "pre-vote", "term", "round", "verdict"),
-          ask("VoteRequest", "vote? {term}", "vote", "term", "end of log", "transfer"),
-          answer("VoteReply", "{verdict} {term}", "vote", "term", "verdict"),
-          ask("TimeoutNow", "stand now", "transfer", "term", "transfer", "end of log"),
-          ask(
-              "Heartbeat",
-              "heartbeat",
-              "heartbeat",
-              "term",
-              "commit",
-              "sent by its clock, ns",
-              "transfer"),
-          answer(
-              "HeartbeatReply",
-              "alive {match}",
-              "heartbeat",
-              "term",
-              "of the one sent at, ns",
-              "match",
-              "last"),
-          ask(
-              "AppendEntries",
-              "append {entries}",
-              "append",
-              "term",
-              "after",
-              "entries",
-              "terms of entries",
-              "commit",
-              "sent by its clock, ns",
-              "transfer",
-              "commands",
-              "the receiver's requests"),
-          answer(
-              "AppendReply",
-              "{success} {index}",
-              "append",
-              "term",
-              "of the one sent at, ns",
-              "success",
-              "after",
-              "index",
-              "conflicting term"),
-          ask(
-              "InstallSnapshot",
-              "snapshot {snapshot}",
-              "snapshot",
-              "term",
-              "snapshot",
-              "offset",
-              "bytes",
-              "of bytes",
-              "sent by its clock, ns",
-              "transfer"),
-          answer(
-              "InstallSnapshotReply",
-              "has {next offset}",
-              "snapshot",
-              "term",
-              "of the one sent at, ns",
-              "snapshot",
-              "next offset",
-              "done"),
-          ask("OtherLife", "I have started", "other", "term"),
-          ask(
-              "ForwardProposal",
-              "forward {request}",
-              "forward",
-              "term",
-              "request",
-              "bytes",
-              "commands"),
-          answer("ForwardReply", "{outcome}", "forward", "term", "request", "outcome"),
-          ask("LivesHeard", "duplicate process?", "other", "term", "of", "lives", "two run"),
-          answer("StillHere", "still here", "other", "term", "beside"),
-          ask("Acknowledged", "you confirmed {promised}", "other", "term", "promised", "committed"),
-          ask("Removed", "you are removed", "other", "term", "committed"),
-          ask("Introduction", "a member by {members}", "other", "term", "members"),
-          ask("ReadIndexRequest", "read index? {round}", "forward", "term", "round", "by lease"),
-          answer("ReadIndexReply", "read {index}", "forward", "term", "round", "index"),
-          ask("FetchSnapshot", "fetch {up to}", "snapshot", "term", "up to", "from"),
-          ask(
-              "SnapshotWanted",
-              "part? {offset}",
-              "snapshot",
-              "term",
-              "index",
-              "snapshot",
-              "offset",
-              "bytes"),
-          answer(
-              "SnapshotPart",
-              "part {offset}",
-              "snapshot",
-              "term",
-              "snapshot",
-              "offset",
-              "bytes",
-              "of bytes"));
-
-  private final Function<byte[], String> commands;
-
-  private MessageWords(Function<byte[], String> commands) {
-    this.commands = commands;
-  }
-
-  private static Kind ask(String name, String label, String family, String... fields) {
-    return new Kind(name, label, family, false, List.of(fields));
-  }
-
-  private static Kind answer(String name, String label, String family, String... fields) {
-    return new Kind(name, label, family, true, List.of(fields));
-  }
-
-  /** What is to be said of a message whose commands nobody can read. */
-  public static Words of(PeerMessage message) {
-    return of(message, payload -> "");
-  }
+  private MessageWords() {}
 
   /**
    * @param commands an application's command in words, from the payload of an entry; empty for none
    */
   public static Words of(PeerMessage message, Function<byte[], String> commands) {
-    return message.accept(new MessageWords(commands));
+    int kind = kindNamed(message.getClass().getSimpleName());
+    return new Words(kind, DESCRIPTIONS.get(kind).values(message, commands));
   }
 
-  private @Nullable String inWords(Stream<byte[]> payloads) {
+  /**
+   * The same for a message of which a flight recorder has kept the header only.
+   *
+   * @throws IllegalArgumentException if no message has its name
+   */
+  public static Words of(FlightRecord.Message header) {
+    int kind = kindNamed(header.kind());
+    return new Words(kind, DESCRIPTIONS.get(kind).values(header));
+  }
+
+  private static int kindNamed(String name) {
+    for (int i = 0; i < KINDS.size(); i++) {
+      if (KINDS.get(i).name().equals(name)) {
+        return i;
+      }
+    }
+    throw new IllegalArgumentException("no message is called " + name);
+  }
+
+  private static Stream<byte[]> commandsOf(EntrySlice slice) {
+    return slice.entries().stream()
+        .filter(entry -> entry.kind() == LogEntry.Kind.COMMAND)
+        .map(LogEntry::payload);
+  }
+
+  private static @Nullable String inWords(
+      Stream<byte[]> payloads, Function<byte[], String> commands) {
     return firstFew(payloads.map(commands).filter(text -> !text.isEmpty()));
+  }
+
+  private static String indexes(long last, int count) {
+    return switch (count) {
+      case 0 -> "nothing";
+      case 1 -> Long.toString(last);
+      default -> (last - count + 1) + "-" + last;
+    };
+  }
+
+  private static @Nullable String placed(AppendEntries append) {
+    return append.placed().isEmpty()
+        ? null
+        : append.placed().stream()
+            .map(placed -> placed.requestId() + " at " + placed.index())
+            .collect(Collectors.joining(", "));
+  }
+
+  private static String sources(FetchSnapshot fetch) {
+    return fetch.from().stream().map(one -> one.member().value()).collect(Collectors.joining(", "));
   }
 
   /** Null, and so not shown, if there are none. */
@@ -207,70 +254,6 @@ public final class MessageWords implements PeerMessage.Visitor<MessageWords.Word
     return id == PeerMessage.NO_TRANSFER ? null : (Long) id;
   }
 
-  @Override
-  public Words onPreVoteRequest(PreVoteRequest m) {
-    return Words.of(0, m.term(), m.round(), m.last().toString());
-  }
-
-  @Override
-  public Words onPreVoteReply(PreVoteReply m) {
-    return Words.of(1, m.term(), m.round(), m.verdict().name());
-  }
-
-  @Override
-  public Words onVoteRequest(VoteRequest m) {
-    return Words.of(2, m.term(), m.last().toString(), transfer(m.transferId()));
-  }
-
-  @Override
-  public Words onVoteReply(VoteReply m) {
-    return Words.of(3, m.term(), m.verdict().name());
-  }
-
-  @Override
-  public Words onTimeoutNow(TimeoutNow m) {
-    return Words.of(4, m.term(), m.transferId(), m.last().toString());
-  }
-
-  @Override
-  public Words onHeartbeat(Heartbeat m) {
-    return Words.of(5, m.term(), m.commitIndex(), m.sentNanos(), transfer(m.transferId()));
-  }
-
-  @Override
-  public Words onHeartbeatReply(HeartbeatReply m) {
-    return Words.of(6, m.term(), m.sentNanos(), m.matchIndex(), m.lastIndex());
-  }
-
-  @Override
-  public Words onAppendEntries(AppendEntries m) {
-    return Words.of(
-        7,
-        m.term(),
-        m.slice().previous().toString(),
-        indexes(m.slice()),
-        terms(m.slice()),
-        m.commitIndex(),
-        m.sentNanos(),
-        transfer(m.transferId()),
-        inWords(
-            m.slice().entries().stream()
-                .filter(entry -> entry.kind() == LogEntry.Kind.COMMAND)
-                .map(LogEntry::payload)),
-        m.placed().isEmpty()
-            ? null
-            : m.placed().stream()
-                .map(placed -> placed.requestId() + " at " + placed.index())
-                .collect(Collectors.joining(", ")));
-  }
-
-  private static String indexes(EntrySlice slice) {
-    long first = slice.previous().index() + 1;
-    return slice.isEmpty()
-        ? "nothing"
-        : slice.entries().size() == 1 ? Long.toString(first) : first + "-" + slice.lastIndex();
-  }
-
   /** First and last: terms never fall. */
   private static @Nullable String terms(EntrySlice slice) {
     List<LogEntry> entries = slice.entries();
@@ -282,126 +265,19 @@ public final class MessageWords implements PeerMessage.Visitor<MessageWords.Word
     return first == last ? Long.toString(first) : first + " to " + last;
   }
 
-  @Override
-  public Words onAppendReply(AppendReply m) {
-    return Words.of(
-        8,
-        m.term(),
-        m.sentNanos(),
-        m.success() ? "has" : "lacks",
-        m.previousIndex(),
-        m.index(),
-        m.conflictTerm() == 0 ? null : (Long) m.conflictTerm());
-  }
-
-  @Override
-  public Words onInstallSnapshot(InstallSnapshot m) {
-    return Words.of(
-        9,
-        m.term(),
-        m.snapshot().position().toString(),
-        m.offset(),
-        (long) m.bytes().length(),
-        m.snapshot().length(),
-        m.sentNanos(),
-        transfer(m.transferId()));
-  }
-
-  @Override
-  public Words onInstallSnapshotReply(InstallSnapshotReply m) {
-    return Words.of(
-        10, m.term(), m.sentNanos(), m.snapshotIndex(), m.nextOffset(), m.done() ? "yes" : "no");
-  }
-
-  @Override
-  public Words onSnapshots(AboutSnapshots m) {
-    if (m instanceof FetchSnapshot fetch) {
-      String from =
-          fetch.from().stream().map(one -> one.member().value()).collect(Collectors.joining(", "));
-      return Words.of(21, m.term(), fetch.last().toString(), from);
-    }
-    if (m instanceof SnapshotWanted wanted) {
-      return Words.of(
-          22,
-          m.term(),
-          wanted.index(),
-          position(wanted.snapshot()),
-          wanted.offset(),
-          (long) wanted.maxBytes());
-    }
-    SnapshotPart part = (SnapshotPart) m;
-    SnapshotDescriptor snapshot = part.snapshot();
-    return Words.of(
-        23,
-        m.term(),
-        position(snapshot),
-        part.offset(),
-        (long) part.bytes().length(),
-        snapshot == null ? null : (Long) snapshot.length());
-  }
-
   private static @Nullable String position(@Nullable SnapshotDescriptor snapshot) {
     return snapshot == null ? null : snapshot.position().toString();
   }
 
-  @Override
-  public Words onOtherLife(OtherLife m) {
-    return Words.of(11, m.term());
+  private static @Nullable Long length(@Nullable SnapshotDescriptor snapshot) {
+    return snapshot == null ? null : (Long) snapshot.length();
   }
 
-  @Override
-  public Words onRemoved(Removed m) {
-    return Words.of(17, m.term(), m.committed().toString());
+  private static String has(boolean success) {
+    return success ? "has" : "lacks";
   }
 
-  @Override
-  public Words onIntroduction(Introduction m) {
-    return Words.of(18, m.term(), m.members().toString());
-  }
-
-  @Override
-  public Words onAcknowledged(Acknowledged m) {
-    return Words.of(16, m.term(), m.promised().toString(), m.committed().toString());
-  }
-
-  @Override
-  public Words onNamesakes(AboutNamesakes m) {
-    return m instanceof LivesHeard heard
-        ? Words.of(
-            14,
-            heard.term(),
-            heard.member().value(),
-            (long) heard.lives().size(),
-            heard.doubted() ? "yes" : "no")
-        : Words.of(15, m.term(), (long) ((StillHere) m).others().size());
-  }
-
-  @Override
-  public Words onForwardProposal(ForwardProposal m) {
-    return Words.of(
-        12,
-        m.term(),
-        firstFew(m.requests().stream().map(one -> Long.toString(one.requestId()))),
-        m.requests().stream().mapToLong(one -> one.command().length()).sum(),
-        inWords(m.requests().stream().map(one -> one.command().array())));
-  }
-
-  @Override
-  public Words onForwardReply(ForwardReply m) {
-    return Words.of(
-        13,
-        m.term(),
-        firstFew(m.outcomes().stream().map(one -> Long.toString(one.requestId()))),
-        firstFew(m.outcomes().stream().map(one -> OutcomeWords.of(one.outcome()))));
-  }
-
-  @Override
-  public Words onReadIndexRequest(ReadIndexRequest m) {
-    return Words.of(19, m.term(), m.round(), m.byLease() ? "yes" : "no");
-  }
-
-  @Override
-  public Words onReadIndexReply(ReadIndexReply m) {
-    return Words.of(20, m.term(), m.round(), m.index());
+  private static String yes(boolean value) {
+    return value ? "yes" : "no";
   }
 }

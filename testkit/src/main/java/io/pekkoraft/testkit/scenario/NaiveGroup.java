@@ -8,6 +8,7 @@ import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ final class NaiveGroup {
 
   void withoutHoldOff() {
     holdOff = false;
-    simulation.invariants().elections().withoutHoldOff();
+    Invariants.of(simulation).elections().withoutHoldOff();
     simulation.expectNoLeases();
   }
 

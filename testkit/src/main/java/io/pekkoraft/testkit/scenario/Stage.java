@@ -17,6 +17,8 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.SimulatedProcess;
 import io.pekkoraft.testkit.engine.SimulationListener;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
+import io.pekkoraft.testkit.invariant.Invariants;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +55,7 @@ public final class Stage {
    * @param seed what chance decides is drawn from this; 0: nothing is left to chance
    */
   public Stage(int size, NodeSettings settings, long seed, String replay) {
-    this.simulation = new Simulator(size, settings, 0, Math.max(seed, 1), replay);
+    this.simulation = CheckedSimulator.of(size, settings, 0, Math.max(seed, 1), replay);
     this.cluster = new Cluster(simulation);
     this.scripted = seed == 0;
     this.naive = new NaiveGroup(simulation);
@@ -137,7 +139,7 @@ public final class Stage {
 
   /** Says in elections that its log is the longest there is. */
   public void lies(String member) {
-    simulation.invariants().expectLies(node(member));
+    Invariants.of(simulation).expectLies(node(member));
     messages.lies(node(member).id());
   }
 

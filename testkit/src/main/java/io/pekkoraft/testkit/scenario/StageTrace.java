@@ -150,14 +150,15 @@ public final class StageTrace implements SimulationListener {
   }
 
   @Override
+  public void alarm(SimulatedMember node, String what) {
+    tell(Kind.ALARMS, node, "alarm: " + what);
+  }
+
+  @Override
   public void noted(SimulatedMember node, String text) {
-    if (text.startsWith("alarm: ")) {
-      tell(Kind.ALARMS, node, text);
-    } else if (!text.contains(" -> ")) {
-      tell(Kind.LIVES, node, text);
-      if (!node.isRunning()) {
-        seen.remove(node);
-      }
+    tell(Kind.LIVES, node, text);
+    if (!node.isRunning()) {
+      seen.remove(node);
     }
   }
 

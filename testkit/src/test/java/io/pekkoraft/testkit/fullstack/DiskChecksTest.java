@@ -68,7 +68,7 @@ class DiskChecksTest {
   void a_vote_that_becomes_another_in_its_term() {
     group.stores("a", ForgedGroup.vote(2, "a"));
     group.stores("a", ForgedGroup.vote(2, "b"));
-    group.expect("I10 a vote on a disk stays in its term");
+    group.expect("I10 one vote a term on disk");
   }
 
   @Test
@@ -90,7 +90,7 @@ class DiskChecksTest {
     group.files.put("file", STATE);
     group.stores("a", batch(1, 0, LOG));
     group.stores("a", group.read(snapshot(4)));
-    group.expect("I9 the term on a disk never falls");
+    group.expect("I9 the term on disk never falls");
   }
 
   @Test

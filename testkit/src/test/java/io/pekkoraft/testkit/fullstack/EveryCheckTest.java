@@ -26,9 +26,9 @@ class EveryCheckTest {
           "DurableLog",
           "ForeignMail",
           "FullStackMember",
-          "LogMatching",
           "MessageChecks",
           "ProtocolChecks",
+          "SafetyChecks",
           "StatusChecks");
 
   private static final List<String> TESTS =
@@ -53,7 +53,7 @@ class EveryCheckTest {
   private static Set<String> named(List<String> classes) throws IOException {
     Set<String> names = new TreeSet<>();
     for (String name : classes) {
-      names.addAll(found(NAME, KitSources.of("fullstack/" + name)));
+      names.addAll(found(NAME, KitSources.of(name)));
     }
     return names;
   }

@@ -40,15 +40,13 @@ final class ForgedGroup {
   final ClientHistory history = new ClientHistory(world);
   final Map<String, byte[]> files = new HashMap<>();
   private final Map<String, DurableLog> disks = new HashMap<>();
-  private final LogMatching matching = new LogMatching(world);
   final DiskChecks checks =
       new DiskChecks(
           world,
           List.of(world.add("a"), world.add("b"), world.add("c")),
           machine -> disks.getOrDefault(machine.name(), read(null)),
-          matching,
           history);
-  final MessageChecks messages = new MessageChecks(world, matching);
+  final MessageChecks messages = new MessageChecks(world, checks.safety());
   final ProtocolChecks protocol = new ProtocolChecks(world, checks, messages);
 
   Machine machine(String name) {

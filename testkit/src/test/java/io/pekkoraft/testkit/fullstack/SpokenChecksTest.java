@@ -109,7 +109,7 @@ class SpokenChecksTest {
   void a_grant_that_is_on_no_disk() {
     group.stores("b", vote(2, "c"));
     group.says("b", "a", new VoteReply(2, VoteVerdict.GRANT));
-    group.expect("I11 a grant is durable");
+    group.expect("I11 a vote that is granted is durable");
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.pekkoraft.testkit.fault;
+package io.pekkoraft.testkit.engine;
 
 import java.util.SplittableRandom;
 
@@ -26,7 +26,7 @@ public record Weather(
       new Weather(0, 0, false, NANOS_PER_MS / 2, 5 * NANOS_PER_MS, 0, 0);
 
   /** Nothing arrives, as when a queue overflows. */
-  static final Weather LOST = new Weather(1, 0, false, NANOS_PER_MS / 2, NANOS_PER_MS, 0, 0);
+  public static final Weather LOST = new Weather(1, 0, false, NANOS_PER_MS / 2, NANOS_PER_MS, 0, 0);
 
   /** Losses up to 30 %, doubles up to 50 %, delays up to 400 ms, some of 10 s; mostly not all. */
   public static Weather any(SplittableRandom random) {

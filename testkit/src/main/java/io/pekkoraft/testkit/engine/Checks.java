@@ -1,0 +1,175 @@
+package io.pekkoraft.testkit.engine;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.ProtocolState;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.testkit.InvariantViolation;
+import io.pekkoraft.testkit.MembersOperation;
+import io.pekkoraft.testkit.Operation;
+import io.pekkoraft.testkit.workload.SimulatedState;
+import io.pekkoraft.testkit.workload.StateMachineFailure;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The events that a {@link Simulator} reports to the invariants, and what the invariants know about
+ * the run in return. Any event may throw an {@link InvariantViolation}. The package {@code
+ * invariant} has the implementation.
+ */
+public interface Checks {
+
+  // --- processes
+
+  void started(SimulatedMember node, long bootId);
+
+  /** The process has read its journal. */
+  void recovered(SimulatedMember node);
+
+  /** The member has another disk, which lacks what the previous one had promised. */
+  void wiped(SimulatedMember node);
+
+  /** Receives the decisions of the member's present process. */
+  NodeObserver observerOf(SimulatedMember node);
+
+  /** A timer is started or cancelled. */
+  void timerChanged(SimulatedMember node, Timeout timer);
+
+  /**
+   * @param leadership null if the member says that it does not lead
+   */
+  void published(SimulatedMember node, @Nullable Leadership leadership);
+
+  /**
+   * @param what the event that the member has just handled
+   */
+  void afterEvent(SimulatedMember node, Object what);
+
+  // --- messages
+
+  void arrives(SimulatedMember node, Envelope envelope);
+
+  void handled(SimulatedMember node, Envelope envelope);
+
+  void leaves(SimulatedMember node, Envelope envelope);
+
+  // --- disk and state machine
+
+  /** A batch reaches the disk. */
+  void stores(SimulatedMember node, LogBatch batch);
+
+  /** Committed entries are handed to the state machine. */
+  void handed(SimulatedMember node, List<LogEntry> entries);
+
+  /** The state machine is told to restore a snapshot. */
+  void handed(SimulatedMember node, SnapshotDescriptor snapshot);
+
+  /** Receives the events of the state machine of one process. */
+  OfStateMachine stateMachineOf(SimulatedMember node, SimulatedState state);
+
+  /** The events of the state machine of one process. */
+  interface OfStateMachine {
+    /**
+     * The same context, with the timers that are started through it recorded.
+     *
+     * @param operation the number of the command that is applied; 0 if there is none
+     */
+    CommandContext watched(CommandContext context, long operation);
+
+    void timerDue(String name);
+
+    void effectBegun(Effect effect);
+
+    void effectWorked(Effect effect);
+
+    /** The state machine's own store already has the effect of this entry. */
+    void held(LogEntry entry, long stateIndex);
+
+    /**
+     * @param called the command that the state machine was given for this entry, if any
+     */
+    void applied(LogEntry entry, byte[] result, @Nullable LogEntry called, ProtocolState own);
+
+    /** A witness, which has no state machine, has passed an entry. */
+    void witnessed(LogEntry entry, byte[] result);
+
+    /** The state is about to be replaced by that of a snapshot. */
+    void restoring();
+
+    void restored(SnapshotDescriptor snapshot, long stateIndex);
+  }
+
+  // --- clients and operators
+
+  void proposed(Operation operation);
+
+  void answered(Operation operation, Outcome outcome);
+
+  /** The lowest index that a read must see if it begins now. */
+  long mustSee(SimulatedMember node, ReadConsistency consistency);
+
+  void answered(ReadOperation read, Outcome outcome);
+
+  /**
+   * A command of a client session is answered.
+   *
+   * @param doubtful whether an earlier attempt had an unknown outcome
+   */
+  void answeredInSession(long operation, Outcome outcome, boolean doubtful);
+
+  void changeAsked(SimulatedMember node, MembersOperation change);
+
+  void changeEnded(MembersOperation change, MembershipOutcome outcome);
+
+  void transferEnded(SimulatedMember asked, TransferOutcome outcome);
+
+  // --- faults that a test causes on purpose
+
+  /** The member's present process may fail. */
+  void expectFailure(SimulatedMember node);
+
+  /** The member's present process may raise an alarm. */
+  void expectAlarm(SimulatedMember node);
+
+  boolean mayFail(SimulatedMember node);
+
+  // --- what is known of the run
+
+  boolean hasFailed(SimulatedMember node);
+
+  List<String> alarms(SimulatedMember node);
+
+  long appliedIndex(SimulatedMember node);
+
+  /** The members of the newest committed configuration. */
+  Configuration committedMembers();
+
+  // --- violations, for the caller to throw; each says how to replay the run
+
+  InvariantViolation violation(String invariant, String what);
+
+  /** Reports an application's own exception, which is the cause of the violation. */
+  InvariantViolation violation(SimulatedMember node, StateMachineFailure failure);
+
+  /**
+   * @param node where it was noticed, if on one member
+   * @param headline the first line of the report, which may say more than the invariant's name
+   */
+  InvariantViolation violation(
+      @Nullable SimulatedMember node,
+      String invariant,
+      String headline,
+      String what,
+      @Nullable Throwable cause);
+}

@@ -1,0 +1,96 @@
+package io.pekkoraft.testkit.picture;
+
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.observe.FlightRecord;
+import io.pekkoraft.testkit.picture.Recording.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How one kind of message is shown in a picture: its label, its fields, and how each field is read
+ * from a whole message or from the header that a flight recorder kept of it.
+ */
+final class MessageDescription<M extends PeerMessage> {
+  /** Reads a field from a whole message; null hides the field. */
+  @FunctionalInterface
+  interface FromMessage<M> {
+    @Nullable Object read(M message);
+  }
+
+  /** The same for a field that shows an application's commands, which it is told how to read. */
+  @FunctionalInterface
+  interface FromCommands<M> {
+    @Nullable Object read(M message, Function<byte[], String> commands);
+  }
+
+  /** Reads a field from a recorded header; null if the header does not have it. */
+  @FunctionalInterface
+  interface FromHeader {
+    @Nullable Object read(FlightRecord.Message header);
+  }
+
+  private record Field<M>(String name, FromCommands<M> fromMessage, FromHeader fromHeader) {}
+
+  private final Class<M> type;
+  private final String label;
+  private final String family;
+  private final boolean answer;
+  private final List<Field<M>> fields = new ArrayList<>();
+
+  private MessageDescription(Class<M> type, String label, String family, boolean answer) {
+    this.type = type;
+    this.label = label;
+    this.family = family;
+    this.answer = answer;
+    fields.add(new Field<>("term", (message, commands) -> message.term(), header -> header.term()));
+  }
+
+  /**
+   * A message that is no reply. Its first field is the term.
+   *
+   * @param label the text at its arrow, in which the name of a field may stand in braces
+   * @param family messages of one family have one colour
+   */
+  static <M extends PeerMessage> MessageDescription<M> request(
+      Class<M> type, String label, String family) {
+    return new MessageDescription<>(type, label, family, false);
+  }
+
+  /** The same for a reply. */
+  static <M extends PeerMessage> MessageDescription<M> reply(
+      Class<M> type, String label, String family) {
+    return new MessageDescription<>(type, label, family, true);
+  }
+
+  /** Adds a field that recorded headers do not have. */
+  MessageDescription<M> field(String name, FromMessage<M> fromMessage) {
+    return field(name, fromMessage, header -> null);
+  }
+
+  MessageDescription<M> field(String name, FromMessage<M> fromMessage, FromHeader fromHeader) {
+    fields.add(new Field<>(name, (message, commands) -> fromMessage.read(message), fromHeader));
+    return this;
+  }
+
+  /** Adds the field that shows the commands in the message. */
+  MessageDescription<M> commands(FromCommands<M> fromMessage) {
+    fields.add(new Field<>("commands", fromMessage, header -> null));
+    return this;
+  }
+
+  Kind kind() {
+    List<String> names = fields.stream().map(Field::name).toList();
+    return new Kind(type.getSimpleName(), label, family, answer, names);
+  }
+
+  @Nullable Object[] values(PeerMessage message, Function<byte[], String> commands) {
+    M typed = type.cast(message);
+    return fields.stream().map(field -> field.fromMessage().read(typed, commands)).toArray();
+  }
+
+  @Nullable Object[] values(FlightRecord.Message header) {
+    return fields.stream().map(field -> field.fromHeader().read(header)).toArray();
+  }
+}

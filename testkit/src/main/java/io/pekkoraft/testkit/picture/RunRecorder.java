@@ -1,0 +1,243 @@
+package io.pekkoraft.testkit.picture;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Header;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.rules.IdentityRule;
+import io.pekkoraft.testkit.picture.Recording.Fate;
+import io.pekkoraft.testkit.picture.Recording.Message;
+import io.pekkoraft.testkit.picture.Recording.Sort;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the events of a simulated run into a {@link Recording}, for both simulators. It groups
+ * events into steps, and has the texts for decisions and answers and a {@link MemberRow} for each
+ * lane. A subclass translates the events of its simulator, and reads the state of its members.
+ *
+ * <p>What happens on one lane at one instant is one step. A simulator that knows where an event
+ * begins and ends can say so, and then all that happens in between is one step.
+ */
+@InternalApi
+public abstract class RunRecorder implements Recorder {
+  private static final int NO_LANE = Integer.MIN_VALUE;
+
+  private final Recording recording;
+  private final Cuts cuts;
+  private final List<String> fields;
+  private final List<MemberRow> rows = new ArrayList<>();
+
+  private boolean inEvent;
+  private int stepLane = NO_LANE;
+  private long stepNanos;
+
+  /**
+   * @param withoutFields the fields of a {@link MemberRow} that this simulator does not have
+   * @param maxSteps how many steps are kept
+   */
+  protected RunRecorder(List<String> lanes, Set<String> withoutFields, int maxSteps) {
+    this.fields = MemberRow.FIELDS.stream().filter(name -> !withoutFields.contains(name)).toList();
+    this.recording = new Recording(lanes, fields, MessageWords.KINDS, maxSteps);
+    this.cuts = new Cuts(recording);
+  }
+
+  /** Fills the row of a lane with the present state of its member. */
+  protected abstract void read(int lane, MemberRow row);
+
+  /** Whether the second lane hears nothing of the first. */
+  protected abstract boolean isCut(int from, int to);
+
+  @Override
+  public final Recording recording() {
+    return recording;
+  }
+
+  // --- steps
+
+  /** Begins a new step. */
+  protected final void step(int lane, Sort sort, String text, @Nullable Message message) {
+    recording.step(nowNanos(), lane, sort, text, message);
+    stepLane = lane;
+    stepNanos = nowNanos();
+  }
+
+  /** Begins a step that takes all that happens, on any lane, until {@link #endStep}. */
+  protected final void beginEvent(int lane, Sort sort, String text, @Nullable Message message) {
+    step(lane, sort, text, message);
+    inEvent = true;
+  }
+
+  /** Nothing more is added to the present step. */
+  protected final void endStep() {
+    inEvent = false;
+    stepLane = NO_LANE;
+  }
+
+  protected final boolean inEvent() {
+    return inEvent;
+  }
+
+  /** Whether what happens on this lane now belongs to the present step. */
+  protected final boolean continuesStep(int lane) {
+    return inEvent || (stepLane == lane && stepNanos == nowNanos());
+  }
+
+  /** The lane of the present step, if that began at this instant and has not ended. */
+  protected final int stepLaneOr(int otherwise) {
+    return stepLane != NO_LANE && stepNanos == nowNanos() ? stepLane : otherwise;
+  }
+
+  /** Adds a line to the present step, or begins a new one. */
+  protected final void tell(int lane, Sort sort, String text) {
+    if (continuesStep(lane)) {
+      recording.note(text);
+    } else {
+      step(lane, sort, text, null);
+    }
+  }
+
+  // --- states
+
+  protected final MemberRow row(int lane) {
+    while (rows.size() <= lane) {
+      rows.add(new MemberRow(fields));
+    }
+    return rows.get(lane);
+  }
+
+  private @Nullable Object[] stateOf(int lane) {
+    MemberRow row = row(lane);
+    read(lane, row);
+    return row.values();
+  }
+
+  /** Whether the state of a lane differs from the one that was recorded last. */
+  protected final boolean hasChanged(int lane) {
+    return recording.differs(lane, stateOf(lane));
+  }
+
+  /** Records the state of a lane in the present step. */
+  protected final void recordState(int lane) {
+    recording.state(lane, stateOf(lane));
+  }
+
+  protected final void recordCuts() {
+    cuts.changed(nowNanos(), this::isCut);
+  }
+
+  // --- messages
+
+  /**
+   * @param commands an application's command in words; empty if it cannot be read
+   */
+  protected final Message sent(
+      int from, int to, PeerMessage message, Function<byte[], String> commands) {
+    MessageWords.Words words = MessageWords.of(message, commands);
+    return recording.sent(nowNanos(), words.kind(), from, to, words.values());
+  }
+
+  /**
+   * @param message null if it was sent before the recording began
+   */
+  protected final void end(@Nullable Message message, Fate fate) {
+    if (message != null) {
+      recording.end(message, fate, nowNanos());
+    }
+  }
+
+  // --- decisions and answers
+
+  /**
+   * Records what a member decides.
+   *
+   * @param prefix empty for the member that the lane shows; else it names the member's group
+   */
+  protected final NodeObserver decisionsOf(int lane, String prefix) {
+    boolean shown = prefix.isEmpty();
+    return new NodeObserver() {
+      @Override
+      public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
+        if (shown && to != RaftStatus.Role.LEADER) {
+          row(lane).leaderKnown(null);
+        }
+        tell(lane, Sort.OWN, prefix + from + " -> " + to + " in term " + term + ": " + reason);
+      }
+
+      @Override
+      public void leaderKnown(NodeId leader, long term) {
+        if (shown) {
+          row(lane).leaderKnown(leader);
+        }
+      }
+
+      @Override
+      public void voteDecided(NodeId candidate, boolean preVote, VoteVerdict verdict) {
+        String vote = preVote ? "pre-vote for " : "vote for ";
+        tell(lane, Sort.OWN, prefix + vote + candidate + ": " + verdict);
+      }
+
+      @Override
+      public void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {
+        recordRefusal(lane, prefix, verdict);
+      }
+
+      @Override
+      public void alarm(String what) {
+        standOut(lane, prefix + "alarm: " + what);
+      }
+
+      @Override
+      public void failed(String reason, Throwable cause) {
+        standOut(lane, prefix + "takes no part any more: " + reason);
+      }
+    };
+  }
+
+  /** The message that has just arrived is refused. */
+  protected final void recordRefusal(int lane, String prefix, IdentityRule.Verdict verdict) {
+    if (continuesStep(lane)) {
+      recording.refused();
+    }
+    tell(lane, Sort.OWN, prefix + "not let in: " + verdict);
+  }
+
+  /** A step of its own, unless that would split an event. */
+  private void standOut(int lane, String text) {
+    if (inEvent) {
+      recording.note(text);
+    } else {
+      step(lane, Sort.NOTE, text, null);
+    }
+  }
+
+  /**
+   * @param request what the line calls the request
+   */
+  protected final void recordAnswer(
+      int lane, Recording.Operation operation, String request, Outcome outcome) {
+    String text = OutcomeWords.of(outcome);
+    tell(lane, Sort.CLIENT, request + " is answered: " + text);
+    recording.answered(nowNanos(), operation, OutcomeWords.answer(outcome), text);
+  }
+
+  // --- the end
+
+  /** Records the states of all lanes and then the failure, unless the run has failed before. */
+  protected final void recordFailure(int lane, String violated, String how) {
+    if (recording.invariant().isEmpty()) {
+      for (int each = 0; each < recording.lanes().size(); each++) {
+        recordState(each);
+      }
+      recording.violated(nowNanos(), lane, violated, how);
+      endStep();
+    }
+  }
+}
