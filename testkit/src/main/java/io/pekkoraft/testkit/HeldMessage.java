@@ -63,7 +63,7 @@ public final class HeldMessage<M extends PeerMessage> {
     simulation.scheduleAt(
         simulation.nowNanos(),
         simulation.node(envelope.header().to()),
-        EventQueue.ANY_LIFE,
+        EventQueue.ANY_BOOT,
         envelope);
     simulation.elapse(Duration.ZERO);
   }

@@ -166,7 +166,7 @@ abstract class MessagesInHand {
         .toList();
   }
 
-  /** Delivers a message that nobody sent, in the name of a member's present life, now. */
+  /** Delivers a message that nobody sent, with the boot id of a member's present process, now. */
   public void inject(String from, String to, PeerMessage message) {
     SimulatedMember sender = member(from);
     SimulatedMember receiver = member(to);
@@ -175,10 +175,10 @@ abstract class MessagesInHand {
             simulation.group(),
             sender.id(),
             sender.member().incarnation(),
-            sender.running().life(),
+            sender.running().bootId(),
             receiver.id(),
             receiver.member().incarnation(),
-            receiver.running().life());
+            receiver.running().bootId());
     deliver(new Envelope(header, message));
   }
 
@@ -187,7 +187,7 @@ abstract class MessagesInHand {
     simulation.scheduleAt(
         simulation.nowNanos(),
         simulation.node(envelope.header().to()),
-        EventQueue.ANY_LIFE,
+        EventQueue.ANY_BOOT,
         envelope);
     simulation.elapse(Duration.ZERO);
   }

@@ -48,9 +48,9 @@ import org.jspecify.annotations.Nullable;
  * the test, one at a time; all it says, writes and arms is written down. The other members are
  * names.
  *
- * <p>It is node {@code a}; its group is what {@link #of} is told. A member's own life ends with
- * {@link #crash}, and begins anew with {@link #recover}, on exactly what was durable. To be used by
- * one thread.
+ * <p>It is node {@code a}; its group is what {@link #of} is told. A member's own process ends with
+ * {@link #crash}, and starts again with {@link #recover}, on exactly what was durable. To be used
+ * by one thread.
  *
  * <pre>{@code
  * NodeUnderTest node = NodeUnderTest.of(RaftTestKit.SETTINGS, new Random(7), "a", "b", "c");
@@ -64,15 +64,15 @@ import org.jspecify.annotations.Nullable;
 @ApiMayChange
 public final class NodeUnderTest {
   private static final NodeId ITSELF = NodeId.of("a");
-  private static final long PEERS_LIFE = 100;
+  private static final long PEERS_BOOT_ID = 100;
 
   private final GroupIdentity group = new GroupIdentity("simulated", "group", 1);
   private final NodeSettings settings;
   private final Configuration configuration;
   private final HandMovedPorts ports;
   private final SimulatedDisk disk;
-  private final Map<String, Long> lives = new HashMap<>();
-  private long life;
+  private final Map<String, Long> bootIds = new HashMap<>();
+  private long bootId;
   private @Nullable Subsystems runtime;
   private @Nullable Behavior<NodeCommand> role;
 
@@ -101,9 +101,9 @@ public final class NodeUnderTest {
     return new NodeUnderTest(settings, random, members);
   }
 
-  // --- lives
+  // --- process starts
 
-  /** Something is on its disk, from an earlier life. Only while it does not run. */
+  /** Something is on its disk, from an earlier run. Only while it does not run. */
   public NodeUnderTest put(LogBatch batch) {
     if (runtime != null) {
       throw new IllegalStateException("a runs: what it writes is durable by persist()");
@@ -113,16 +113,16 @@ public final class NodeUnderTest {
   }
 
   /**
-   * Starts a new life: the node reads its disk. That disk is its newest, and no other member has to
-   * say so before it votes.
+   * Starts a new process: the node reads its disk. That disk is its newest, and no other member has
+   * to say so before it votes.
    */
   public NodeUnderTest recover() {
     if (runtime != null) {
       throw new IllegalStateException("a runs already");
     }
-    life++;
+    bootId++;
     Subsystems fresh =
-        new Subsystems(new NodeIdentity(group, ITSELF, 1, life, configuration), settings, ports);
+        new Subsystems(new NodeIdentity(group, ITSELF, 1, bootId, configuration), settings, ports);
     runtime = fresh;
     role = new Recovering(fresh);
     RecoveredLog read = disk.read();
@@ -166,8 +166,8 @@ public final class NodeUnderTest {
   }
 
   /**
-   * A message of another member's present life. An answer that does not say for how long its sender
-   * votes for nobody else promises what members with these settings do.
+   * A message of another member's present process. An answer that does not say for how long its
+   * sender votes for nobody else promises what members with these settings do.
    */
   public void hear(String from, PeerMessage message) {
     deliver(new Envelope(headerFrom(from), promising(message)));
@@ -215,12 +215,12 @@ public final class NodeUnderTest {
   /** What stands above a message of this member, to be changed by a test that lies. */
   public Header headerFrom(String peer) {
     return new Header(
-        group, NodeId.of(peer), 1, lives.getOrDefault(peer, PEERS_LIFE), ITSELF, 1, life);
+        group, NodeId.of(peer), 1, bootIds.getOrDefault(peer, PEERS_BOOT_ID), ITSELF, 1, bootId);
   }
 
-  /** Another member has started anew: what it says from now on comes from this life. */
-  public void restarted(String peer, long newLife) {
-    lives.put(peer, newLife);
+  /** Another member has started again: what it says from now on has this boot id. */
+  public void restarted(String peer, long newBootId) {
+    bootIds.put(peer, newBootId);
   }
 
   /** Its clock goes on; timers that are due wait for {@link #fire}. */

@@ -6,7 +6,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
-import java.nio.ByteBuffer;
+import io.pekkoraft.testkit.workload.CommandNumbers;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.apache.pekko.annotation.ApiMayChange;
@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** A client's command with a number of its own, and what became of it. */
 @ApiMayChange
 public final class Operation implements ClientRequest {
-  /** In place of a number, where the same command may be another one's too. */
-  @InternalApi public static final long NONE = 0;
-
   private final Simulator simulation;
   private final long id;
   private final SimulatedMember node;
@@ -30,7 +27,6 @@ public final class Operation implements ClientRequest {
   private boolean mayTakeEffect;
   private @Nullable Outcome outcome;
   private long committedIndex;
-  private long answeredBefore;
 
   /**
    * @param timed whether the leader says with it how late it is
@@ -47,24 +43,12 @@ public final class Operation implements ClientRequest {
     this.simulation = simulation;
     this.id = id;
     this.node = node;
-    byte[] numbered = numbered(id, rest);
+    byte[] numbered = CommandNumbers.numbered(id, rest);
     this.command = timed ? new SessionRequest.Timed(numbered).toBytes() : numbered;
     this.timed = timed;
     this.onlyInTerm = onlyInTerm;
     this.then = then;
     this.proposedNanos = simulation.nowNanos();
-  }
-
-  /** What is proposed of an application's command. */
-  @InternalApi
-  public static byte[] numbered(long id, byte[] command) {
-    return ByteBuffer.allocate(Long.BYTES + command.length).putLong(id).put(command).array();
-  }
-
-  /** The number that a command begins with; 0 if it is too short. */
-  @InternalApi
-  public static long idOf(byte[] command) {
-    return command.length < Long.BYTES ? 0 : ByteBuffer.wrap(command).getLong();
   }
 
   boolean isCommitted() {
@@ -117,17 +101,6 @@ public final class Operation implements ClientRequest {
     committedIndex = index;
   }
 
-  /** The highest index that any client had been told of when this one asked. */
-  @InternalApi
-  public long answeredBefore() {
-    return answeredBefore;
-  }
-
-  @InternalApi
-  public void askedAfter(long answeredIndex) {
-    answeredBefore = answeredIndex;
-  }
-
   /** The client was told that it has no effect, now or later. */
   @InternalApi
   public boolean certainlyFailed() {
@@ -136,7 +109,7 @@ public final class Operation implements ClientRequest {
         && !(outcome instanceof Outcome.Indeterminate);
   }
 
-  /** The gate keeps the deadline, whatever the node does. */
+  /** The request queue keeps the deadline, whatever the node does. */
   @InternalApi
   public void deadline(Duration after) {
     complete(

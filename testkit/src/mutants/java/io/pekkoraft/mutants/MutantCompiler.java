@@ -23,7 +23,7 @@ final class MutantCompiler {
   private final Path root;
   private final String classPath;
 
-  /** Kept open, as it would read the whole class path anew for each mutant. Not thread-safe. */
+  /** Kept open, as it would read the whole class path again for each mutant. Not thread-safe. */
   private final JavaFileManager files;
 
   /**

@@ -34,7 +34,7 @@ class MutantsFitTest {
     assertThat(misfits(compiler::compile)).isEmpty();
   }
 
-  /** All are named at once: whoever tries the mutants stops at the first. */
+  /** All are named at once: a run of the mutants stops at the first. */
   private static List<String> misfits(Check check) throws IOException {
     List<Mutant> mutants = new ArrayList<>();
     try (Stream<Path> files = Files.walk(MUTANTS)) {

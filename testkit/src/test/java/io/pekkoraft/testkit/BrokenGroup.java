@@ -184,7 +184,7 @@ final class BrokenGroup {
   // --- what is put into its mouth
 
   Envelope envelope(SimulatedMember from, SimulatedMember to, PeerMessage message) {
-    return new Envelope(header(from, to, from.running().life(), to.running().life()), message);
+    return new Envelope(header(from, to, from.running().bootId(), to.running().bootId()), message);
   }
 
   Header header(SimulatedMember from, SimulatedMember to, long fromLife, long toLife) {

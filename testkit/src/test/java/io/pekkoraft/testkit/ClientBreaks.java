@@ -298,7 +298,7 @@ final class ClientBreaks {
                       g.simulation.scheduleAt(
                           g.simulation.nowNanos(),
                           g.leader,
-                          EventQueue.ANY_LIFE,
+                          EventQueue.ANY_BOOT,
                           g.envelope(g.other, g.leader, later));
                     }));
     breaks.put(

@@ -54,7 +54,7 @@ final class ClientMachine implements SessionMachine {
   }
 
   private void run(Waiting event) {
-    if (life == 0 || (event.life() != EventQueue.ANY_LIFE && event.life() != life)) {
+    if (life == 0 || (event.life() != EventQueue.ANY_BOOT && event.life() != life)) {
       return;
     }
     if (paused) {
@@ -112,7 +112,7 @@ final class ClientMachine implements SessionMachine {
 
   @Override
   public void arrives(long atNanos, Runnable what) {
-    Waiting event = new Waiting(EventQueue.ANY_LIFE, what);
+    Waiting event = new Waiting(EventQueue.ANY_BOOT, what);
     simulation.schedule(atNanos - simulation.nowNanos(), () -> run(event));
   }
 }

@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Terms, votes, leaders, lives and leaderships, broken one by one. */
+/** Terms, votes, leaders, boot ids and leaderships, broken one by one. */
 final class ElectionBreaks {
   private ElectionBreaks() {}
 
@@ -145,7 +145,7 @@ final class ElectionBreaks {
     breaks.put(
         "I29 what is meant for another life changes nothing",
         g -> {
-          Header toAnother = g.header(g.other, g.leader, g.other.running().life(), 2);
+          Header toAnother = g.header(g.other, g.leader, g.other.running().bootId(), 2);
           AppendReply reply = new AppendReply(g.term, 0, true, 0, 1, 0);
           handleAndAdvance(g, g.leader, new Envelope(toAnother, reply));
         });

@@ -74,7 +74,7 @@ final class HungMember {
     }
   }
 
-  /** Mostly whoever leads: there it hurts. */
+  /** Mostly the leader: there it hurts. */
   private SimulatedMember any() {
     for (SimulatedMember node : simulation.nodes()) {
       if (node.isLeader() && random.nextInt(4) > 0) {

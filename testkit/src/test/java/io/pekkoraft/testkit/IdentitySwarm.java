@@ -90,7 +90,7 @@ final class IdentitySwarm {
     simulation.elapse(Duration.ofMillis(random.nextInt(upToMillis)));
   }
 
-  /** Any cuts, delays and losses; no restart, as who restarts has to be told anew. */
+  /** Any cuts, delays and losses; no restart, as who restarts has to be told again. */
   private void faults(Runnable also) {
     for (int i = 0; i < 12; i++) {
       int machines = simulation.network().machines();

@@ -156,7 +156,7 @@ class KeyValueMutantsTest {
     isCaught("applies twice", "not linearizable", appliesTwice(false));
   }
 
-  /** Whoever asked for one entry is told the result of another one. */
+  /** The caller that asked for one entry is told the result of another one. */
   private static NodePorts mixesUpRequests(SimulatedMember node, NodePorts own) {
     return (NodePorts)
         Proxy.newProxyInstance(

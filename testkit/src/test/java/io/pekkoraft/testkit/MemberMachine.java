@@ -24,7 +24,7 @@ record MemberMachine(Simulator simulation, SimulatedMember node) implements Sess
 
   @Override
   public long life() {
-    return node.running().life();
+    return node.running().bootId();
   }
 
   @Override
@@ -56,6 +56,6 @@ record MemberMachine(Simulator simulation, SimulatedMember node) implements Sess
 
   @Override
   public void arrives(long atNanos, Runnable what) {
-    simulation.scheduleAt(atNanos, node, EventQueue.ANY_LIFE, what);
+    simulation.scheduleAt(atNanos, node, EventQueue.ANY_BOOT, what);
   }
 }

@@ -162,8 +162,8 @@ class MembershipOrdersTest {
   private record Ask(String from, String voter) {}
 
   /**
-   * Who wins: voters give their only vote to the first. Whoever knows of the new members alone
-   * needs two of them; with the joint configuration it takes two of the old ones as well, and
+   * Who wins: voters give their only vote to the first. A member that knows of the new members
+   * alone needs two of them; with the joint configuration it takes two of the old ones as well, and
    * before it two of the old ones alone.
    */
   private static String winner(Step step, List<Ask> order) {

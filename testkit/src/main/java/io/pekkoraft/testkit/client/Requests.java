@@ -15,8 +15,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The door between real threads and a run on virtual time: who asks in another thread waits here
- * until the run's own thread lets it in.
+ * Passes requests from real threads to a run on virtual time. A request of another thread waits
+ * here until the run's own thread takes it.
  */
 public final class Requests {
   private static final long LOOK_MILLIS = 2;

@@ -17,11 +17,11 @@ import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.OutcomeEncoding;
-import io.pekkoraft.testkit.Operation;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.SimulatedProcess;
 import io.pekkoraft.testkit.engine.SimulationListener;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.workload.CommandNumbers;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -167,7 +167,8 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
   public CompletionStage<Outcome> proposeOnce(
       String key, Duration remembered, byte[] command, Duration timeout) {
     SessionRequest request =
-        SessionRequest.Keyed.of(key, remembered, Operation.numbered(Operation.NONE, command));
+        SessionRequest.Keyed.of(
+            key, remembered, CommandNumbers.numbered(CommandNumbers.NONE, command));
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     requests.enter(
         answer, () -> AskedOnce.ask(simulation, node, () -> request, timeout, answer::complete));

@@ -3,9 +3,9 @@ package io.pekkoraft.testkit.client;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.layout.SessionRequest;
-import io.pekkoraft.testkit.Operation;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.workload.CommandNumbers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ final class VirtualSession implements RaftSession {
             ask(
                 number,
                 operation,
-                Operation.numbered(operation, command),
+                CommandNumbers.numbered(operation, command),
                 Duration.ofNanos(endNanos - simulation.nowNanos()),
                 answer));
     if (id != 0) {

@@ -9,7 +9,7 @@ import io.pekkoraft.message.PeerMessage.Forwarded;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.SnapshotPart;
 
-/** So many bytes pass in a second; more of them queue behind each other. */
+/** Limits the bytes that pass per second. Further bytes queue up. */
 public final class Bandwidth {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 

@@ -13,7 +13,7 @@ public final class EventQueue {
    *
    * @param node whose actor it concerns, or null: then {@code what} is a {@link Runnable} of the
    *     world
-   * @param life which start of the node; {@link #ANY_LIFE} for what outlives it, as messages do
+   * @param bootId which start of the node; {@link #ANY_BOOT} for what outlives it, as messages do
    * @param what a {@link io.pekkoraft.message.NodeCommand}, or a {@link Runnable}
    * @param wire the connection that brings it, if one does
    */
@@ -21,11 +21,11 @@ public final class EventQueue {
       long timeNanos,
       long sequence,
       @Nullable SimulatedMember node,
-      long life,
+      long bootId,
       Object what,
       Wires.@Nullable Wire wire) {}
 
-  public static final long ANY_LIFE = 0;
+  public static final long ANY_BOOT = 0;
 
   private @Nullable Event[] heap = new Event[256];
   private int size;
@@ -34,10 +34,10 @@ public final class EventQueue {
   Event add(
       long timeNanos,
       @Nullable SimulatedMember node,
-      long life,
+      long bootId,
       Object what,
       Wires.@Nullable Wire wire) {
-    Event event = new Event(timeNanos, nextSequence++, node, life, what, wire);
+    Event event = new Event(timeNanos, nextSequence++, node, bootId, what, wire);
     if (size == heap.length) {
       heap = Arrays.copyOf(heap, size * 2);
     }

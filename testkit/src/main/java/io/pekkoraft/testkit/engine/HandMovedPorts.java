@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The world of a {@link NodeUnderTest}, written down: nothing happens by itself. */
+/**
+ * The ports of a {@link NodeUnderTest}. They record what the node asks for, and do nothing by
+ * themselves.
+ */
 public final class HandMovedPorts implements NodePorts, NodeObserver {
 
   public record Write(long ticket, LogBatch batch) {}

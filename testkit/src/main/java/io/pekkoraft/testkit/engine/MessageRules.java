@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What a test has said about kinds of messages, beside what the links do to all. */
+/**
+ * The rules that a test has set for kinds of messages. They apply in addition to the faults of the
+ * links.
+ */
 public final class MessageRules {
 
   /**

@@ -1,14 +1,14 @@
 package io.pekkoraft.testkit.engine;
 
 import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.testkit.Operation;
+import io.pekkoraft.testkit.workload.CommandNumbers;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands at which state machines throw: on every member until they are mended, or on one, as if
- * its machine alone were at fault.
+ * Commands at which state machines throw: on every member until the code is fixed, or on one
+ * member, as if only its machine were at fault.
  */
 public final class Poison {
   private final Map<Long, @Nullable SimulatedMember> operations = new HashMap<>();
@@ -20,7 +20,7 @@ public final class Poison {
     operations.put(operation, only);
   }
 
-  public void mend() {
+  public void fix() {
     operations.clear();
   }
 
@@ -28,7 +28,7 @@ public final class Poison {
     if (operations.isEmpty()) {
       return false;
     }
-    long operation = Operation.idOf(command.payload());
+    long operation = CommandNumbers.idOf(command.payload());
     SimulatedMember only = operations.get(operation);
     return operations.containsKey(operation) && (only == null || only == node);
   }

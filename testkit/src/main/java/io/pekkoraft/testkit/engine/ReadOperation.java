@@ -51,7 +51,7 @@ public final class ReadOperation implements ClientRequest {
     return outcome;
   }
 
-  /** The gate keeps the deadline, whatever the node does. */
+  /** The request queue keeps the deadline, whatever the node does. */
   void deadline(Duration after) {
     complete(new Outcome.TimedOut(after));
   }

@@ -3,7 +3,8 @@ package io.pekkoraft.testkit.engine;
 import java.util.random.RandomGenerator;
 
 /**
- * A machine's monotonic clock: some zero, and a rate that is nearly right. Outlives the process.
+ * A machine's monotonic clock, with an arbitrary origin and a rate that may drift. It outlives the
+ * process.
  */
 public final class SimulatedClock {
   private long originNanos;

@@ -5,8 +5,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a member's state machine keeps its state, if it does so itself: beside the member's own
- * disk, so each may be older than the other.
+ * The database of a state machine that stores its state itself. It is separate from the member's
+ * disk, so either may be older than the other.
  */
 public final class SimulatedDatabase {
   private static final int KEPT = 4;

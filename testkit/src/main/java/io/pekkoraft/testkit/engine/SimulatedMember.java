@@ -85,7 +85,7 @@ public final class SimulatedMember {
     return clock;
   }
 
-  /** What the present life, or the last one, was started with. */
+  /** What the present process, or the last one, was started with. */
   public NodeSettings settings() {
     return settings;
   }
@@ -99,7 +99,7 @@ public final class SimulatedMember {
     return member.incarnation();
   }
 
-  /** True if it takes no part any more, whatever happens, until it is admitted anew. */
+  /** True if it takes no part any more, whatever happens, until it is admitted again. */
   public boolean isOut() {
     Member known = simulation.configuration().member(id());
     return damaged || hasLost(known == null ? incarnation() : known.incarnation());
@@ -143,26 +143,26 @@ public final class SimulatedMember {
 
   // --- the process
 
-  /** Starts a new life. */
+  /** Starts a new process. */
   public void start() {
     if (process != null) {
       throw new IllegalStateException(id() + " runs already");
     }
-    settings = simulation.settingsOfNextLife(this);
-    long life = simulation.random().nextLong() | 1;
+    settings = simulation.settingsAtNextStart(this);
+    long bootId = simulation.random().nextLong() | 1;
     if (simulation.workload().mayLoseState(this)) {
-      loseState(new SplittableRandom(life));
+      loseState(new SplittableRandom(bootId));
     }
-    SimulatedProcess started = new SimulatedProcess(simulation, this, life);
+    SimulatedProcess started = new SimulatedProcess(simulation, this, bootId);
     process = started;
-    simulation.invariants().started(this, life);
+    simulation.invariants().started(this, bootId);
     simulation.note(this, "starts");
     NodeIdentity identity =
         new NodeIdentity(
             simulation.group(),
             id(),
             member.incarnation(),
-            life,
+            bootId,
             simulation.founding(),
             member.witness());
     Subsystems fresh =
@@ -205,9 +205,9 @@ public final class SimulatedMember {
     }
     simulation.counters().add(Counters.Kind.CRASH);
     simulation.note(this, "crashes");
-    SimulatedTransport lane = dying.lane();
-    if (lane != null) {
-      lane.end();
+    SimulatedTransport transport = dying.transport();
+    if (transport != null) {
+      transport.end();
     }
     dying.crash();
     process = null;
@@ -220,8 +220,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * The disk of a member that is down is lost, and its data directory is made anew: with another
-   * incarnation.
+   * The disk of a member that is down is lost, and its data directory is created again: with
+   * another incarnation.
    */
   public void wipe() {
     if (isRunning()) {
@@ -283,10 +283,10 @@ public final class SimulatedMember {
     return running;
   }
 
-  /** True if an event of this life still concerns it. */
-  boolean lives(long life) {
+  /** True if an event of this process still concerns it. */
+  boolean runs(long bootId) {
     SimulatedProcess running = process;
-    return running != null && (life == EventQueue.ANY_LIFE || life == running.life());
+    return running != null && (bootId == EventQueue.ANY_BOOT || bootId == running.bootId());
   }
 
   // --- pauses

@@ -30,20 +30,20 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of a member: its ports onto virtual time, and the write in flight. Once it has crashed,
- * whatever still calls it does nothing.
+ * One run of a member, from start to crash: its ports on virtual time, and the write in flight.
+ * After the crash all calls to it do nothing.
  */
 public final class SimulatedProcess implements NodePorts {
   private final Simulator simulation;
   private final SimulatedMember node;
   private final Checks invariants;
-  private final long life;
+  private final long bootId;
   private final long features;
   private final RandomGenerator random;
   private final Map<Timeout, EventQueue.Event> timers = new EnumMap<>(Timeout.class);
   private final SimulatedStateMachine machine;
   private final List<ClientRequest> proposed = new ArrayList<>();
-  private final @Nullable SimulatedTransport lane;
+  private final @Nullable SimulatedTransport transport;
   private boolean crashed;
   private @Nullable Leadership leadership;
 
@@ -62,22 +62,24 @@ public final class SimulatedProcess implements NodePorts {
   /** So much later than it is, while it is asked whether a leader was heard long ago. */
   private long aheadNanos;
 
-  SimulatedProcess(Simulator simulation, SimulatedMember node, long life) {
+  SimulatedProcess(Simulator simulation, SimulatedMember node, long bootId) {
     this.simulation = simulation;
     this.node = node;
     this.invariants = simulation.invariants();
-    this.life = life;
-    this.features = simulation.featuresOfNextLife(node);
+    this.bootId = bootId;
+    this.features = simulation.featuresAtNextStart(node);
     this.random = simulation.splitRandom();
     this.machine = new SimulatedStateMachine(simulation, node, this);
     this.parts = new TaskQueue(task -> onDisk(simulation.diskLatency(), task));
     boolean isCopy = simulation.network().copies().isCopy(node); // it is not where its member is
-    this.lane =
-        simulation.hasLanes() && !isCopy ? new SimulatedTransport(simulation, node, this) : null;
+    this.transport =
+        simulation.usesTransport() && !isCopy
+            ? new SimulatedTransport(simulation, node, this)
+            : null;
   }
 
-  public long life() {
-    return life;
+  public long bootId() {
+    return bootId;
   }
 
   boolean hasCrashed() {
@@ -85,8 +87,8 @@ public final class SimulatedProcess implements NodePorts {
   }
 
   /** Its connections to the others; null in a run in which there are none. */
-  public @Nullable SimulatedTransport lane() {
-    return lane;
+  public @Nullable SimulatedTransport transport() {
+    return transport;
   }
 
   /** Null while it does not lead. */
@@ -98,7 +100,9 @@ public final class SimulatedProcess implements NodePorts {
     return machine.state();
   }
 
-  /** What comes before the node draws it is drawn together, as from the gate of production. */
+  /**
+   * What comes before the node draws it is drawn together, as from the request queue of production.
+   */
   public void propose(ClientRequest request) {
     proposed.add(request);
     if (proposed.size() == 1) {
@@ -112,9 +116,9 @@ public final class SimulatedProcess implements NodePorts {
     return drawn;
   }
 
-  /** Does something later, if this life still goes on, when the process is not paused. */
+  /** Does something later, if this process still runs, when the process is not paused. */
   void later(long afterNanos, Object what) {
-    simulation.scheduleAt(simulation.nowNanos() + afterNanos, node, life, what);
+    simulation.scheduleAt(simulation.nowNanos() + afterNanos, node, bootId, what);
   }
 
   /** The disk goes on while the process is paused. */
@@ -174,13 +178,13 @@ public final class SimulatedProcess implements NodePorts {
         simulation.counters().add(Counters.Kind.DROPPED);
         return;
       }
-      if (lane == null || !lane.send(envelope)) {
+      if (transport == null || !transport.send(envelope)) {
         simulation.network().send(node, envelope, null);
       }
     }
   }
 
-  /** To whoever it takes for newer it speaks as an older version cannot, unless it must. */
+  /** To any member that it takes for newer it speaks as an older version cannot, unless it must. */
   private boolean canBeRead(Envelope envelope) {
     NodeId to = envelope.header().to();
     SimulatedMember reached = simulation.network().copies().reachedBy(node, to);
@@ -362,7 +366,7 @@ public final class SimulatedProcess implements NodePorts {
         after += simulation.random().nextLong(lateTimerNanos);
         simulation.counters().add(Counters.Kind.TIMER_LATE);
       }
-      timers.put(timer, simulation.scheduleAt(simulation.nowNanos() + after, node, life, timer));
+      timers.put(timer, simulation.scheduleAt(simulation.nowNanos() + after, node, bootId, timer));
     }
   }
 

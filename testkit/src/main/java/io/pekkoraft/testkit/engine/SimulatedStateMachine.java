@@ -12,8 +12,8 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.testkit.Counters;
-import io.pekkoraft.testkit.Operation;
 import io.pekkoraft.testkit.workload.ApplicationState;
+import io.pekkoraft.testkit.workload.CommandNumbers;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import io.pekkoraft.testkit.workload.StateMachineFailure;
 import java.io.ByteArrayInputStream;
@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine in one life of a member: it does one task after the other, beside the member,
- * as production's {@link Applier} says.
+ * The state machine of one {@link SimulatedProcess}. It runs the production {@link Applier}, one
+ * task after the other, concurrently with the member.
  */
 final class SimulatedStateMachine {
   /** Commands are applied until a captured state is written. */
@@ -113,7 +113,7 @@ final class SimulatedStateMachine {
     Runnable task = () -> guarded(work);
     if (factor == 1 && tasks.isEmpty() && !hangs) {
       freeNanos = Math.max(freeNanos, simulation.nowNanos()) + simulation.applyLatency();
-      simulation.scheduleAt(freeNanos, node, process.life(), task);
+      simulation.scheduleAt(freeNanos, node, process.bootId(), task);
       return;
     }
     tasks.addLast(task); // how long each takes is known when it begins
@@ -297,7 +297,7 @@ final class SimulatedStateMachine {
     public byte[] apply(CommandContext context, LogEntry command) {
       called = command;
       byte[] result =
-          state.apply(checks.watched(context, Operation.idOf(command.payload())), command);
+          state.apply(checks.watched(context, CommandNumbers.idOf(command.payload())), command);
       if (simulation.poison().harms(node, command)) { // what it has done by then is a half
         simulation.counters().add(Counters.Kind.POISONED);
         throw new IllegalStateException("simulated: no code for " + command);
@@ -372,7 +372,7 @@ final class SimulatedStateMachine {
     }
   }
 
-  /** The state of this life, and what its database has. */
+  /** The state of this process, and what its database has. */
   private final class Store implements DurableState {
     private final byte[] first = written();
     private final Runnable wentBack;

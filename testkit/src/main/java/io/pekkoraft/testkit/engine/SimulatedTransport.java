@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one life of a member: the production lane, on the simulated network. Nothing
- * here draws from the seed.
+ * The production transport of one {@link SimulatedProcess}, on the simulated network. Nothing here
+ * draws from the seed.
  */
 public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surroundings {
   /** So few that a slow link has to drop messages at times. */
@@ -41,8 +41,8 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     @Override
     public @Nullable Wires wires() {
       SimulatedProcess process = node.process();
-      SimulatedTransport lane = process == null ? null : process.lane();
-      return lane == null ? null : lane.wires;
+      SimulatedTransport transport = process == null ? null : process.transport();
+      return transport == null ? null : transport.wires;
     }
 
     @Override
@@ -57,37 +57,37 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
   private final Host host;
   private final Wires wires;
   private final ListenAddress place;
-  private final TcpTransport lane;
+  private final TcpTransport transport;
 
   SimulatedTransport(Simulator simulation, SimulatedMember node, SimulatedProcess process) {
     this.simulation = simulation;
     this.node = node;
     this.process = process;
     this.host = new Host(simulation, node);
-    SplittableRandom chance = new SplittableRandom(process.life());
+    SplittableRandom chance = new SplittableRandom(process.bootId());
     this.wires = new Wires(this, 1 + chance.nextInt(PORTS));
     this.place = new ListenAddress(node.id().value(), wires.port(), Secret.random(chance));
-    this.lane =
+    this.transport =
         new TcpTransport(
             wires,
             new TcpSettings(node.electionTimeoutNanos(), MAX_WAITING_BYTES, MOST_KNOWN),
             this,
             node.id().value(),
-            process.life(),
+            process.bootId(),
             place);
-    wires.listen(lane::accept);
+    wires.listen(transport::accept);
   }
 
   /** False if there is no connection: then Artery has to carry it. */
   boolean send(Envelope envelope) {
     NodeId to = envelope.header().to();
     return simulation.member(to) != null
-        && lane.send(to.value(), new OutgoingMessage("member", envelope, NO_BYTES, NOTHING));
+        && transport.send(to.value(), new OutgoingMessage("member", envelope, NO_BYTES, NOTHING));
   }
 
   /** The process ends. Of every second one the machine does too, so that nobody is told. */
   void end() {
-    if ((process.life() & 2) == 0) {
+    if ((process.bootId() & 2) == 0) {
       wires.closeAll();
     }
   }
@@ -153,7 +153,7 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     return simulation.network().waitingBytes(node.index(), ((Host) to).node.index());
   }
 
-  // --- the process, for its lane
+  // --- the process, for its transport
 
   @Override
   public void deliver(String from, ByteBuffer message) {
@@ -169,9 +169,9 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
 
   private void answer(String name, Host other) {
     SimulatedProcess there = other.node.process();
-    SimulatedTransport found = there == null ? null : there.lane();
+    SimulatedTransport found = there == null ? null : there.transport();
     if (found != null && !host.isCut(other) && !other.isCut(host)) {
-      run(() -> lane.learn(name, found.place));
+      run(() -> transport.learn(name, found.place));
     }
   }
 

@@ -69,10 +69,10 @@ public final class Simulator {
   private long applyNanos = 10_000;
   private boolean driftsBeyondBound;
   private Consumer<SimulatedMember> processStarted = node -> {};
-  private Function<SimulatedMember, NodeSettings> settingsOfNextLife;
+  private Function<SimulatedMember, NodeSettings> settingsAtNextStart;
   private boolean membersDiffer;
-  private @Nullable ToLongFunction<SimulatedMember> featuresOfNextLife;
-  private boolean lanes;
+  private @Nullable ToLongFunction<SimulatedMember> featuresAtNextStart;
+  private boolean ownTransport;
 
   /**
    * @param size members, called a, b, c…
@@ -93,7 +93,7 @@ public final class Simulator {
       Function<Simulator, Checks> checks) {
     this.driftsBeyondBound = drift > settings.driftBound();
     this.settings = settings;
-    this.settingsOfNextLife = node -> settings;
+    this.settingsAtNextStart = node -> settings;
     this.electionTimeoutNanos = settings.electionTimeout().toNanos();
     this.random = new SplittableRandom(seed);
     this.replay = replay;
@@ -157,12 +157,12 @@ public final class Simulator {
   }
 
   /** Processes speak by connections of their own from their next start on, as in production. */
-  public void giveLanes() {
-    lanes = true;
+  public void useTransport() {
+    ownTransport = true;
   }
 
-  public boolean hasLanes() {
-    return lanes;
+  public boolean usesTransport() {
+    return ownTransport;
   }
 
   /** Leases hold nothing in this run: what they rest on is broken on purpose. */
@@ -179,8 +179,8 @@ public final class Simulator {
    * Members have settings of their own, asked for at each start. They may differ in heartbeats and
    * election timeouts, which are not longer than those of {@link #settings}.
    */
-  public void giveSettings(Function<SimulatedMember, NodeSettings> ofNextLife) {
-    settingsOfNextLife = ofNextLife;
+  public void giveSettings(Function<SimulatedMember, NodeSettings> atNextStart) {
+    settingsAtNextStart = atNextStart;
     membersDiffer = true;
   }
 
@@ -189,25 +189,25 @@ public final class Simulator {
     return membersDiffer;
   }
 
-  NodeSettings settingsOfNextLife(SimulatedMember node) {
-    return settingsOfNextLife.apply(node);
+  NodeSettings settingsAtNextStart(SimulatedMember node) {
+    return settingsAtNextStart.apply(node);
   }
 
   /**
    * Members are of several versions: at each start it is asked which features one understands. What
    * a member says by a feature is lost on those that lack it.
    */
-  public void giveFeatures(ToLongFunction<SimulatedMember> ofNextLife) {
-    featuresOfNextLife = ofNextLife;
+  public void giveFeatures(ToLongFunction<SimulatedMember> atNextStart) {
+    featuresAtNextStart = atNextStart;
   }
 
   /** Whether members may be of several versions. */
   boolean versionsDiffer() {
-    return featuresOfNextLife != null;
+    return featuresAtNextStart != null;
   }
 
-  long featuresOfNextLife(SimulatedMember node) {
-    return featuresOfNextLife == null ? Feature.ALL : featuresOfNextLife.applyAsLong(node);
+  long featuresAtNextStart(SimulatedMember node) {
+    return featuresAtNextStart == null ? Feature.ALL : featuresAtNextStart.applyAsLong(node);
   }
 
   // --- what there is
@@ -368,8 +368,9 @@ public final class Simulator {
     maxEvents = Math.min(maxEvents, max);
   }
 
-  public EventQueue.Event scheduleAt(long timeNanos, SimulatedMember node, long life, Object what) {
-    return queue.add(timeNanos, node, life, what, null);
+  public EventQueue.Event scheduleAt(
+      long timeNanos, SimulatedMember node, long bootId, Object what) {
+    return queue.add(timeNanos, node, bootId, what, null);
   }
 
   /**
@@ -379,16 +380,17 @@ public final class Simulator {
    */
   EventQueue.Event scheduleAt(
       long timeNanos, SimulatedMember to, Envelope envelope, Wires.@Nullable Wire wire) {
-    return queue.add(timeNanos, to, EventQueue.ANY_LIFE, envelope, wire);
+    return queue.add(timeNanos, to, EventQueue.ANY_BOOT, envelope, wire);
   }
 
   /** What had to wait comes later. */
   EventQueue.Event scheduleAgain(EventQueue.Event event, long afterNanos) {
-    return queue.add(nowNanos + afterNanos, event.node(), event.life(), event.what(), event.wire());
+    return queue.add(
+        nowNanos + afterNanos, event.node(), event.bootId(), event.what(), event.wire());
   }
 
   public void schedule(long afterNanos, Runnable action) {
-    queue.add(nowNanos + afterNanos, null, EventQueue.ANY_LIFE, action, null);
+    queue.add(nowNanos + afterNanos, null, EventQueue.ANY_BOOT, action, null);
   }
 
   /** Lets the next event happen; false if there is none. */
@@ -400,14 +402,14 @@ public final class Simulator {
     nowNanos = event.timeNanos();
     SimulatedMember node = event.node();
     if (event.what() instanceof SimulatedTransport.Errand errand) {
-      if (node == null || (node.lives(event.life()) && !node.defers(event))) {
+      if (node == null || (node.runs(event.bootId()) && !node.defers(event))) {
         errand.run();
       }
     } else if (node == null) {
       events++;
       trace.mix(nowNanos);
       ((Runnable) event.what()).run();
-    } else if (!node.lives(event.life())) {
+    } else if (!node.runs(event.bootId())) {
       tellMissed(event);
     } else if (!node.defers(event)) {
       happens(node, event);
@@ -593,7 +595,7 @@ public final class Simulator {
     noteWorld("an operator asks " + node.id() + " for " + wanted);
     if (node.isRunning()) {
       scheduleAt(
-          nowNanos, node, node.running().life(), new NodeCommand.Proposals(List.of(operation)));
+          nowNanos, node, node.running().bootId(), new NodeCommand.Proposals(List.of(operation)));
     }
     schedule(timeout.toNanos(), operation::deadline);
     return operation;
@@ -614,7 +616,7 @@ public final class Simulator {
       scheduleAt(
           nowNanos,
           node,
-          node.running().life(),
+          node.running().bootId(),
           new NodeCommand.TransferLeadership(to, deadline, operation::ended));
     }
     schedule(timeout.toNanos(), operation::deadline);

@@ -7,7 +7,7 @@ import java.util.function.BiFunction;
 /** What is broken in a simulation on purpose, to see that the invariants notice. */
 public final class Tampering {
   private boolean confirmsEarly;
-  private BiFunction<SimulatedMember, Envelope, Envelope> door = (node, envelope) -> envelope;
+  private BiFunction<SimulatedMember, Envelope, Envelope> onArrival = (node, envelope) -> envelope;
   private BiFunction<SimulatedMember, NodePorts, NodePorts> ports = (node, own) -> own;
 
   /** Confirms writes before they are durable. */
@@ -20,12 +20,12 @@ public final class Tampering {
   }
 
   /** What a node is handed instead of what was sent to it; the invariants see what was sent. */
-  public void atTheDoor(BiFunction<SimulatedMember, Envelope, Envelope> change) {
-    door = change;
+  public void onArrival(BiFunction<SimulatedMember, Envelope, Envelope> change) {
+    onArrival = change;
   }
 
   Envelope handed(SimulatedMember node, Envelope sent) {
-    return door.apply(node, sent);
+    return onArrival.apply(node, sent);
   }
 
   /** What a node stands on instead of honest ports. */

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened, as far back as a person wants to read, and a hash over all of it: two runs of one
- * seed have the same. Lines are made only when they are read.
+ * The most recent events of a run, for reports, and a hash over all events, which is equal for two
+ * runs of one seed. Lines are formatted only when they are read.
  */
 final class Trace {
   private record Line(long timeNanos, @Nullable SimulatedMember node, Object what) {}

@@ -14,9 +14,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of a process on a simulated network. A message on one of them is one of that
- * network like any other. What the two ends tell each other beside takes a fixed time, so that it
- * draws nothing from the seed.
+ * The connections of a process on a simulated network. A message on a connection is subject to the
+ * network's faults like any other. Control signals between the two ends take a fixed time, so that
+ * they draw nothing from the seed.
  */
 @InternalApi
 public final class Wires implements Connections {
@@ -67,7 +67,7 @@ public final class Wires implements Connections {
   private final Owner owner;
   private final int port;
   private final Set<Wire> open = new LinkedHashSet<>();
-  private @Nullable Function<Connection, Connection.Listener> door;
+  private @Nullable Function<Connection, Connection.Listener> acceptor;
 
   /**
    * @param port by which others find this start of the process
@@ -83,7 +83,7 @@ public final class Wires implements Connections {
    * @param accept is told of each connection, and says who hears of it
    */
   public void listen(Function<Connection, Connection.Listener> accept) {
-    door = accept;
+    acceptor = accept;
   }
 
   public int port() {
@@ -104,7 +104,7 @@ public final class Wires implements Connections {
       return;
     }
     Wires there = host.wires();
-    Function<Connection, Connection.Listener> takes = there == null ? null : there.door;
+    Function<Connection, Connection.Listener> takes = there == null ? null : there.acceptor;
     if (there == null || takes == null || there.port != to) {
       near.breaks("refused");
       return;

@@ -30,7 +30,7 @@ public final class Workload {
 
   private int usualVersion = 1;
 
-  /** The newest that each has known in any of its lives. */
+  /** The newest that each has known in any of its runs. */
   private final Map<NodeId, Integer> known = new HashMap<>();
 
   private final Map<NodeId, Supplier<? extends StateMachine>> upgraded = new HashMap<>();

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** What clients do, and what of that is too much. */
+/** Requests of clients, including overload and requests that are too large. */
 final class ClientFaults {
   private static final long NANOS_PER_MS = 1_000_000;
   private static final long TIMEOUT_NANOS = 3_000 * NANOS_PER_MS;
@@ -82,7 +82,7 @@ final class ClientFaults {
     return world.name(member) + ": " + count + " commands";
   }
 
-  /** Mostly away from whoever leads. */
+  /** Mostly away from the leader. */
   static String transfer(World world, SplittableRandom random) {
     int leader = world.leader();
     int from = leader != World.NOBODY && random.nextInt(8) > 0 ? leader : world.any(random);

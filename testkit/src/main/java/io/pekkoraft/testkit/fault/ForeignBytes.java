@@ -3,7 +3,7 @@ package io.pekkoraft.testkit.fault;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Makes of the bytes of a message such as are none. */
+/** Corrupts the bytes of a message so that they are no valid message. */
 public final class ForeignBytes {
   private static final int MOST_NOISE = 200;
 

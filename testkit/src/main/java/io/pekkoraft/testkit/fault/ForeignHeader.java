@@ -7,8 +7,8 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 
 /**
- * How a header can say that a message is not of a member of this group, or not meant for its
- * receiver as it is now.
+ * The ways in which a header can name a sender outside this group, or a receiver other than the
+ * present process.
  */
 public enum ForeignHeader {
   OTHER_CLUSTER {
@@ -25,7 +25,7 @@ public enum ForeignHeader {
       return ofGroup(header, new GroupIdentity(group.cluster(), "another", group.incarnation()));
     }
   },
-  /** The same group, formed anew. */
+  /** The same group, formed again. */
   OTHER_FORMATION {
     @Override
     Header of(Header header, long stranger) {
@@ -67,7 +67,7 @@ public enum ForeignHeader {
 
   /**
    * @param header as a member has sent it
-   * @param stranger the life of whoever is no member
+   * @param stranger the boot id of a sender that is no member
    */
   abstract Header of(Header header, long stranger);
 
@@ -94,18 +94,18 @@ public enum ForeignHeader {
         header.toLife());
   }
 
-  private static Header from(Header header, NodeId from, long incarnation, long life) {
+  private static Header from(Header header, NodeId from, long incarnation, long bootId) {
     return new Header(
         header.group(),
         from,
         incarnation,
-        life,
+        bootId,
         header.to(),
         header.toIncarnation(),
         header.toLife());
   }
 
-  private static Header to(Header header, long incarnation, long life) {
+  private static Header to(Header header, long incarnation, long bootId) {
     return new Header(
         header.group(),
         header.from(),
@@ -113,6 +113,6 @@ public enum ForeignHeader {
         header.fromLife(),
         header.to(),
         incarnation,
-        life);
+        bootId);
   }
 }

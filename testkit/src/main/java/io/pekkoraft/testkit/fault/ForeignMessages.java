@@ -16,9 +16,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that no member of this group, in its present life, has sent. Each is one that was sent a
- * moment ago, with another header or other bytes and a much later term: believed by mistake, it
- * would show.
+ * Messages that no running member of this group has sent. Each is a copy of a recent message with
+ * another header or other bytes, and with a much higher term, so that it has a visible effect if a
+ * member accepts it by mistake.
  */
 final class ForeignMessages {
   private static final int MESSAGES = 8;
@@ -64,20 +64,22 @@ final class ForeignMessages {
         sent -> saysWhoIsMember(sent) ? null : ForeignHeader.OTHER_INCARNATION.later(sent, 0));
   }
 
-  /** Believed of anybody: whoever lags has to. */
+  /** Believed of anybody: a member that lags has to. */
   private static boolean saysWhoIsMember(Envelope sent) {
     return sent.message() instanceof Introduction || sent.message() instanceof Removed;
   }
 
-  /** Addressed to another data directory, or another life, of the receiver. */
+  /** Addressed to another data directory, or another boot id, of the receiver. */
   static @Nullable String otherReceiver(World world, SplittableRandom random) {
-    boolean life = random.nextBoolean();
-    ForeignHeader other = life ? ForeignHeader.OTHER_LIFE : ForeignHeader.OTHER_RECEIVER;
+    boolean otherBoot = random.nextBoolean();
+    ForeignHeader other = otherBoot ? ForeignHeader.OTHER_LIFE : ForeignHeader.OTHER_RECEIVER;
     return deliver(
         world,
         random,
         sent ->
-            life && sent.header().toLife() == Header.UNKNOWN_LIFE ? null : other.later(sent, 0));
+            otherBoot && sent.header().toLife() == Header.UNKNOWN_LIFE
+                ? null
+                : other.later(sent, 0));
   }
 
   /**
@@ -92,12 +94,13 @@ final class ForeignMessages {
           if (saysWhoIsMember(sent)) {
             return null;
           }
-          long life = random.nextLong() | 1;
+          long bootId = random.nextLong() | 1;
           long term = sent.message().term() + 1;
           return sent.message() instanceof VoteRequest
               ? ForeignHeader.NON_MEMBER.of(
-                  new Envelope(sent.header(), new PreVoteRequest(term, 1, LogPosition.ZERO)), life)
-              : ForeignHeader.NON_MEMBER.later(sent, life);
+                  new Envelope(sent.header(), new PreVoteRequest(term, 1, LogPosition.ZERO)),
+                  bootId)
+              : ForeignHeader.NON_MEMBER.later(sent, bootId);
         });
   }
 

@@ -291,7 +291,7 @@ final class NetworkFaults {
 
   /**
    * A leader, with fewer than a majority, is cut off and gets many commands: a tail that nobody
-   * else has. When it comes back, whoever leads by then is gone.
+   * else has. When it comes back, the member that leads by then is gone.
    */
   static String strand(World world, SplittableRandom random) {
     int leader = world.victim(random);

@@ -23,7 +23,7 @@ final class ProcessFaults {
     return world.name(member) + " for " + downNanos / NANOS_PER_MS + " ms";
   }
 
-  /** A new life at the same address, before anybody can have noticed. */
+  /** A new process at the same address, before anybody can have noticed. */
   static @Nullable String quickRestart(World world, SplittableRandom random) {
     return crash(world, world.victim(random), random.nextLong(200 * NANOS_PER_MS));
   }
@@ -78,7 +78,7 @@ final class ProcessFaults {
   }
 
   /**
-   * At one command, on all members alike or on one, until the code is mended or an operator has the
+   * At one command, on all members alike or on one, until the code is fixed or an operator has the
    * command skipped.
    */
   static @Nullable String stateMachineThrows(World world, SplittableRandom random) {
@@ -91,7 +91,7 @@ final class ProcessFaults {
     world.proposePoison(member, only);
     world.later(
         random.nextLong(500 * NANOS_PER_MS, 4_000 * NANOS_PER_MS),
-        skips ? world::skipPoison : world::mendStateMachines);
+        skips ? world::skipPoison : world::fixStateMachines);
     return world.name(member)
         + (only == World.NOBODY ? "" : ", on " + world.name(only) + " alone")
         + (skips ? ", to be skipped" : "");

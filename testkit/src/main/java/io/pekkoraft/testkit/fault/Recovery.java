@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * What must happen once nothing goes wrong any more: a leader, a commit, and all members alike,
- * each within its time, without many terms, and nobody stuck on the way (liveness L1 to L6). Who is
- * out for good is not waited for.
+ * Checks liveness after the faults have ended (L1 to L6): a leader is elected, a command is
+ * committed and all members converge, each within its time limit and within few terms. It does not
+ * wait for members that are permanently out.
  */
 public final class Recovery {
   private static final long PROBE_GAP_NANOS = 200_000_000;
@@ -116,7 +116,7 @@ public final class Recovery {
 
   public boolean isConverged() {
     if (simulation.configuration().isJoint()) {
-      return false; // whoever leads leaves it
+      return false; // the leader leaves it
     }
     long last = Invariants.of(simulation).commits().index();
     long hash = 0;

@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who the members of a random run are: operators ask for others, and those that lost their disks
- * come back as new ones. Knows whom the group can lose: by then, and by all that is asked for, a
- * majority has to be left.
+ * Changes the membership during a random run: operators ask for other members, and members that
+ * lost their disks return as new ones. It also decides which members the group can lose, so that a
+ * majority remains in the present configuration and in every one that was asked for.
  */
 public final class SwarmMembers {
   private static final int MOST_MACHINES = 8;
@@ -200,7 +200,7 @@ public final class SwarmMembers {
 
   // --- who is asked for
 
-  /** An operator asks for other members, whoever they are; newcomers may join for that. */
+  /** An operator asks for a random set of members; newcomers may join for that. */
   @Nullable String change(SplittableRandom random) {
     List<SimulatedMember> nodes = simulation.nodes();
     if (nodes.size() < MOST_MACHINES && random.nextInt(3) == 0) {

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
  * @param drift by how much clocks run wrong at most; beyond the group's bound in a few runs
  * @param throughTheCodec whether messages become bytes on their way
  * @param differ whether members have timeouts of their own, which change at restarts
- * @param lanes whether members speak by connections of their own
+ * @param ownTransport whether members speak by connections of their own
  * @param random draws those timeouts
  */
 public record SwarmSetup(
@@ -29,7 +29,7 @@ public record SwarmSetup(
     long slowestDiskNanos,
     long applyNanos,
     boolean differ,
-    boolean lanes,
+    boolean ownTransport,
     SplittableRandom random) {
   private static final long SALT = 0x5DEECE66DL;
   private static final long WITNESS_SALT = 67L << 20;
@@ -48,8 +48,8 @@ public record SwarmSetup(
     long disk = random.nextInt(3) == 0 ? random.nextLong(1_000_000, 30_000_000) : 300_000;
     long apply = random.nextInt(3) == 0 ? random.nextLong(10_000, 20_000_000) : 10_000;
     boolean differ = random.nextInt(4) == 0;
-    boolean lanes = random.nextBoolean();
-    return new SwarmSetup(settings, drift, codec, disk, apply, differ, lanes, random);
+    boolean ownTransport = random.nextBoolean();
+    return new SwarmSetup(settings, drift, codec, disk, apply, differ, ownTransport, random);
   }
 
   /**
@@ -131,8 +131,8 @@ public record SwarmSetup(
     }
     simulation.setDisk(100_000, slowestDiskNanos);
     simulation.setApply(applyNanos);
-    if (lanes) {
-      simulation.giveLanes();
+    if (ownTransport) {
+      simulation.useTransport();
     }
     if (differ) {
       simulation.giveSettings(new DifferentSettings(simulation.settings(), random));

@@ -23,7 +23,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated group in the hands of faults, which in the end all let go of it. */
+/** The {@link World} in which faults act on a simulated group. It can also end all faults. */
 public final class SwarmWorld implements World {
   private static final long OPERATOR_NANOS = 700_000_000;
   private static final long SLOWEST_DISK_NANOS = 5_000_000_000L;
@@ -68,7 +68,7 @@ public final class SwarmWorld implements World {
     simulation.setDisk(100_000, 1_000_000);
     simulation.setApply(100_000);
     if (!skips) {
-      mendStateMachines();
+      fixStateMachines();
     }
     for (SimulatedMember node : simulation.nodes()) {
       node.resume();
@@ -150,24 +150,24 @@ public final class SwarmWorld implements World {
 
   @Override
   public boolean hasConnections() {
-    return simulation.hasLanes();
+    return simulation.usesTransport();
   }
 
   @Override
   public void breakConnections(int one, int other) {
-    withLane(one, lane -> lane.breakOff(node(other)));
+    withTransport(one, transport -> transport.breakOff(node(other)));
   }
 
   @Override
   public void silenceConnections(int from, int to) {
-    withLane(from, lane -> lane.silence(node(to)));
+    withTransport(from, transport -> transport.silence(node(to)));
   }
 
-  private void withLane(int member, Consumer<SimulatedTransport> what) {
+  private void withTransport(int member, Consumer<SimulatedTransport> what) {
     SimulatedProcess process = node(member).process();
-    SimulatedTransport lane = process == null ? null : process.lane();
-    if (lane != null) {
-      what.accept(lane);
+    SimulatedTransport transport = process == null ? null : process.transport();
+    if (transport != null) {
+      what.accept(transport);
     }
   }
 
@@ -178,7 +178,7 @@ public final class SwarmWorld implements World {
 
   @Override
   public void deliver(int to, Envelope envelope) {
-    simulation.scheduleAt(simulation.nowNanos(), node(to), EventQueue.ANY_LIFE, envelope);
+    simulation.scheduleAt(simulation.nowNanos(), node(to), EventQueue.ANY_BOOT, envelope);
   }
 
   @Override
@@ -344,8 +344,8 @@ public final class SwarmWorld implements World {
   }
 
   @Override
-  public void mendStateMachines() {
-    simulation.poison().mend();
+  public void fixStateMachines() {
+    simulation.poison().fix();
     for (int member = 0; member < size(); member++) {
       if (hasFailed(member) || stopped(member) != null) {
         crash(member);

@@ -57,7 +57,7 @@ public interface World {
   /** Messages that have left lately, oldest first; perhaps none. */
   List<Envelope> recent();
 
-  /** Hands a message to a member now, whoever sent it. */
+  /** Hands a message to a member now, from any sender. */
   void deliver(int to, Envelope envelope);
 
   /** Hands bytes to a member's decoder now, as the network would. */
@@ -69,7 +69,7 @@ public interface World {
 
   void crash(int member);
 
-  /** Starts a new life, unless it runs. */
+  /** Starts a new process, unless it runs. */
   void start(int member);
 
   void pause(int member);
@@ -81,7 +81,7 @@ public interface World {
   /** The next write fails; whether it was stored nobody knows. */
   void failNextWrite(int member);
 
-  /** True if this life has failed, and only a restart helps. */
+  /** True if this process has failed, and only a restart helps. */
   boolean hasFailed(int member);
 
   void slowDisk(int member, long factor);
@@ -135,14 +135,14 @@ public interface World {
   void hangStateMachine(int member, boolean hang);
 
   /**
-   * A command at which state machines throw until they are mended.
+   * A command at which state machines throw until they are fixed.
    *
    * @param only the member on which one throws; {@link #NOBODY} for all
    */
   void proposePoison(int member, int only);
 
   /** State machines do not throw any more; those that did start again. */
-  void mendStateMachines();
+  void fixStateMachines();
 
   /** From now on an operator has skipped what a state machine throws at. */
   void skipPoison();
@@ -173,7 +173,7 @@ public interface World {
     return random.nextInt(size());
   }
 
-  /** Mostly whoever leads: there it hurts. */
+  /** Mostly the leader: there it hurts. */
   default int victim(SplittableRandom random) {
     int leader = leader();
     return leader != NOBODY && random.nextBoolean() ? leader : any(random);
@@ -203,7 +203,7 @@ public interface World {
   }
 
   /**
-   * An operator asks for other members, whoever they are; newcomers may join for that.
+   * An operator asks for a random set of members; newcomers may join for that.
    *
    * @return what was asked for; null if nothing was
    */

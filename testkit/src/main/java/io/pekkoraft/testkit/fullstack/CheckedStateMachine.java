@@ -14,7 +14,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a history what one start of a member applies; its snapshots carry how far that was. */
+/**
+ * Reports to a {@link ClientHistory} what one process of a member applies. Its snapshots record how
+ * far it had got.
+ */
 final class CheckedStateMachine implements StateMachine {
   private static final long PRIME = 0x9E3779B97F4A7C15L;
 

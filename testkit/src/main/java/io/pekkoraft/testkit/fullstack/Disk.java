@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * A machine's disk. What a process writes is there for whoever reads, and on the disk for sure only
+ * A machine's disk. What a process writes is there for any reader, and on the disk for sure only
  * when it was flushed; {@link Machine#losePower} decides about the rest. Every call of the stores
  * can fail, or be the last before the power goes.
  */
@@ -57,7 +57,7 @@ public final class Disk {
   // --- orders
 
   /**
-   * How long whoever uses the disk waits for it, each time: a pass of the log's writer, a snapshot
+   * How long a user of the disk waits for it, each time: a pass of the log's writer, a snapshot
    * file. Without orders, no time at all.
    */
   public void setLatency(Duration least, Duration most) {
@@ -362,30 +362,30 @@ public final class Disk {
     return mostNanos == 0 ? 0 : random.nextLong(leastNanos, mostNanos + 1);
   }
 
-  Storage open(String path, MachineBoot life) throws IOException {
+  Storage open(String path, MachineBoot boot) throws IOException {
     MachineBoot owner = owners.get(path);
     if (owner != null && !owner.isOver()) {
       throw new DirectoryInUseException(path, "this process");
     }
-    owners.put(path, life);
+    owners.put(path, boot);
     SimulatedDirectory directory =
         directories.computeIfAbsent(path, absent -> SimulatedDirectory.of(Map.of()));
-    return directory.opened(path, new Owner(path, life));
+    return directory.opened(path, new Owner(path, boot));
   }
 
   /** Somebody who has a directory open. */
   private final class Owner implements Guard {
     private final String path;
-    private final MachineBoot life;
+    private final MachineBoot boot;
 
-    Owner(String path, MachineBoot life) {
+    Owner(String path, MachineBoot boot) {
       this.path = path;
-      this.life = life;
+      this.boot = boot;
     }
 
     @Override
     public void call(Call call, String file, Change change) throws IOException {
-      Disk.this.call(life, path, call, file, change);
+      Disk.this.call(boot, path, call, file, change);
     }
 
     @Override
@@ -396,13 +396,13 @@ public final class Disk {
 
     @Override
     public void closed() {
-      owners.remove(path, life);
+      owners.remove(path, boot);
     }
   }
 
-  private void call(MachineBoot life, String path, Call call, String file, Change change)
+  private void call(MachineBoot boot, String path, Call call, String file, Change change)
       throws IOException {
-    if (life.isOver()) {
+    if (boot.isOver()) {
       throw new PowerLost();
     }
     calls++;

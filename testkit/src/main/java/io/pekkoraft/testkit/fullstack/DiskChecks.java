@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares what is on the disks for sure: with what was there before, with one another, and with
- * what is known to be committed. Each disk is read anew when something was flushed.
+ * what is known to be committed. Each disk is read again when something was flushed.
  */
 final class DiskChecks {
   private final VirtualWorld world;

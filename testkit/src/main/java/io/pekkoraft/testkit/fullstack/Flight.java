@@ -47,7 +47,7 @@ public final class Flight {
     return to;
   }
 
-  /** As it was sent; what arrives is made anew, from bytes. */
+  /** As it was sent; what arrives is created again, from bytes. */
   public Object message() {
     return message;
   }

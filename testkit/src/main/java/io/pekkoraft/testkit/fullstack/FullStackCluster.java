@@ -329,7 +329,7 @@ public final class FullStackCluster {
   }
 
   /**
-   * Proposes a command at whoever leads, and waits until it is committed.
+   * Proposes a command at the leader, and waits until it is committed.
    *
    * @throws AssertionError if it is not within {@code timeout}
    */

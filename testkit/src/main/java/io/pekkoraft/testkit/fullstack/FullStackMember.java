@@ -47,7 +47,7 @@ final class FullStackMember {
   private Config config;
   private Supplier<? extends StateMachine> newStateMachine;
   private boolean founded;
-  private @Nullable MachineBoot life;
+  private @Nullable MachineBoot boot;
   private @Nullable RaftGroup group;
   private @Nullable StateMachine stateMachine;
   private @Nullable CheckedStateMachine checked;
@@ -111,7 +111,7 @@ final class FullStackMember {
   }
 
   private boolean hasSystem() {
-    return life != null && machine.life() == life;
+    return boot != null && machine.boot() == boot;
   }
 
   boolean runs() {
@@ -142,7 +142,7 @@ final class FullStackMember {
     return newest == null ? 0 : newest.lastIndex();
   }
 
-  /** Whoever speaks has a log on its disk, and may found none any more. */
+  /** A member that speaks has a log on its disk, and may found none any more. */
   void speaks() {
     founded = true;
   }
@@ -164,7 +164,7 @@ final class FullStackMember {
     if (!hasSystem()) {
       group = null;
       machine.start(Behaviors.empty(), config);
-      life = machine.life();
+      boot = machine.boot();
     }
     if (group == null && !machine.isPaused()) {
       ActorSystem<?> system = machine.system();
@@ -201,7 +201,7 @@ final class FullStackMember {
 
   /** As {@link FullStackCluster#stop}. */
   void stop(Duration timeout, Runnable then) {
-    MachineBoot stopping = life;
+    MachineBoot stopping = boot;
     group()
         .stop(timeout)
         .whenComplete(
@@ -210,7 +210,7 @@ final class FullStackMember {
   }
 
   private void hasStopped(@Nullable MachineBoot of, boolean late, Runnable then) {
-    if (machine.life() != of) {
+    if (machine.boot() != of) {
       return; // the process has ended meanwhile
     }
     RaftGroup stopped = group;

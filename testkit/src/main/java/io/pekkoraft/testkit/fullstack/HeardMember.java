@@ -22,11 +22,11 @@ import org.apache.pekko.actor.typed.internal.adapter.ActorAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One start of a member in a process: what it decides goes to whoever listens to its world, and its
- * role can be looked at from outside between two of its messages. A question would be another run.
+ * One start of a member in a process. Its decisions go to the listener of its world. Its role can
+ * be read between two messages, because asking it with a message would change the run.
  */
 final class HeardMember implements NodeObserver {
-  private final MachineBoot life;
+  private final MachineBoot boot;
   private final String group;
   private final String actorName;
   private WorldListener asked = WorldListener.NONE;
@@ -36,14 +36,14 @@ final class HeardMember implements NodeObserver {
   /** Messages that it has to drop and has not yet. */
   private final Set<PeerMessage> awaited = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  HeardMember(MachineBoot life, GroupIdentity group) {
-    this.life = life;
+  HeardMember(MachineBoot boot, GroupIdentity group) {
+    this.boot = boot;
     this.group = group.group();
     this.actorName = RaftNode.actorName(group);
   }
 
-  MachineBoot life() {
-    return life;
+  MachineBoot boot() {
+    return boot;
   }
 
   String group() {
@@ -52,11 +52,12 @@ final class HeardMember implements NodeObserver {
 
   /** Its role; null if there is none yet, or no more. */
   @Nullable Role role() {
-    if (actor == null && life.door().system().systemGuardian() instanceof ActorRefWithCell all) {
+    if (actor == null
+        && boot.serializer().system().systemGuardian() instanceof ActorRefWithCell all) {
       ActorRef child = all.getSingleChild(actorName);
       actor = child instanceof ActorRefWithCell ? child : null;
     }
-    return !life.isOver()
+    return !boot.isOver()
             && actor instanceof ActorRefWithCell member
             && member.underlying() instanceof ActorCell cell
             && cell.actor() instanceof ActorAdapter<?> adapter
@@ -92,7 +93,7 @@ final class HeardMember implements NodeObserver {
 
   /** Somebody may have begun to listen since. */
   private NodeObserver now() {
-    WorldListener present = life.machine().world().listener();
+    WorldListener present = boot.machine().world().listener();
     if (present != asked) {
       asked = present;
       hears = present.member(this);

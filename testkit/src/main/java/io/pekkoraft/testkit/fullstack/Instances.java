@@ -30,17 +30,17 @@ public final class Instances {
   private long acts;
 
   private static final class Instance {
-    private final MachineBoot life;
+    private final MachineBoot boot;
     private final long token;
     private boolean stopped;
 
-    Instance(MachineBoot life, long token) {
-      this.life = life;
+    Instance(MachineBoot boot, long token) {
+      this.boot = boot;
       this.token = token;
     }
 
     VirtualWorld world() {
-      return life.machine().world();
+      return boot.machine().world();
     }
   }
 
@@ -70,14 +70,14 @@ public final class Instances {
 
   /** How many have begun and neither stopped nor gone with their process; paused ones count. */
   public int alive() {
-    return (int) begun.stream().filter(one -> !one.stopped && !one.life.isOver()).count();
+    return (int) begun.stream().filter(one -> !one.stopped && !one.boot.isOver()).count();
   }
 
   /** The processes of those that are {@link #alive}, those that began first first. */
   public List<String> processes() {
     return begun.stream()
-        .filter(one -> !one.stopped && !one.life.isOver())
-        .map(one -> one.life.machine().name())
+        .filter(one -> !one.stopped && !one.boot.isOver())
+        .map(one -> one.boot.machine().name())
         .toList();
   }
 
@@ -99,11 +99,11 @@ public final class Instances {
   private Instance begins(long token) {
     Instance instance = new Instance(MachineBoot.current(), token);
     begun.add(instance);
-    String process = instance.life.machine().name();
-    instance.world().listener().begins(instance.life.machine(), name, token);
+    String process = instance.boot.machine().name();
+    instance.world().listener().begins(instance.boot.machine(), name, token);
     instance.world().note(process, name + " begins, token " + token);
-    MachineBoot owner = owners.putIfAbsent(token, instance.life);
-    if (owner != null && owner != instance.life) {
+    MachineBoot owner = owners.putIfAbsent(token, instance.boot);
+    if (owner != null && owner != instance.boot) {
       instance
           .world()
           .violation(INVARIANT, name + ": token " + token + " is that of two processes");
@@ -123,7 +123,7 @@ public final class Instances {
                   + " with token "
                   + instance.token
                   + " acts in "
-                  + instance.life.machine().name()
+                  + instance.boot.machine().name()
                   + " after "
                   + newestToken
                   + " has");
@@ -133,10 +133,10 @@ public final class Instances {
 
   private void stops(Instance instance) {
     instance.stopped = true;
-    instance.world().listener().stops(instance.life.machine(), name, instance.token);
+    instance.world().listener().stops(instance.boot.machine(), name, instance.token);
     instance
         .world()
-        .note(instance.life.machine().name(), name + " has stopped, token " + instance.token);
+        .note(instance.boot.machine().name(), name + " has stopped, token " + instance.token);
   }
 
   private final class Observer<M> extends BehaviorInterceptor<M, M> {

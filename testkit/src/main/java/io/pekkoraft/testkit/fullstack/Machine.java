@@ -51,7 +51,7 @@ public final class Machine {
   private final List<HeardMember> members = new ArrayList<>();
   private final List<Runnable> waiting = new ArrayList<>();
   private Predicate<String> hanging = dispatcher -> false;
-  private @Nullable MachineBoot life;
+  private @Nullable MachineBoot boot;
   private @Nullable ActorSystem<?> system;
 
   Machine(VirtualWorld world, String name, String systemName, SplittableRandom random) {
@@ -81,8 +81,8 @@ public final class Machine {
     return disk;
   }
 
-  @Nullable MachineBoot life() {
-    return life;
+  @Nullable MachineBoot boot() {
+    return boot;
   }
 
   /** This machine, as connections see it. */
@@ -98,7 +98,7 @@ public final class Machine {
 
     @Override
     public @Nullable Wires wires() {
-      MachineBoot running = life;
+      MachineBoot running = boot;
       return running == null ? null : running.wires();
     }
 
@@ -109,7 +109,7 @@ public final class Machine {
   }
 
   public boolean isRunning() {
-    return life != null;
+    return boot != null;
   }
 
   /**
@@ -168,11 +168,11 @@ public final class Machine {
    * @param setup what else the actor system is created with
    */
   public <T> ActorSystem<T> start(Behavior<T> guardian, Config overrides, ActorSystemSetup setup) {
-    if (life != null) {
+    if (boot != null) {
       throw new IllegalStateException(name + " is running");
     }
     MachineBoot fresh = new MachineBoot(this, world.time(), FIRST_LANE_PORT + starts++);
-    life = fresh;
+    boot = fresh;
     world.fault(name, "starts");
     SplittableRandom chance = random.split();
     Wires wires = fresh.wires();
@@ -191,7 +191,7 @@ public final class Machine {
   }
 
   private NodeObserver member(MachineBoot starts, GroupIdentity group) {
-    members.removeIf(member -> member.life() != starts || member.group().equals(group.group()));
+    members.removeIf(member -> member.boot() != starts || member.group().equals(group.group()));
     HeardMember member = new HeardMember(starts, group);
     members.add(member);
     world.listener().member(member);
@@ -205,7 +205,7 @@ public final class Machine {
 
   /** Runs code as this machine's: what it makes belongs to its process. */
   public void run(Runnable code) {
-    MachineBoot running = life;
+    MachineBoot running = boot;
     if (running == null) {
       throw new IllegalStateException("nothing runs on " + name);
     }
@@ -279,18 +279,18 @@ public final class Machine {
 
   /** As its operating system does when a process is gone. */
   private void closeConnections() {
-    MachineBoot running = life;
+    MachineBoot running = boot;
     if (running != null) {
       running.wires().closeAll();
     }
   }
 
   private void end(String how) {
-    MachineBoot running = life;
+    MachineBoot running = boot;
     if (running != null) {
       world.fault(name, how);
       running.end();
-      life = null;
+      boot = null;
       system = null;
       world.listener().settled(this);
     }
@@ -342,7 +342,7 @@ public final class Machine {
 
   /** As SIGSTOP: nothing of its process runs until {@link #resume}, its clock goes on. */
   public void pause() {
-    MachineBoot running = life;
+    MachineBoot running = boot;
     if (running != null && !running.isPaused()) {
       world.fault(name, "pauses");
       running.pause();
@@ -351,7 +351,7 @@ public final class Machine {
   }
 
   public void resume() {
-    MachineBoot running = life;
+    MachineBoot running = boot;
     if (running != null && running.isPaused()) {
       world.fault(name, "goes on");
       resumedNanos = world.nowNanos();
@@ -367,7 +367,7 @@ public final class Machine {
 
   /** Whether it has a process that stands still. */
   public boolean isPaused() {
-    MachineBoot running = life;
+    MachineBoot running = boot;
     return running != null && running.isPaused();
   }
 

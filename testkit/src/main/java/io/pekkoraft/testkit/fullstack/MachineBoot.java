@@ -13,8 +13,8 @@ import org.apache.pekko.actor.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One start of a machine: all that an actor system and what it runs may do goes through here, so
- * that a crash takes all of it at once. Nothing of a life that is over happens any more.
+ * One start of a machine. Everything that its actor system does goes through here, so that a crash
+ * ends all of it at once and nothing of it runs afterwards.
  */
 final class MachineBoot {
   private static final ThreadLocal<@Nullable MachineBoot> CURRENT = new ThreadLocal<>();
@@ -25,7 +25,7 @@ final class MachineBoot {
   private final VirtualTime time;
   private final List<Runnable> frozen = new ArrayList<>();
   private final Wires wires;
-  private @Nullable ParcelSerializer door;
+  private @Nullable ParcelSerializer serializer;
   private boolean over;
   private boolean paused;
 
@@ -62,11 +62,11 @@ final class MachineBoot {
   }
 
   void attach(ParcelSerializer made) {
-    door = made;
+    serializer = made;
   }
 
-  ParcelSerializer door() {
-    return Objects.requireNonNull(door, "the actor system is not there yet");
+  ParcelSerializer serializer() {
+    return Objects.requireNonNull(serializer, "the actor system is not there yet");
   }
 
   void send(ActorPath recipient, Object message, @Nullable ActorRef sender) {
@@ -79,7 +79,9 @@ final class MachineBoot {
     return over;
   }
 
-  /** Runs code of this life: what it makes belongs to it. Ends this life if the power goes. */
+  /**
+   * Runs code of this process: what it makes belongs to it. Ends this process if the power goes.
+   */
   void run(Runnable code) {
     if (over) {
       return;
@@ -121,7 +123,7 @@ final class MachineBoot {
     }
   }
 
-  /** Something at a later time of this life. */
+  /** Something at a later time of this process. */
   void after(long virtualNanos, Runnable what) {
     time.after(virtualNanos, () -> run(what));
   }
@@ -162,7 +164,7 @@ final class MachineBoot {
     frozen.clear();
   }
 
-  /** This life, as its connections see it. */
+  /** This process, as its connections see it. */
   private final class Connected implements Wires.Owner {
     @Override
     public Wires.Host host() {

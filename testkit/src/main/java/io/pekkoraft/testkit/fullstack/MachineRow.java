@@ -54,7 +54,7 @@ final class MachineRow {
   void read(MemberRow row, ToLongFunction<String> newestToken, @Nullable DurableLog disk) {
     boolean runs = machine.isRunning();
     row.process(runs, machine.isPaused());
-    Role role = runs && member != null && member.life() == machine.life() ? member.role() : null;
+    Role role = runs && member != null && member.boot() == machine.boot() ? member.role() : null;
     if (role == null) {
       row.noMember();
     } else {

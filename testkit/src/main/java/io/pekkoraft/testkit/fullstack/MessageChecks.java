@@ -24,15 +24,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares messages with one another: answers with what they answer, lives with starts, and what
- * arrives with what was sent.
+ * Compares messages with one another: replies with their requests, boot ids with process starts,
+ * and what arrives with what was sent.
  */
 final class MessageChecks {
   private final VirtualWorld world;
   private final SafetyChecks<Machine> safety;
   private final Map<String, Long> starts = new HashMap<>();
-  private final Map<String, Long> livesOfStarts = new HashMap<>();
-  private final Map<String, Long> startsOfLives = new HashMap<>();
+  private final Map<String, Long> bootIdsOfStarts = new HashMap<>();
+  private final Map<String, Long> startsOfBootIds = new HashMap<>();
 
   private final Map<Transfer, Long> offsets = new HashMap<>();
 
@@ -44,14 +44,14 @@ final class MessageChecks {
     this.safety = safety;
   }
 
-  /** A member starts anew; nothing of an earlier start is said any more. */
+  /** A member starts again; nothing of an earlier start is said any more. */
   void started(Machine machine) {
     starts.merge(machine.name(), 1L, Long::sum);
     offsets.keySet().removeIf(part -> part.follower().equals(machine.name()));
   }
 
   void sent(Flight flight, Envelope envelope) {
-    lives(flight.from().name(), envelope.header());
+    checkBootId(flight.from().name(), envelope.header());
     Machine sender = flight.from();
     String from = sender.name();
     String to = flight.to().name();
@@ -88,11 +88,11 @@ final class MessageChecks {
     }
   }
 
-  private void lives(String from, Header header) {
+  private void checkBootId(String from, Header header) {
     Long start = starts.getOrDefault(from, 0L);
-    Long life = livesOfStarts.putIfAbsent(from + " " + start, header.fromLife());
-    Long first = startsOfLives.putIfAbsent(from + " " + header.fromLife(), start);
-    boolean own = life == null || life == header.fromLife();
+    Long bootId = bootIdsOfStarts.putIfAbsent(from + " " + start, header.fromLife());
+    Long first = startsOfBootIds.putIfAbsent(from + " " + header.fromLife(), start);
+    boolean own = bootId == null || bootId == header.fromLife();
     if (!own || (first != null && !first.equals(start))) {
       world.violation(
           "I29 each start has a life of its own",
@@ -100,7 +100,7 @@ final class MessageChecks {
     }
   }
 
-  /** A message arrives, made anew from bytes. */
+  /** A message arrives, created again from bytes. */
   void arrived(Flight flight, Object arrived) {
     if (flight.message() instanceof Envelope && !isSame(flight.message(), arrived)) {
       world.violation("what arrives is what was sent", flight + " arrives as " + arrived);

@@ -105,18 +105,18 @@ public final class Network {
    */
   public void silence(String from, String to) {
     world.fault("network", "silence " + from + " -> " + to);
-    MachineBoot life = world.machine(from).life();
-    if (life != null) {
-      life.wires().silence(world.machine(to).host());
+    MachineBoot boot = world.machine(from).boot();
+    if (boot != null) {
+      boot.wires().silence(world.machine(to).host());
     }
   }
 
   /** The present connections between two machines break, and both ends hear it. */
   public void breakConnections(String one, String other) {
     world.fault("network", "break " + one + " - " + other);
-    MachineBoot life = world.machine(one).life();
-    if (life != null) {
-      life.wires().breakOff(world.machine(other).host());
+    MachineBoot boot = world.machine(one).boot();
+    if (boot != null) {
+      boot.wires().breakOff(world.machine(other).host());
     }
   }
 
@@ -230,7 +230,7 @@ public final class Network {
     }
     Parcel parcel;
     try {
-      parcel = from.door().wrap(recipient, message, sender);
+      parcel = from.serializer().wrap(recipient, message, sender);
     } catch (RuntimeException notSerializable) {
       world.problem("a message cannot be serialized: " + message, notSerializable);
       return;
@@ -245,19 +245,19 @@ public final class Network {
   /** Where a process listens, said over Artery: no message that a test is after. */
   private void sayWhere(MachineBoot from, Machine to, Parcel parcel) {
     if (!isCut(from.machine(), to)) {
-      time.after(Wires.DELAY_NANOS, () -> hearWhere(to.life(), parcel));
+      time.after(Wires.DELAY_NANOS, () -> hearWhere(to.boot(), parcel));
     }
   }
 
   private static void hearWhere(@Nullable MachineBoot there, Parcel parcel) {
     if (there != null) {
-      there.run(() -> there.door().deliver(parcel, there.door().read(parcel)));
+      there.run(() -> there.serializer().deliver(parcel, there.serializer().read(parcel)));
     }
   }
 
   /** A message leaves by a connection. */
   void send(MachineBoot from, Machine to, OutgoingMessage letter, Wires.Wire by) {
-    Parcel parcel = from.door().wrap(to.address() + "/system/" + letter.actor(), letter);
+    Parcel parcel = from.serializer().wrap(to.address() + "/system/" + letter.actor(), letter);
     send(from, new Flight(++sent, from.machine(), to, letter.message(), parcel, by));
   }
 
@@ -283,7 +283,7 @@ public final class Network {
   private static long mostBytes(MachineBoot from, Flight flight) {
     return flight.wire() != null
         ? Transport.MAX_BYTES
-        : from.door().frameBytes(ActorPath.fromString(flight.parcel().recipient()));
+        : from.serializer().frameBytes(ActorPath.fromString(flight.parcel().recipient()));
   }
 
   private void mix(Flight flight) {
@@ -340,30 +340,30 @@ public final class Network {
   }
 
   private void arrive(Flight flight) {
-    MachineBoot life = flight.to().life();
-    if (life == null || life.isOver()) {
+    MachineBoot boot = flight.to().boot();
+    if (boot == null || boot.isOver()) {
       lost++;
       world.trace().add(time.nowNanos(), "nobody there", flight);
       world.listener().nobodyThere(flight);
       return;
     }
-    if (life.isPaused()) {
+    if (boot.isPaused()) {
       world.listener().waits(flight);
     }
     world.trace().add(time.nowNanos(), "arrives", flight);
-    life.run(() -> deliver(life, flight));
+    boot.run(() -> deliver(boot, flight));
   }
 
-  private void deliver(MachineBoot life, Flight flight) {
+  private void deliver(MachineBoot boot, Flight flight) {
     try {
       world.listener().delivered(flight);
       Wires.Wire wire = flight.wire();
       if (wire != null) {
         boolean unused = wire.carried(); // what a test has held or delayed arrives in any case
       }
-      Object message = life.door().read(flight.parcel());
+      Object message = boot.serializer().read(flight.parcel());
       arrivals.forEach(listener -> listener.accept(flight, message));
-      life.door().deliver(flight.parcel(), message);
+      boot.serializer().deliver(flight.parcel(), message);
     } catch (RuntimeException notReadable) {
       world.problem("what arrived cannot be read: " + flight, notReadable);
     }

@@ -16,7 +16,10 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 
-/** Where messages leave and enter an actor system, as bytes, by its real serialization. */
+/**
+ * Turns the messages that leave and enter an actor system into bytes and back, with the system's
+ * real serializers.
+ */
 final class ParcelSerializer {
   private final ExtendedActorSystem system;
   private final SimulatedRefProvider provider;

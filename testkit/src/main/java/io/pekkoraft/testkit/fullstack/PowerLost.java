@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit.fullstack;
 
-/** Leaves whatever was running on a machine when the power went; nobody gets to see it. */
+/** Unwinds the code that was running on a machine when it lost power. It never reaches a test. */
 final class PowerLost extends Error {
   private static final long serialVersionUID = 1L;
 

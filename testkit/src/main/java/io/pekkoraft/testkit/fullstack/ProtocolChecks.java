@@ -16,9 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Looks at every message of a member when it leaves: what it says must be on the sender's disk by
- * then, as it would be read after a loss of power. The invariants have the names of the protocol
- * simulation.
+ * Checks every message of a member when it leaves: what it promises must be on the sender's disk by
+ * then, as the disk would be read after a loss of power.
  */
 final class ProtocolChecks {
   private final VirtualWorld world;

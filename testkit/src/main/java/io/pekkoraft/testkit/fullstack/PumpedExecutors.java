@@ -18,7 +18,7 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
  */
 @InternalApi
 public final class PumpedExecutors extends ExecutorServiceConfigurator {
-  private final MachineBoot life = MachineBoot.current();
+  private final MachineBoot boot = MachineBoot.current();
 
   /** Called by Pekko. */
   public PumpedExecutors(Config config, DispatcherPrerequisites prerequisites) {
@@ -32,15 +32,15 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
   }
 
   private ExecutorService create(String id) {
-    return life.machine().isDiskThread(id) ? new DiskThread(life, id) : new Pumped(life);
+    return boot.machine().isDiskThread(id) ? new DiskThread(boot, id) : new Pumped(boot);
   }
 
   private static class Pumped extends AbstractExecutorService {
-    final MachineBoot life;
+    final MachineBoot boot;
     private boolean shutdown;
 
-    Pumped(MachineBoot life) {
-      this.life = life;
+    Pumped(MachineBoot boot) {
+      this.boot = boot;
     }
 
     @Override
@@ -52,7 +52,7 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
     }
 
     void start(Runnable task) {
-      life.execute(task);
+      boot.execute(task);
     }
 
     @Override
@@ -87,24 +87,24 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
     private final String dispatcher;
     private long freeNanos;
 
-    DiskThread(MachineBoot life, String dispatcher) {
-      super(life);
+    DiskThread(MachineBoot boot, String dispatcher) {
+      super(boot);
       this.dispatcher = dispatcher;
     }
 
     @Override
     void start(Runnable task) {
-      if (life.machine().defers(dispatcher, () -> start(task))) {
+      if (boot.machine().defers(dispatcher, () -> start(task))) {
         return;
       }
-      long latency = life.machine().disk().latencyNanos();
-      long now = life.time().nowNanos();
+      long latency = boot.machine().disk().latencyNanos();
+      long now = boot.time().nowNanos();
       if (latency == 0 && freeNanos <= now) {
-        life.execute(task);
+        boot.execute(task);
         return;
       }
       freeNanos = Math.max(freeNanos, now) + latency;
-      life.after(freeNanos - now, task);
+      boot.after(freeNanos - now, task);
     }
   }
 }

@@ -12,24 +12,24 @@ import scala.collection.Iterator;
 final class RemoteRef extends InternalActorRef {
   private static final long serialVersionUID = 1L;
 
-  private final transient MachineBoot life;
+  private final transient MachineBoot boot;
   private final transient ActorRefProvider provider;
   private final transient ActorPath path;
 
-  RemoteRef(MachineBoot life, ActorRefProvider provider, ActorPath path) {
-    this.life = life;
+  RemoteRef(MachineBoot boot, ActorRefProvider provider, ActorPath path) {
+    this.boot = boot;
     this.provider = provider;
     this.path = path;
   }
 
   @Override
   public void $bang(Object message, @Nullable ActorRef sender) {
-    life.send(path, message, sender);
+    boot.send(path, message, sender);
   }
 
   @Override
   public void sendSystemMessage(SystemMessage message) {
-    life.machine()
+    boot.machine()
         .world()
         .problem(
             message.getClass().getSimpleName()
@@ -49,7 +49,7 @@ final class RemoteRef extends InternalActorRef {
 
   @Override
   public InternalActorRef getParent() {
-    return new RemoteRef(life, provider, path.parent());
+    return new RemoteRef(boot, provider, path.parent());
   }
 
   @Override
@@ -59,7 +59,7 @@ final class RemoteRef extends InternalActorRef {
       String name = names.next();
       child = name.equals("..") ? child.parent() : child.child(name);
     }
-    return new RemoteRef(life, provider, child);
+    return new RemoteRef(boot, provider, child);
   }
 
   @Override

@@ -21,8 +21,8 @@ import scala.Option;
  */
 @InternalApi
 public final class SimulatedRefProvider extends LocalActorRefProvider {
-  private final MachineBoot life = MachineBoot.current();
-  private final Address address = life.machine().address();
+  private final MachineBoot boot = MachineBoot.current();
+  private final Address address = boot.machine().address();
   private final String here = address.toString();
 
   /** Called by Pekko. */
@@ -37,7 +37,7 @@ public final class SimulatedRefProvider extends LocalActorRefProvider {
   @Override
   public void init(ActorSystemImpl system) {
     super.init(system);
-    life.attach(new ParcelSerializer(system, this));
+    boot.attach(new ParcelSerializer(system, this));
   }
 
   private boolean isHere(Address other) {
@@ -49,12 +49,12 @@ public final class SimulatedRefProvider extends LocalActorRefProvider {
     if (path.startsWith(here + "/")) {
       return super.resolveActorRef(rootPath().address() + path.substring(here.length()));
     }
-    return path.indexOf('@') < 0 ? super.resolveActorRef(path) : distant(path);
+    return path.indexOf('@') < 0 ? super.resolveActorRef(path) : remote(path);
   }
 
-  private ActorRef distant(String path) {
+  private ActorRef remote(String path) {
     try {
-      return new RemoteRef(life, this, ActorPath.fromString(path));
+      return new RemoteRef(boot, this, ActorPath.fromString(path));
     } catch (IllegalArgumentException malformed) {
       return deadLetters();
     }
@@ -71,7 +71,7 @@ public final class SimulatedRefProvider extends LocalActorRefProvider {
   public ActorRef rootGuardianAt(Address other) {
     return isHere(other)
         ? rootGuardian()
-        : new RemoteRef(life, this, new RootActorPath(other, "/"));
+        : new RemoteRef(boot, this, new RootActorPath(other, "/"));
   }
 
   @Override
@@ -89,6 +89,6 @@ public final class SimulatedRefProvider extends LocalActorRefProvider {
 
   @Override
   public Serialization.Information serializationInformation() {
-    return new Serialization.Information(address, life.door().system());
+    return new Serialization.Information(address, boot.serializer().system());
   }
 }

@@ -12,8 +12,8 @@ import org.apache.pekko.annotation.InternalApi;
 public final class SimulatedStorageProvider implements StorageProvider {
   @Override
   public Storage open(Path directory) throws IOException {
-    MachineBoot life = MachineBoot.current();
-    return life.machine().disk().open(directory.toString(), life);
+    MachineBoot boot = MachineBoot.current();
+    return boot.machine().disk().open(directory.toString(), boot);
   }
 
   @Override

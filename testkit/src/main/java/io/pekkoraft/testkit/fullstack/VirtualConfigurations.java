@@ -10,7 +10,7 @@ import java.util.Map;
 /**
  * Configurations of actor systems, changed so that they run on virtual time: every dispatcher on
  * the thread of the world, every timer on its machine's clock, every file on its machine's disk.
- * Each is made once: merging them showed in a profile of many short lives.
+ * Each is made once: merging them showed in a profile of many short runs.
  */
 final class VirtualConfigurations {
   /** By the very object: to compare them takes as long as to make one. */

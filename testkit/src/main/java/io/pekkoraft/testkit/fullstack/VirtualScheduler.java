@@ -21,7 +21,7 @@ import scala.concurrent.duration.FiniteDuration;
 public final class VirtualScheduler extends AbstractScheduler implements Closeable {
   private static final double MAX_FREQUENCY = 1e9;
 
-  private final MachineBoot life = MachineBoot.current();
+  private final MachineBoot boot = MachineBoot.current();
   private final Set<Timer> runAtTheEnd = new LinkedHashSet<>();
   private boolean closed;
 
@@ -82,7 +82,7 @@ public final class VirtualScheduler extends AbstractScheduler implements Closeab
      * @param ownNanos by the machine's clock
      */
     void arm(long ownNanos) {
-      life.after(life.machine().virtualDuration(ownNanos), this::fire);
+      boot.after(boot.machine().virtualDuration(ownNanos), this::fire);
     }
 
     void fire() {

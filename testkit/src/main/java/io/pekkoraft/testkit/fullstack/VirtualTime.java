@@ -47,7 +47,7 @@ final class VirtualTime {
     this.random = random;
   }
 
-  /** Runs code in which whoever waits for a future lets all that is ready run meanwhile. */
+  /** Runs code in which a thread that waits for a future lets all that is ready run meanwhile. */
   <T> T pumping(Supplier<T> code) {
     thread = Thread.currentThread();
     return BlockContext.withBlockContext(new Pumping(), code::get);

@@ -242,8 +242,8 @@ public final class VirtualWorld {
   }
 
   /**
-   * Something happened that must not: time stands still, and whoever let it go on is told. To be
-   * called where an exception would be caught by an actor.
+   * Something happened that must not: time stands still, and the test that let it go on is told. To
+   * be called where an exception would be caught by an actor.
    */
   public void problem(String what) {
     problems.add(failure(what));
@@ -271,8 +271,8 @@ public final class VirtualWorld {
   }
 
   /**
-   * As {@link #problem}, of something that is to be so all the time: time stands still, and whoever
-   * let it go on is told by an {@link InvariantViolation}.
+   * As {@link #problem}, of something that is to be so all the time: time stands still, and the
+   * test that let it go on is told by an {@link InvariantViolation}.
    *
    * @param invariant its short name
    */

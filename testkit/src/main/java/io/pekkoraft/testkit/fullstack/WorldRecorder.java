@@ -244,7 +244,7 @@ final class WorldRecorder extends RunRecorder implements WorldListener {
     if (shownGroup.isEmpty()) {
       shownGroup = member.group();
     }
-    MachineRow lane = lane(member.life().machine());
+    MachineRow lane = lane(member.boot().machine());
     boolean shown = member.group().equals(shownGroup);
     if (shown && lane.show(member)) {
       row(lane.number).leaderKnown(null);

@@ -251,7 +251,7 @@ public final class Incident {
     }
   }
 
-  /** Whoever should have heard it has a record of that time and of later. */
+  /** The member that should have heard it has a record of that time and of later. */
   private boolean isKnownLost(Event event, Message message) {
     int to = members.indexOf(message.peer());
     if (to >= records.size() || lanes.get(to).isEmpty()) {

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What leaders do with the members by themselves: I36. Whom they hear is counted anew here. */
+/**
+ * Checks the membership changes that leaders make by themselves: I36. It counts independently which
+ * members a leader hears.
+ */
 public final class AutopilotChecks {
   /** Clocks that run wrong, and heartbeats that are late, bring a leader so far from the truth. */
   private static final int TOLERANCE = 2;
@@ -32,7 +35,7 @@ public final class AutopilotChecks {
   /** By the leader of a term, which had led for so long. */
   private record Admitted(long term, long nanos) {}
 
-  private record Life(NodeId member, long number) {}
+  private record Boot(NodeId member, long number) {}
 
   private record Link(NodeId from, NodeId to) {}
 
@@ -40,7 +43,7 @@ public final class AutopilotChecks {
   private final Invariants invariants;
   private final List<Configuration> asked = new ArrayList<>();
   private final Map<SimulatedMember, Change> decided = new HashMap<>();
-  private final Map<Life, Long> startedNanos = new HashMap<>();
+  private final Map<Boot, Long> startedNanos = new HashMap<>();
 
   /** The newest start of which a message has come: of a later one no leader can know. */
   private final Map<Link, Long> heardStartNanos = new HashMap<>();
@@ -62,14 +65,14 @@ public final class AutopilotChecks {
     asked.add(members.wanted());
   }
 
-  void started(SimulatedMember node, long life) {
-    startedNanos.put(new Life(node.id(), life), simulation.nowNanos());
+  void started(SimulatedMember node, long bootId) {
+    startedNanos.put(new Boot(node.id(), bootId), simulation.nowNanos());
     handedOver.put(node, new HashMap<>());
   }
 
   void arrives(SimulatedMember node, Header header) {
     if (!node.settings().autopilot().preferredLeaders().isEmpty()) {
-      long started = startedNanos.getOrDefault(new Life(header.from(), header.fromLife()), 0L);
+      long started = startedNanos.getOrDefault(new Boot(header.from(), header.fromLife()), 0L);
       heardStartNanos.merge(new Link(header.from(), node.id()), started, Math::max);
     }
   }

@@ -47,7 +47,9 @@ final class BoundChecks {
       return waiting();
     }
 
-    /** A new life that acknowledges is probed first: then what is sent is acknowledged already. */
+    /**
+     * A new process that acknowledges is probed first: then what is sent is acknowledged already.
+     */
     private int waiting() {
       while (!ends.isEmpty() && ends.peekFirst() <= acknowledged) {
         ends.removeFirst();
@@ -125,7 +127,7 @@ final class BoundChecks {
     windows[leader.index()][from.index()].known(message);
   }
 
-  /** Whoever is admitted under this name has acknowledged nothing yet. */
+  /** A member that is admitted under this name has acknowledged nothing yet. */
   void admitted(SimulatedMember leader, SimulatedMember newcomer) {
     windows[leader.index()][newcomer.index()] = new Window();
   }

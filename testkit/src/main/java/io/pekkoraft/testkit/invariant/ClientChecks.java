@@ -10,12 +10,16 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What clients were told, against what was committed: I17 to I19, and I21 for all that goes through
- * the log, reads too.
+ * Compares what clients were told with what was committed: I17 to I19, and I21 for every request
+ * that goes through the log.
  */
 public final class ClientChecks {
   private final Invariants invariants;
   private final Map<Long, Operation> operations = new HashMap<>();
+
+  /** For each operation, the highest index that any client had been told of when it began. */
+  private final Map<Long, Long> answeredBefore = new HashMap<>();
+
   private long answeredIndex;
   private long unanswered;
 
@@ -25,7 +29,7 @@ public final class ClientChecks {
 
   public void proposed(Operation operation) {
     operations.put(operation.id(), operation);
-    operation.askedAfter(answeredIndex);
+    answeredBefore.put(operation.id(), answeredIndex);
     unanswered++;
   }
 
@@ -53,10 +57,11 @@ public final class ClientChecks {
       throw invariants.violation(
           "I19 what certainly failed has no effect", operation + " " + entry);
     }
-    if (entry.index() <= operation.answeredBefore()) {
+    long known = answeredBefore.getOrDefault(id, 0L);
+    if (entry.index() <= known) {
       throw invariants.violation(
           "I21 what is asked after an answer comes after it",
-          operation + " " + entry + ", though " + operation.answeredBefore() + " was known");
+          operation + " " + entry + ", though " + known + " was known");
     }
     operation.committedAt(entry.index());
   }

@@ -22,8 +22,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * What is committed in truth, from the first member on that says so: I4, I6, I7, I18, and of I27
- * what snapshots cover.
+ * Keeps the committed log, from the moment the first member commits an entry, and checks I4, I6,
+ * I7, I18, and the part of I27 about what snapshots cover.
  */
 public final class CommitChecks {
 

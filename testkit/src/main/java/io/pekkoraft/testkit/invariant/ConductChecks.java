@@ -18,8 +18,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a member behaves while nothing is lost yet: what the group's liveness rests on, and, of I26,
- * that pre-votes leave the time alone at which an election begins.
+ * Checks the behaviour that liveness depends on, before progress is lost. It also checks the part
+ * of I26 that a pre-vote does not move the start of an election.
  */
 public final class ConductChecks {
 
@@ -58,10 +58,10 @@ public final class ConductChecks {
 
   void started(SimulatedMember node) {
     watched[node.index()] = new Watched(watched.length);
-    waitsAnew(node);
+    waitsAgain(node);
   }
 
-  private void waitsAnew(SimulatedMember node) {
+  private void waitsAgain(SimulatedMember node) {
     watched[node.index()].waitsSinceNanos = node.localNanos();
   }
 
@@ -69,7 +69,7 @@ public final class ConductChecks {
     boolean follows = to == RaftStatus.Role.FOLLOWER;
     watched[node.index()].followsOn = follows && from == to;
     if (follows && from != to) {
-      waitsAnew(node);
+      waitsAgain(node);
     }
   }
 
@@ -81,7 +81,7 @@ public final class ConductChecks {
 
   /** A leader's message was accepted. */
   void accepted(SimulatedMember node) {
-    waitsAnew(node);
+    waitsAgain(node);
   }
 
   void handled(SimulatedMember node) {
@@ -111,7 +111,7 @@ public final class ConductChecks {
     } else if (message instanceof VoteRequest request) {
       checkJudged(node, candidate, request.last(), verdict, "conduct: a vote is judged by the log");
       if (verdict.granted()) {
-        waitsAnew(node);
+        waitsAgain(node);
       }
     }
   }

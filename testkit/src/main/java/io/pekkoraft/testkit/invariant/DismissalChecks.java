@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Who is dismissed lacks what was promised in its name, or may: I34. So of two processes of one
- * name the one stays that the others know.
+ * Checks that a member is dismissed only if it may lack what was promised in its name: I34. So of
+ * two duplicate processes, the one that the others know stays.
  */
 final class DismissalChecks {
 
@@ -34,13 +34,13 @@ final class DismissalChecks {
     long spokeNanos;
     LogPosition promised = LogPosition.ZERO;
 
-    Start(SimulatedMember process, long nowNanos, LogPosition recovered, long before, long life) {
+    Start(SimulatedMember process, long nowNanos, LogPosition recovered, long before, long bootId) {
       this.process = process;
       this.sinceNanos = nowNanos;
       this.spokeNanos = nowNanos;
       this.recovered = recovered;
       this.before = before;
-      this.number = LossRule.nextStart(before, life);
+      this.number = LossRule.nextStart(before, bootId);
     }
   }
 
@@ -57,10 +57,10 @@ final class DismissalChecks {
     return starts.computeIfAbsent(Identity.of(node), unknown -> new HashMap<>());
   }
 
-  void started(SimulatedMember node, long life) {
+  void started(SimulatedMember node, long bootId) {
     LogPosition disk = new LogPosition(node.disk().hardState().term(), node.disk().lastIndex());
     starts(node)
-        .put(life, new Start(node, simulation.nowNanos(), disk, knownStart(node, node), life));
+        .put(bootId, new Start(node, simulation.nowNanos(), disk, knownStart(node, node), bootId));
   }
 
   /** Of a member, as it is written down on a disk. */
@@ -69,7 +69,7 @@ final class DismissalChecks {
   }
 
   void leaves(SimulatedMember node, PeerMessage message) {
-    Start start = starts(node).get(node.running().life());
+    Start start = starts(node).get(node.running().bootId());
     LogPosition now = LossRule.promisedBy(message);
     if (start != null) {
       start.spokeNanos = simulation.nowNanos();
@@ -83,7 +83,7 @@ final class DismissalChecks {
     if (!hardState.needsReadmission() || node.knowsItsLoss() || node.hasOlderCopy()) {
       return;
     }
-    Start own = Objects.requireNonNull(starts(node).get(node.running().life()));
+    Start own = Objects.requireNonNull(starts(node).get(node.running().bootId()));
     boolean lacksPromise =
         starts(node).values().stream()
             .anyMatch(other -> other != own && other.promised.compareTo(own.recovered) > 0);

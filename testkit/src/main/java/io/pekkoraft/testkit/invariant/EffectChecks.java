@@ -8,7 +8,10 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Effects are carried out of what is applied, and until it has worked: I38. */
+/**
+ * Checks that only effects of applied entries are carried out, and that each is repeated until it
+ * succeeds: I38.
+ */
 public final class EffectChecks {
   private final Invariants invariants;
   private final Set<String> done = new HashSet<>();

@@ -21,15 +21,17 @@ import io.pekkoraft.testkit.engine.Simulator;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Terms, votes and leaders: the majority of I1, I23, I26, I29 and the hold-off rule. */
+/**
+ * Checks terms, votes and leaders: the majority that I1 needs, I23, I26, I29 and leader stickiness.
+ */
 public final class ElectionChecks {
 
   /** What is known of one member beside its own word. */
   private static final class Watched {
-    long life;
+    long bootId;
     long contactNanos;
 
-    /** What earlier lives may have promised, for how long from the start. */
+    /** What earlier processes may have promised, for how long from the start. */
     long owedNanos;
 
     @Nullable NodeId contactLeader;
@@ -54,7 +56,7 @@ public final class ElectionChecks {
     HardState hardState = HardState.INITIAL;
     RaftStatus.Role kind = RaftStatus.Role.FAILED;
     boolean foreign;
-    boolean heldOff;
+    boolean sticky;
 
     Watched(int size) {
       heardNanos = new long[size];
@@ -68,7 +70,7 @@ public final class ElectionChecks {
   private final Watched[] watched;
   private final StickinessPromises[] promises;
   private long highestTerm;
-  private boolean heldOff = true;
+  private boolean sticky = true;
 
   ElectionChecks(Simulator simulation, Invariants invariants, LeadershipChecks leaderships) {
     this.simulation = simulation;
@@ -79,14 +81,14 @@ public final class ElectionChecks {
     Arrays.setAll(promises, index -> new StickinessPromises());
   }
 
-  /** The members are made to vote in spite of the hold-off rule. */
-  public void withoutHoldOff() {
-    heldOff = false;
+  /** The members are made to vote in spite of the stickiness rule. */
+  public void withoutStickiness() {
+    sticky = false;
   }
 
-  void started(SimulatedMember node, long life) {
+  void started(SimulatedMember node, long bootId) {
     Watched w = new Watched(watched.length);
-    w.life = life;
+    w.bootId = bootId;
     w.contactNanos = node.localNanos();
     w.owedNanos = node.disk().hardState().holdOffNanos();
     watched[node.index()] = w;
@@ -117,26 +119,26 @@ public final class ElectionChecks {
     w.lastHash = state.log().lastHash();
     w.hardState = state.hardState();
     w.kind = node.kind();
-    w.heldOff = false;
+    w.sticky = false;
     PeerMessage message = envelope.message();
     SimulatedMember from = simulation.member(envelope.header().from());
     w.foreign = ForeignSenders.isForeign(simulation, node, envelope);
     if (w.foreign || from == null || message.term() >= TermRule.LIMIT) {
       return;
     }
-    boolean meantForThisLife = envelope.header().toLife() == w.life;
-    if (message instanceof PreVoteReply reply && reply.verdict().granted() && meantForThisLife) {
+    boolean meantForThisBoot = envelope.header().toLife() == w.bootId;
+    if (message instanceof PreVoteReply reply && reply.verdict().granted() && meantForThisBoot) {
       boolean current = reply.round() == w.round && reply.term() == w.roundTerm;
       if (current && w.kind == RaftStatus.Role.PRE_CANDIDATE) {
         w.preVotes |= bit(from);
       }
     } else if (message instanceof VoteReply reply
         && reply.verdict().granted()
-        && meantForThisLife
+        && meantForThisBoot
         && reply.term() == w.term
         && w.kind == RaftStatus.Role.CANDIDATE) {
       w.votes |= bit(from);
-    } else if (w.kind == RaftStatus.Role.LEADER && meantForThisLife && message.term() == w.term) {
+    } else if (w.kind == RaftStatus.Role.LEADER && meantForThisBoot && message.term() == w.term) {
       acknowledged(w, node, from, message);
       invariants.bounds().arrives(node, from, message);
     }
@@ -249,7 +251,7 @@ public final class ElectionChecks {
     if (!believable && !dropped) {
       return "I29 what is foreign changes nothing";
     }
-    if (dropped || (message.answers() && envelope.header().toLife() != w.life)) {
+    if (dropped || (message.answers() && envelope.header().toLife() != w.bootId)) {
       return "I29 what is meant for another life changes nothing";
     }
     boolean stale =
@@ -259,7 +261,7 @@ public final class ElectionChecks {
     if (stale || message instanceof PreVoteRequest) {
       return "I26 a pre-vote changes nothing";
     }
-    return w.heldOff ? "conduct: a vote request that is held off changes nothing" : null;
+    return w.sticky ? "conduct: a vote request that is held off changes nothing" : null;
   }
 
   private static boolean isUnable(SimulatedMember node) {
@@ -271,7 +273,7 @@ public final class ElectionChecks {
   void leaves(SimulatedMember node, Envelope envelope) {
     Watched w = watched[node.index()];
     invariants.check(
-        envelope.header().fromLife() == w.life,
+        envelope.header().fromLife() == w.bootId,
         "I29 a life that is over says nothing",
         node,
         () -> envelope.toString());
@@ -294,20 +296,20 @@ public final class ElectionChecks {
   void voteDecided(SimulatedMember node, NodeId candidate, boolean preVote, VoteVerdict verdict) {
     invariants.conduct().voteDecided(node, candidate, verdict);
     if (verdict == VoteVerdict.HOLD_OFF) {
-      watched[node.index()].heldOff = !preVote;
+      watched[node.index()].sticky = !preVote;
       simulation.counters().add(Counters.Kind.HELD_OFF);
       if (watched[node.index()].contactLeader == null) {
         simulation.counters().add(Counters.Kind.HELD_OFF_AFTER_START);
       }
     } else if (verdict.granted() && !node.isLeader()) {
       if (preVote || !leaderships.isLiftedFor(node)) {
-        checkHoldOff(node, candidate, preVote ? "a pre-vote" : "a vote");
+        checkStickiness(node, candidate, preVote ? "a pre-vote" : "a vote");
       }
     }
   }
 
-  private void checkHoldOff(SimulatedMember node, NodeId asker, String what) {
-    if (!heldOff) {
+  private void checkStickiness(SimulatedMember node, NodeId asker, String what) {
+    if (!sticky) {
       return;
     }
     Watched w = watched[node.index()];
@@ -346,7 +348,7 @@ public final class ElectionChecks {
             "I26 an election follows a round that was won, or a live transfer",
             node,
             () -> "round " + w.round + " had " + Long.bitCount(w.preVotes) + " grants of others");
-        checkHoldOff(node, node.id(), "its own vote");
+        checkStickiness(node, node.id(), "its own vote");
       }
       w.votes = 0;
       simulation.counters().add(Counters.Kind.ELECTION);

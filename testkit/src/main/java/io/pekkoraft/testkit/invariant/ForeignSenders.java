@@ -8,14 +8,17 @@ import io.pekkoraft.state.NodeState;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 
-/** Which messages nobody of the group can have meant for a member, judged by the truth. */
+/**
+ * Decides, from the simulator's own knowledge, whether a message comes from outside the group or is
+ * meant for another member.
+ */
 final class ForeignSenders {
   private ForeignSenders() {}
 
   /**
    * True for what must change nothing: of another group or data directory, for another data
    * directory, or of somebody who has never been a member, unless it asks for a vote of one who
-   * does not know it. A life is not looked at here.
+   * does not know it. The boot id is not looked at here.
    */
   static boolean isForeign(Simulator simulation, SimulatedMember node, Envelope envelope) {
     Header header = envelope.header();

@@ -44,9 +44,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold whatever goes wrong, looked at after every event and, where possible, at the
- * cause: when a promise leaves, when a role begins, when a batch reaches the disk. Knows the truth
- * of the whole run, and nothing that the members tell themselves.
+ * Passes the events of the protocol simulator to all checks. They run after every event and, where
+ * possible, at the cause: when a promise leaves, a role begins or a batch reaches the disk. They
+ * rely on the simulator's knowledge of the whole run, not on what members believe. {@link
+ * SafetyChecks} has those that the full-stack simulator runs too.
  */
 public final class Invariants implements Checks {
   /** A received snapshot of so many parts counts as large: several times what is in flight. */
@@ -216,24 +217,24 @@ public final class Invariants implements Checks {
     }
   }
 
-  // --- lives
+  // --- process starts
 
   @Override
-  public void started(SimulatedMember node, long life) {
+  public void started(SimulatedMember node, long bootId) {
     while (observers.size() <= node.index()) {
       observers.add(new Observer(node));
     }
     observers.set(node.index(), new Observer(node));
     leaderships.started(node);
-    elections.started(node, life);
+    elections.started(node, bootId);
     conduct.started(node);
     commits.started(node);
     logs.started(node);
     states.started(node);
     safety.forgetAppends(node);
     bounds.started(node);
-    autopilot.started(node, life);
-    dismissals.started(node, life);
+    autopilot.started(node, bootId);
+    dismissals.started(node, bootId);
   }
 
   @Override

@@ -23,7 +23,7 @@ public final class LeadershipChecks {
 
   /** What is known of one member beside its own word. */
   private static final class Watched {
-    long lifeStartNanos;
+    long bootNanos;
     // what the newest message said, by the leader's clock, of the leader heard last
     long heardTerm;
     long heardSentNanos;
@@ -56,7 +56,7 @@ public final class LeadershipChecks {
 
   void started(SimulatedMember node) {
     Watched w = new Watched();
-    w.lifeStartNanos = node.localNanos();
+    w.bootNanos = node.localNanos();
     watched[node.index()] = w;
   }
 
@@ -130,7 +130,7 @@ public final class LeadershipChecks {
             : message instanceof InstallSnapshot install ? install.transferId() : 0;
   }
 
-  // --- the hold-off rule and its one exception
+  // --- the stickiness rule and its one exception
 
   /** Whether the candidate that asks was made by a transfer that is alive, as far as is heard. */
   boolean isLiftedFor(SimulatedMember node) {
@@ -143,7 +143,7 @@ public final class LeadershipChecks {
     return transfer != 0
         && transfer == w.heardTransfer
         && term == w.heardTerm + 1
-        && node.localNanos() - w.lifeStartNanos >= node.electionTimeoutNanos();
+        && node.localNanos() - w.bootNanos >= node.electionTimeoutNanos();
   }
 
   /** Whether this node stands for election because of a live transfer. */

@@ -107,7 +107,7 @@ final class LogChecks {
     this.watched = new Watched[simulation.network().room()];
   }
 
-  // --- lives
+  // --- process starts
 
   void started(SimulatedMember node) {
     watched[node.index()] = new Watched();
@@ -188,16 +188,16 @@ final class LogChecks {
     RaftLog log = state.log();
     long base = log.base().index();
     long same = lastSame(w, log);
-    boolean startedAnew = base > w.lastIndex || log.hashAt(base) != w.hashes[(int) base];
+    boolean replaced = base > w.lastIndex || log.hashAt(base) != w.hashes[(int) base];
     invariants.check(
-        !(w.wasLeader && w.term == state.term() && (same < w.lastIndex || startedAnew)),
+        !(w.wasLeader && w.term == state.term() && (same < w.lastIndex || replaced)),
         "I2 a leader only appends",
         node,
         () -> "kept up to " + same + " of " + w.lastIndex);
-    if (same < w.lastIndex && !startedAnew) {
+    if (same < w.lastIndex && !replaced) {
       truncated(node, w, same);
     }
-    if (startedAnew && base < w.lastIndex) {
+    if (replaced && base < w.lastIndex) {
       simulation.counters().add(Counters.Kind.SNAPSHOT_OVER_TAIL);
     }
     setBase(w, log);

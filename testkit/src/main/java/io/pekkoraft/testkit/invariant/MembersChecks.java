@@ -111,7 +111,7 @@ public final class MembersChecks {
     return (members.voters().contains(node.member()) || members.outgoing().contains(node.member()));
   }
 
-  /** Whoever asked for a change was told how it ended. */
+  /** The caller that asked for a change was told how it ended. */
   public void ended(MembersOperation change, MembershipOutcome outcome) {
     WantedMembers asked = change.members();
     open.remove(change);

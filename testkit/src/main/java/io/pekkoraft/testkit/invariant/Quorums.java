@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** Counts votes in its own way: how the members do it is what is looked at. */
+/** Counts majorities independently of the production code, whose counting is under test. */
 public final class Quorums {
   private Quorums() {}
 

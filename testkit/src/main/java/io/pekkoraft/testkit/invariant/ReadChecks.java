@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What reads have shown that cost no entry, I22: each at least as much as it may rely on, by what
- * any member knew to be committed and by the true time.
+ * Checks reads that need no log entry: I22. Each must see at least what its consistency level
+ * promises, judged by the commit index of any member and by the true time.
  */
 public final class ReadChecks {
   private final Simulator simulation;
@@ -21,7 +21,7 @@ public final class ReadChecks {
   /** The last entry that any member knew to be committed, by when that was news. */
   private final TreeMap<Long, Long> committed = new TreeMap<>();
 
-  /** The newest state that reads were shown in a life of a member. */
+  /** The newest state that reads were shown in one process of a member. */
   private final Map<Long, Long> shown = new HashMap<>();
 
   ReadChecks(Simulator simulation, Invariants invariants) {
@@ -47,7 +47,7 @@ public final class ReadChecks {
       return committedAt(simulation.nowNanos() - bound.age().toNanos() - 1);
     }
     return consistency instanceof ReadConsistency.Local
-        ? node.isRunning() ? shown.getOrDefault(node.running().life(), 0L) : 0
+        ? node.isRunning() ? shown.getOrDefault(node.running().bootId(), 0L) : 0
         : committedAt(simulation.nowNanos());
   }
 
@@ -65,7 +65,7 @@ public final class ReadChecks {
     if (!invariants.states().isState(answer.index(), answer.result())) {
       throw invariants.violation("I22 a read shows the state that it names", read.toString());
     }
-    shown.merge(read.node().running().life(), answer.index(), Math::max);
+    shown.merge(read.node().running().bootId(), answer.index(), Math::max);
     invariants.clients().shown(answer.index());
     simulation.counters().add(level(consistency));
     simulation.counters().add(place(read.node()));

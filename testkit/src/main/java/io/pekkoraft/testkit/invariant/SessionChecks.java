@@ -5,8 +5,8 @@ import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.ProtocolState;
-import io.pekkoraft.testkit.Operation;
 import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.workload.CommandNumbers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,8 +35,8 @@ public final class SessionChecks {
    */
   public void applied(
       SimulatedMember node, LogEntry entry, @Nullable LogEntry command, ProtocolState own) {
-    long operation = command == null ? Operation.NONE : Operation.idOf(command.payload());
-    if (operation != Operation.NONE) {
+    long operation = command == null ? CommandNumbers.NONE : CommandNumbers.idOf(command.payload());
+    if (operation != CommandNumbers.NONE) {
       Long first = effects.putIfAbsent(operation, entry.index());
       invariants.check(
           first == null || first == entry.index(),

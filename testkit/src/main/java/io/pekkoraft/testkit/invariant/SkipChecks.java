@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which commands the present state of each member lacks, because an entry of the log has them
- * skipped: I33. Behind that entry all states lack them; before it a member that knows it already
- * has another state than one that does not, and each is held against its like.
+ * Tracks which commands each member's state lacks because a log entry skips them: I33. After that
+ * entry all states lack them. Before it, a member that already knows of the skip has another state
+ * than one that does not, so states are compared only between members that know the same skips.
  */
 final class SkipChecks {
   private final Invariants invariants;

@@ -19,22 +19,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is handed to the state machines, I16, and what applying it led to, on each member at the
- * same index: I5, and what a snapshot holds, I27. Who applies an entry first says what it leads to;
- * all others are held against that.
+ * Checks what is handed to the state machines (I16), that all members reach the same state at an
+ * index (I5), and what snapshots hold (I27). The first member to apply an entry sets the result
+ * with which the others are compared.
  */
 public final class StateChecks {
   /** So many of the newest states are kept in words; of older ones a difference shows one side. */
   private static final int KEPT_IN_WORDS = 64;
 
   /**
-   * A life of a member, as far as it bears on its state.
+   * A process of a member, as far as it bears on its state.
    *
-   * @param number of its lives
+   * @param number of its starts
    * @param restored the index of the snapshot that its state was restored from; 0 for none
-   * @param over what it had applied before that, in this life; 0 for nothing
+   * @param over what it had applied before that, in this process; 0 for nothing
    */
-  private record Life(String member, int number, long restored, long over) {
+  private record Boot(String member, int number, long restored, long over) {
     String restoredFrom() {
       return restored == 0
           ? ""
@@ -51,13 +51,13 @@ public final class StateChecks {
 
   /** What the first member that applied an entry got. */
   private static final class First {
-    final Life by;
+    final Boot by;
     final byte[] result;
     final boolean compared;
     final long hash;
     @Nullable String state;
 
-    First(Life by, byte[] result, boolean compared, long hash) {
+    First(Boot by, byte[] result, boolean compared, long hash) {
       this.by = by;
       this.result = result;
       this.compared = compared;
@@ -81,7 +81,7 @@ public final class StateChecks {
 
   private final long[] applied;
 
-  private final Life[] lives;
+  private final Boot[] starts;
 
   StateChecks(Simulator simulation, Invariants invariants, CommitChecks commits) {
     this.simulation = simulation;
@@ -89,15 +89,15 @@ public final class StateChecks {
     this.commits = commits;
     this.handed = new long[simulation.network().room()];
     this.applied = new long[handed.length];
-    this.lives = new Life[handed.length];
+    this.starts = new Boot[handed.length];
     this.skips = new SkipChecks(invariants, commits, handed.length);
-    Arrays.fill(lives, new Life("", 0, 0, 0));
+    Arrays.fill(starts, new Boot("", 0, 0, 0));
   }
 
   void started(SimulatedMember node) {
     handed[node.index()] = 0;
     applied[node.index()] = 0;
-    lives[node.index()] = new Life(node.id().value(), lives[node.index()].number + 1, 0, 0);
+    starts[node.index()] = new Boot(node.id().value(), starts[node.index()].number + 1, 0, 0);
     skips.restored(node, 0);
   }
 
@@ -166,7 +166,7 @@ public final class StateChecks {
   }
 
   /**
-   * An entry went by whose effect the state holds since an earlier life.
+   * An entry went by whose effect the state holds since an earlier process.
    *
    * @param stateIndex up to where it goes
    */
@@ -190,7 +190,7 @@ public final class StateChecks {
       return;
     }
     if (!Arrays.equals(first.result, result)) {
-      Life now = lives[node.index()];
+      Boot now = starts[node.index()];
       throw invariants.violation(
           node,
           "I5 all state machines agree",
@@ -217,7 +217,7 @@ public final class StateChecks {
   private void add(
       SimulatedMember node, long index, byte[] result, boolean compared, SimulatedState state) {
     First first =
-        new First(lives[node.index()], kept(result), compared, compared ? state.hash() : 0);
+        new First(starts[node.index()], kept(result), compared, compared ? state.hash() : 0);
     if (compared && simulation.workload().runsApplication()) {
       first.state = state.describe();
     }
@@ -263,9 +263,9 @@ public final class StateChecks {
       return;
     }
     skips.restored(node, stateIndex);
-    Life life = lives[node.index()];
-    Life now = new Life(life.member, life.number, snapshot.index(), before);
-    lives[node.index()] = now;
+    Boot boot = starts[node.index()];
+    Boot now = new Boot(boot.member, boot.number, snapshot.index(), before);
+    starts[node.index()] = now;
     simulation.note(node, "restored " + now.restoredFrom());
     checkRestored(node, stateIndex, state, snapshot::toString);
   }
@@ -274,7 +274,7 @@ public final class StateChecks {
       SimulatedMember node, long index, SimulatedState state, Supplier<String> from) {
     First first = index == 0 || index > firsts.size() ? null : firsts.get((int) index - 1);
     if (first != null && first.compared && first.hash != state.hash()) {
-      Life now = lives[node.index()];
+      Boot now = starts[node.index()];
       throw invariants.violation(
           node,
           "I27 a snapshot holds the state of its index",
@@ -303,7 +303,7 @@ public final class StateChecks {
   }
 
   private String differs(LogEntry entry, First first, SimulatedMember node, String what) {
-    Life now = lives[node.index()];
+    Boot now = starts[node.index()];
     return "at index %d the %s of %s differs from that of %s, after %s"
         .formatted(
             entry.index(),
@@ -313,22 +313,22 @@ public final class StateChecks {
             simulation.workload().runsApplication() ? ApplicationState.describe(entry) : entry);
   }
 
-  /** Who was first, told apart from the same member's present life. */
-  private static String before(Life first, Life now) {
+  /** Who was first, told apart from the same member's present process. */
+  private static String before(Boot first, Boot now) {
     String who = first.toString();
     return first.member.equals(now.member) ? who + " before its restart" : who;
   }
 
   /** What stands before a value of one of two, so that both are told apart. */
-  private static String label(Life life, Life other) {
-    if (!life.member.equals(other.member)) {
-      return life.member + ": ";
+  private static String label(Boot boot, Boot other) {
+    if (!boot.member.equals(other.member)) {
+      return boot.member + ": ";
     }
-    return life.member + (life.number < other.number ? " before: " : " now:    ");
+    return boot.member + (boot.number < other.number ? " before: " : " now:    ");
   }
 
   private String lines(First first, SimulatedMember node, SimulatedState state) {
-    Life now = lives[node.index()];
+    Boot now = starts[node.index()];
     String one = first.state == null ? "hash " + Long.toHexString(first.hash) : first.state;
     return "\n    "
         + label(first.by, now)

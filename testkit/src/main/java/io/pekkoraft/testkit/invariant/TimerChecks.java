@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Timers are due once, at the same entry on all members, and neither before their time by any clock
- * nor later than the log knows: I37. Counts anew what was started and cancelled.
+ * nor later than the log knows: I37. Counts again what was started and cancelled.
  */
 public final class TimerChecks {
   private static final long UNKNOWN = -1;

@@ -8,8 +8,8 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 
 /**
- * No version of the state machine comes into force that a member does not know, unless it has one
- * put back that it had before: I39.
+ * Checks that a state machine version comes into force only if every member knows it, or knew it
+ * before a downgrade: I39.
  */
 public final class VersionChecks {
   private final Simulator simulation;

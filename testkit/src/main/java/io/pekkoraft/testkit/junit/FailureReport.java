@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** What a person is told when a test on a cluster fails: the one place where that is made. */
 record FailureReport(long seed, ExtensionContext context) {
 
-  /** Stands with a failure, so that whoever prints that prints this too. */
+  /** Stands with a failure, so that code that prints that prints this too. */
   private static final class HowToSeeItAgain extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -12,7 +12,7 @@ import io.pekkoraft.testkit.invariant.Invariants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes Pre-Vote and the hold-off rule away from a simulated group, so that scenarios show what
+ * Takes Pre-Vote and the stickiness rule away from a simulated group, so that scenarios show what
  * they are for. The production code is as always: only what it hears, and once what its clock
  * shows, is not true.
  */
@@ -31,9 +31,9 @@ final class NaiveGroup {
     preVote = false;
   }
 
-  void withoutHoldOff() {
+  void withoutStickiness() {
     holdOff = false;
-    Invariants.of(simulation).elections().withoutHoldOff();
+    Invariants.of(simulation).elections().withoutStickiness();
     simulation.expectNoLeases();
   }
 
@@ -63,9 +63,9 @@ final class NaiveGroup {
 
   /**
    * A vote request arrives: the clock is looked at first to note when its sender was heard, and
-   * then for the hold-off rule.
+   * then for the stickiness rule.
    */
-  Envelope atTheDoor(SimulatedMember node, Envelope envelope) {
+  Envelope onArrival(SimulatedMember node, Envelope envelope) {
     asked = !holdOff && envelope.message() instanceof VoteRequest ? node : null;
     looks = 0;
     return envelope;

@@ -11,7 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public final class ScenarioRunner {
   /**
-   * Set to {@code write}, this system property lets the files be written anew with what happened.
+   * Set to {@code write}, this system property lets the files be written again with what happened.
    */
   public static final String PROPERTY = "raft.scenarios";
 

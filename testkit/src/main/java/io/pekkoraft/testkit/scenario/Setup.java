@@ -125,7 +125,7 @@ final class Setup {
     if (words.skip("pre-vote")) {
       prepare(words, Stage::withoutPreVote);
     } else if (words.skip("hold-off")) {
-      prepare(words, Stage::withoutHoldOff);
+      prepare(words, Stage::withoutStickiness);
     } else {
       throw words.error("'pre-vote' or 'hold-off'");
     }

@@ -64,7 +64,7 @@ public final class Stage {
       simulation.setDisk(DISK_NANOS, DISK_NANOS + 1);
     }
     simulation.tampering().withPorts(this::portsOf);
-    simulation.tampering().atTheDoor(naive::atTheDoor);
+    simulation.tampering().onArrival(naive::onArrival);
   }
 
   private SimulatedMember node(String member) {
@@ -132,9 +132,9 @@ public final class Stage {
     naive.withoutPreVote();
   }
 
-  /** Whoever is asked for a vote forgets that it hears a leader. */
-  public void withoutHoldOff() {
-    naive.withoutHoldOff();
+  /** A member that is asked for a vote forgets that it hears a leader. */
+  public void withoutStickiness() {
+    naive.withoutStickiness();
   }
 
   /** Says in elections that its log is the longest there is. */

@@ -167,10 +167,10 @@ public final class StageMessages {
                 group == null ? simulation.group() : group,
                 NodeId.of(from),
                 sender == null ? 1 : sender.member().incarnation(),
-                sender == null || sender.process() == null ? 1 : sender.running().life(),
+                sender == null || sender.process() == null ? 1 : sender.running().bootId(),
                 receiver.id(),
                 receiver.member().incarnation(),
-                receiver.running().life()),
+                receiver.running().bootId()),
             message));
   }
 }

@@ -4,7 +4,6 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.coordination.CoordinationTable;
 import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.testkit.Operation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -71,7 +70,7 @@ public final class HashedState implements SimulatedState {
       machine.apply(context.version(), bytes(inForce));
     }
     byte[] result = machine.apply(entry.index(), command);
-    long operation = Operation.idOf(command);
+    long operation = CommandNumbers.idOf(command);
     if (operation >= FIRST_FOR_TIMERS) {
       String name = "timer " + operation % TIMERS;
       if (operation % 4 == 3) {
@@ -89,7 +88,7 @@ public final class HashedState implements SimulatedState {
     return result;
   }
 
-  /** One in three starts itself anew. */
+  /** One in three starts itself again. */
   @Override
   public void timer(CommandContext context, String name) {
     machine.apply(context.index(), bytes(name.hashCode()));

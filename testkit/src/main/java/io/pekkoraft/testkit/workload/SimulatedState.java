@@ -12,7 +12,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated state of one life of a member, and how it is held against that of the others. */
+/**
+ * The replicated state of one process of a member, and how it is compared with that of the others.
+ */
 public interface SimulatedState {
 
   /**

@@ -10,13 +10,14 @@ import java.util.TreeSet;
 
 /**
  * What befalls the files of members while they do not run: damage, and that all are gone. There is
- * no way back from what is lost so, thus only a minority is ever struck. Whoever has lost something
- * takes no part any more, and says why; where nothing was hit that matters a member goes on.
+ * no way back from what is lost so, thus only a minority is ever struck. A member that has lost
+ * something takes no part any more, and says why; where nothing was hit that matters a member goes
+ * on.
  */
 final class FileFaults {
   private static final long RETRY_MILLIS = 300;
 
-  /** One of these is in the reason of whoever has found his files damaged, or gone. */
+  /** One of these is in the reason of a member that has found its files damaged, or gone. */
   private static final List<String> REASONS =
       List.of("NEEDS_REPAIR", "NEEDS_READMISSION", "DAMAGED", "damaged", "is missing");
 

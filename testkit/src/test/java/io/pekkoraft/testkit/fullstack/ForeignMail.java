@@ -88,8 +88,8 @@ final class ForeignMail {
     if (header == ForeignHeader.NON_MEMBER && !sent.message().isOfMembersOnly()) {
       return; // what anybody may ask for is judged
     }
-    long life = random.nextLong() | 1;
-    Envelope changed = random.nextBoolean() ? header.of(sent, life) : header.later(sent, life);
+    long boot = random.nextLong() | 1;
+    Envelope changed = random.nextBoolean() ? header.of(sent, boot) : header.later(sent, boot);
     world.fault(like.to().name(), "a foreign message, " + header);
     arrives(like, CODEC.toBinary(changed), header);
   }
@@ -109,19 +109,19 @@ final class ForeignMail {
    * @param header what is foreign in it; null if it is no message
    */
   private void arrives(Flight like, byte[] bytes, @Nullable ForeignHeader header) {
-    MachineBoot life = like.to().life();
+    MachineBoot boot = like.to().boot();
     Parcel way = like.parcel();
     // Without a sender: the process is believed, and the member itself has to see what is foreign.
     Parcel parcel = new Parcel(way.recipient(), null, way.serializerId(), way.manifest(), bytes);
-    if (life != null && !life.isOver() && !life.isPaused()) {
-      life.run(() -> read(life, parcel, header));
+    if (boot != null && !boot.isOver() && !boot.isPaused()) {
+      boot.run(() -> read(boot, parcel, header));
     }
   }
 
-  private void read(MachineBoot life, Parcel parcel, @Nullable ForeignHeader header) {
+  private void read(MachineBoot boot, Parcel parcel, @Nullable ForeignHeader header) {
     Object message;
     try {
-      message = life.door().read(parcel);
+      message = boot.serializer().read(parcel);
     } catch (MalformedBytesException refused) {
       if (header == null) {
         faults.count(FullStackFault.MALFORMED_MESSAGE);
@@ -133,38 +133,38 @@ final class ForeignMail {
     if (header == null) {
       world.violation("bytes that nobody wrote are no message", message.toString());
     } else if (message instanceof Envelope envelope) {
-      deliver(life, parcel, envelope, header);
+      deliver(boot, parcel, envelope, header);
     }
   }
 
-  private void deliver(MachineBoot life, Parcel parcel, Envelope envelope, ForeignHeader header) {
-    HeardMember member = life.machine().members().stream().findFirst().orElse(null);
-    if (member == null || !takesPart(life, member)) {
-      life.door().deliver(parcel, envelope);
+  private void deliver(MachineBoot boot, Parcel parcel, Envelope envelope, ForeignHeader header) {
+    HeardMember member = boot.machine().members().stream().findFirst().orElse(null);
+    if (member == null || !takesPart(boot, member)) {
+      boot.serializer().deliver(parcel, envelope);
       return;
     }
     member.awaitDrop(envelope.message());
-    life.door().deliver(parcel, envelope);
-    world.schedule(HANDLED_WITHIN_NANOS, () -> requireDrop(life, member, envelope, header));
+    boot.serializer().deliver(parcel, envelope);
+    world.schedule(HANDLED_WITHIN_NANOS, () -> requireDrop(boot, member, envelope, header));
   }
 
   private void requireDrop(
-      MachineBoot life, HeardMember member, Envelope envelope, ForeignHeader header) {
+      MachineBoot boot, HeardMember member, Envelope envelope, ForeignHeader header) {
     if (member.isDropped(envelope.message())) {
       faults.count(FullStackFault.FOREIGN_MESSAGE);
-    } else if (takesPart(life, member)) {
+    } else if (takesPart(boot, member)) {
       world.violation(
           "I29 what is foreign changes nothing",
-          life.machine().name() + " took a message, " + header + ": " + envelope);
+          boot.machine().name() + " took a message, " + header + ": " + envelope);
     }
   }
 
   /** Who does not take part, or is about to end, heeds no message. */
-  private boolean takesPart(MachineBoot life, HeardMember member) {
-    return member.life() == life
-        && !life.isOver()
-        && !life.isPaused()
-        && !faults.isEnding(life.machine().name())
+  private boolean takesPart(MachineBoot boot, HeardMember member) {
+    return member.boot() == boot
+        && !boot.isOver()
+        && !boot.isPaused()
+        && !faults.isEnding(boot.machine().name())
         && member.takesPart();
   }
 }

@@ -84,7 +84,7 @@ final class ForgedGroup {
     return new LogBatch(new HardState(term, null), null, truncateFrom, entries);
   }
 
-  /** As whoever votes for {@code candidate} has it. */
+  /** As a member that votes for {@code candidate} has it. */
   static LogBatch vote(long term, String candidate) {
     return new LogBatch(new HardState(term, NodeId.of(candidate)), null, 0, List.of());
   }
@@ -109,7 +109,7 @@ final class ForgedGroup {
   void stores(String name, DurableLog log) {
     disks.put(name, log);
     Machine machine = machine(name);
-    machine.losePower(); // now another look reads it anew
+    machine.losePower(); // now another look reads it again
     checks.look(machine);
   }
 
@@ -119,19 +119,19 @@ final class ForgedGroup {
 
   // --- messages
 
-  /** A message leaves, of the first life of its sender. */
+  /** A message leaves, of the first process of its sender. */
   void says(String from, String to, PeerMessage message) {
     says(from, 1, to, message);
   }
 
-  void says(String from, long life, String to, PeerMessage message) {
-    protocol.sent(flight(from, life, to, message));
+  void says(String from, long boot, String to, PeerMessage message) {
+    protocol.sent(flight(from, boot, to, message));
   }
 
-  Flight flight(String from, long life, String to, PeerMessage message) {
+  Flight flight(String from, long boot, String to, PeerMessage message) {
     Header header =
         new Header(
-            new GroupIdentity("forged", "group", 1), NodeId.of(from), 1, life, NodeId.of(to), 1, 1);
+            new GroupIdentity("forged", "group", 1), NodeId.of(from), 1, boot, NodeId.of(to), 1, 1);
     return new Flight(1, machine(from), machine(to), new Envelope(header, message), PARCEL, null);
   }
 }

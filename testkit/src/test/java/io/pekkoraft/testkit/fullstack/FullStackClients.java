@@ -40,7 +40,7 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   private long number;
 
   /** Of one start of a process. */
-  private record Session(@Nullable MachineBoot life, RaftSession session) {}
+  private record Session(@Nullable MachineBoot boot, RaftSession session) {}
 
   /**
    * @param reads draws what reads have to see that cost no entry; null if all go through the log
@@ -100,10 +100,10 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   }
 
   private RaftSession session(String member) {
-    MachineBoot life = cluster.machine(member).life();
+    MachineBoot boot = cluster.machine(member).boot();
     Session present = sessions.get(member);
-    if (present == null || present.life() != life) {
-      present = new Session(life, cluster.group(member).session(TIME_TO_LIVE));
+    if (present == null || present.boot() != boot) {
+      present = new Session(boot, cluster.group(member).session(TIME_TO_LIVE));
       sessions.put(member, present);
     }
     return present.session();
@@ -133,14 +133,14 @@ final class FullStackClients implements KeyValueClients.Group<String> {
   /** A client that has asked a process. */
   private final class Waiting {
     private final Machine machine;
-    private final @Nullable MachineBoot life;
+    private final @Nullable MachineBoot boot;
     private final Told told;
     private final long askedNanos = world.nowNanos();
     private boolean answered;
 
     Waiting(Machine machine, Told told) {
       this.machine = machine;
-      this.life = machine.life();
+      this.boot = machine.boot();
       this.told = told;
     }
 
@@ -159,7 +159,7 @@ final class FullStackClients implements KeyValueClients.Group<String> {
       if (answered) {
         return;
       }
-      if (machine.life() != life) {
+      if (machine.boot() != boot) {
         hears(new Outcome.Indeterminate("its process has ended"));
       } else if (machine.isPaused() || machine.resumedNanos() >= askedNanos) {
         hears(new Outcome.Indeterminate("its process stood still"));

@@ -44,7 +44,7 @@ public enum FullStackFault {
   DAMAGE(true),
   /** All files of a member are gone, when it starts again. */
   WIPE(true),
-  /** A message of another group or life, or of somebody who is no member. */
+  /** A message of another group or boot id, or of somebody who is no member. */
   FOREIGN_MESSAGE(true),
   /** Bytes that are no message. */
   MALFORMED_MESSAGE(true),

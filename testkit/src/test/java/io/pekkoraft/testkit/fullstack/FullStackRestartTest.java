@@ -28,7 +28,7 @@ class FullStackRestartTest {
   }
 
   @Test
-  void what_was_meant_for_an_old_life_is_ignored_and_its_sender_probes_anew() {
+  void what_was_meant_for_an_earlier_boot_is_ignored_and_its_sender_probes_again() {
     FullStackCluster cluster = FullStackCluster.of(3, 21, RegisterMachine::new);
     cluster.commit(new byte[] {7}, TIMEOUT);
     String leader = cluster.awaitLeader();
@@ -108,15 +108,15 @@ class FullStackRestartTest {
 
   /** Throws at one command, on every member. */
   private static final class Throwing extends RegisterMachine {
-    private final boolean mended;
+    private final boolean fixed;
 
-    Throwing(boolean mended) {
-      this.mended = mended;
+    Throwing(boolean fixed) {
+      this.fixed = fixed;
     }
 
     @Override
     public byte[] apply(long index, byte[] command) {
-      if (command[0] == 13 && !mended) {
+      if (command[0] == 13 && !fixed) {
         throw new IllegalStateException("injected: thirteen");
       }
       return super.apply(index, command);
@@ -125,8 +125,8 @@ class FullStackRestartTest {
 
   @Test
   void a_state_machine_that_throws_stops_every_member_at_the_same_entry_until_it_is_mended() {
-    boolean[] mended = new boolean[1];
-    FullStackCluster cluster = FullStackCluster.of(3, 25, () -> new Throwing(mended[0]));
+    boolean[] fixed = new boolean[1];
+    FullStackCluster cluster = FullStackCluster.of(3, 25, () -> new Throwing(fixed[0]));
     long last = cluster.commit(new byte[] {7}, TIMEOUT).index();
     CompletableFuture<Outcome> answer =
         cluster
@@ -142,7 +142,7 @@ class FullStackRestartTest {
     cluster.elapse(Duration.ofSeconds(10));
     allStoppedAt(cluster, last + 1);
 
-    mended[0] = true;
+    fixed[0] = true;
     cluster.names().forEach(name -> cluster.machine(name).kill());
     cluster.names().forEach(cluster::start);
     assertThat(cluster.commit(new byte[] {9}, TIMEOUT).result()).containsExactly(13);

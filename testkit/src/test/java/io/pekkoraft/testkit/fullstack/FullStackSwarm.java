@@ -285,7 +285,7 @@ public final class FullStackSwarm {
     }
   }
 
-  /** L7: whoever leads goes on, also when two of the others do not hear each other. */
+  /** L7: the leader goes on, also when two of the others do not hear each other. */
   private void stayAsItIs() {
     String leader = cluster.awaitLeader();
     long term = cluster.checks().highestTerm();

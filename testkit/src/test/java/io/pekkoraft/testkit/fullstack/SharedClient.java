@@ -48,7 +48,7 @@ final class SharedClient {
   private final SharedFacts facts;
   private final VirtualWorld world;
   private final Machine machine;
-  private final @Nullable MachineBoot life;
+  private final @Nullable MachineBoot boot;
   private final ActorSystem<?> system;
   private final SplittableRandom random;
   private final RaftClient client;
@@ -71,7 +71,7 @@ final class SharedClient {
     this.facts = swarm.facts();
     this.machine = machine;
     this.world = machine.world();
-    this.life = machine.life();
+    this.boot = machine.boot();
     this.system = system;
     this.random = random;
     this.client = client;
@@ -103,7 +103,7 @@ final class SharedClient {
   }
 
   boolean leads() {
-    return machine.life() == life && latch.isLeader();
+    return machine.boot() == boot && latch.isLeader();
   }
 
   private void check(boolean holds, String invariant, Object what) {
@@ -131,7 +131,7 @@ final class SharedClient {
     return "k" + random.nextInt(KEYS);
   }
 
-  /** Sees to it that whoever asks is answered in time: L5. */
+  /** Sees to it that a client that asks is answered in time: L5. */
   private <T> void asked(
       String what, Duration timeout, CompletionStage<T> answer, Consumer<T> then) {
     CompletableFuture<T> awaited = answer.toCompletableFuture();
@@ -141,7 +141,7 @@ final class SharedClient {
         () -> {
           boolean stoodStill = machine.isPaused() || machine.resumedNanos() >= askedNanos;
           check(
-              awaited.isDone() || machine.life() != life || stoodStill,
+              awaited.isDone() || machine.boot() != boot || stoodStill,
               "L5 no client waits beyond its deadline",
               what + " for " + timeout + ", asked at " + askedNanos / 1e6 + " ms");
         });
@@ -329,7 +329,7 @@ final class SharedClient {
             facts.given(SERVICES + key, held.token(), held::isHeld);
           } else if (((TypedOutcome.Unanswered<?>) outcome).why()
               instanceof Outcome.Indeterminate) {
-            facts.mayHave(SERVICES + key, () -> machine.life() == life);
+            facts.mayHave(SERVICES + key, () -> machine.boot() == boot);
           }
         });
   }
@@ -356,8 +356,8 @@ final class SharedClient {
   }
 
   private CompletionStage<Outcome> proposeOnceOrNever(byte[] command, Duration timeout) {
-    return client instanceof RemoteClient distant
-        ? distant.withoutSession().propose(command, timeout)
+    return client instanceof RemoteClient remote
+        ? remote.withoutSession().propose(command, timeout)
         : client.propose(command, timeout);
   }
 
@@ -378,7 +378,7 @@ final class SharedClient {
 
   // --- a watch
 
-  /** It goes on where this machine's process has been told last, in whatever life. */
+  /** It goes on where this machine's process has been told last, in any of its runs. */
   private void watch() {
     RaftMap.Watcher<String> watcher =
         new RaftMap.Watcher<>() {

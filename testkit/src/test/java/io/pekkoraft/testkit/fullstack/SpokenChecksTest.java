@@ -162,7 +162,7 @@ class SpokenChecksTest {
   }
 
   @Test
-  void two_lives_of_one_start() {
+  void two_boot_ids_of_one_start() {
     group.stores("a", vote(2, "a"));
     group.says("a", 1, "b", heartbeat(2));
     group.says("a", 2, "b", heartbeat(2));

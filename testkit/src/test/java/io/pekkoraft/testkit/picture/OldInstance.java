@@ -36,13 +36,13 @@ final class OldInstance {
     ApplicationCluster shop = ApplicationTestKit.of(run::main).processes(2).start();
     Picture picture = Objects.requireNonNull(Pictures.endScenario());
     shop.elapse(SECOND);
-    ActorSelection distant =
+    ActorSelection remote =
         shop.on(
             "b",
             system ->
                 Adapter.toClassic(system)
                     .actorSelection("pekko://application@a:2551/system/seller"));
-    shop.on("b", system -> tell(distant));
+    shop.on("b", system -> tell(remote));
     try {
       shop.elapse(SECOND);
       throw new IllegalStateException("it has not failed");
