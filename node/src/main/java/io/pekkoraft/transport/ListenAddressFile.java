@@ -1,8 +1,10 @@
 package io.pekkoraft.transport;
 
-import io.pekkoraft.persistence.file.DurableText;
+import io.pekkoraft.persistence.file.KeyValueText;
+import io.pekkoraft.persistence.file.KeyValueText.Line;
 import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,9 +29,8 @@ import org.slf4j.LoggerFactory;
 final class ListenAddressFile {
   private static final Logger LOG = LoggerFactory.getLogger(ListenAddressFile.class);
   private static final String NAME = "PLACES";
-  private static final String HEAD = "pekko-raft places, format 1";
+  private static final KeyValueText LAYOUT = new KeyValueText("places");
   private static final String HERE = "here";
-  private static final String EQUALS = " = ";
 
   /** Clients come and go: whoever was learnt of first is forgotten first. */
   private static final int KEPT = 1000;
@@ -90,20 +91,11 @@ final class ListenAddressFile {
     }
   }
 
-  private synchronized String text() {
+  private synchronized List<Line> lines() {
     isToBeWritten = false;
-    StringBuilder text = new StringBuilder(HEAD).append('\n');
-    places.forEach(
-        (process, place) ->
-            text.append(process)
-                .append(EQUALS)
-                .append(place.host())
-                .append(' ')
-                .append(place.port())
-                .append(' ')
-                .append(HexFormat.of().formatHex(place.secret().bytes()))
-                .append('\n'));
-    return text.toString();
+    List<Line> lines = new ArrayList<>();
+    places.forEach((process, place) -> lines.add(new Line(process, format(place))));
+    return lines;
   }
 
   /** Nothing is written any more when this returns: the directory is somebody else's then. */
@@ -119,7 +111,7 @@ final class ListenAddressFile {
         return;
       }
       try {
-        DurableText.replace(into, NAME, text());
+        LAYOUT.write(into, NAME, lines());
       } catch (IOException failed) {
         LOG.warn("where the other processes listen cannot be remembered: {}", failed.toString());
       }
@@ -129,13 +121,7 @@ final class ListenAddressFile {
   private static Map<String, ListenAddress> read(Storage directory) {
     Map<String, ListenAddress> read = new LinkedHashMap<>();
     try {
-      if (directory.list().contains(NAME)) {
-        List<String> lines = DurableText.read(directory, NAME).lines().toList();
-        if (lines.isEmpty() || !lines.get(0).equals(HEAD)) {
-          throw new IllegalArgumentException("it does not start with '" + HEAD + "'");
-        }
-        lines.subList(1, lines.size()).forEach(line -> read(line, read));
-      }
+      LAYOUT.read(directory, NAME).forEach(line -> read.put(line.key(), parse(line.value())));
       return read;
     } catch (IOException | IllegalArgumentException damaged) {
       LOG.warn(
@@ -147,17 +133,20 @@ final class ListenAddressFile {
     }
   }
 
-  private static void read(String line, Map<String, ListenAddress> into) {
-    int equals = line.indexOf(EQUALS);
-    String[] fields = line.substring(equals + EQUALS.length()).split(" ", -1);
-    if (equals < 0 || fields.length != 3) {
+  private static String format(ListenAddress place) {
+    return place.host()
+        + " "
+        + place.port()
+        + " "
+        + HexFormat.of().formatHex(place.secret().bytes());
+  }
+
+  private static ListenAddress parse(String value) {
+    String[] fields = value.split(" ", -1);
+    if (fields.length != 3) {
       throw new IllegalArgumentException("a line is not 'address = host port secret'");
     }
-    into.put(
-        line.substring(0, equals),
-        new ListenAddress(
-            fields[0],
-            Integer.parseInt(fields[1]),
-            new Secret(HexFormat.of().parseHex(fields[2]))));
+    return new ListenAddress(
+        fields[0], Integer.parseInt(fields[1]), new Secret(HexFormat.of().parseHex(fields[2])));
   }
 }

@@ -1,9 +1,11 @@
 package io.pekkoraft.cluster.directory;
 
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.persistence.file.DurableText;
+import io.pekkoraft.persistence.file.KeyValueText;
+import io.pekkoraft.persistence.file.KeyValueText.Line;
 import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +21,12 @@ import org.slf4j.LoggerFactory;
  * b = pekko://shop@10.0.0.2:2551
  * </pre>
  *
- * <p>A help and nothing more: who is there is asked, so a lost or damaged one costs time only.
+ * <p>It is only a hint: each address is verified by asking, so losing the file only costs time.
  */
 public final class AddressFile {
   private static final Logger LOG = LoggerFactory.getLogger(AddressFile.class);
   private static final String NAME = "ADDRESSES";
-  private static final String HEAD = "pekko-raft addresses, format 1";
+  private static final KeyValueText LAYOUT = new KeyValueText("addresses");
 
   private final Storage directory;
 
@@ -38,20 +40,9 @@ public final class AddressFile {
   /** What was written last; empty if that cannot be read. */
   public Map<NodeId, String> read() {
     try {
-      if (!directory.list().contains(NAME)) {
-        return Map.of();
-      }
-      List<String> lines = DurableText.read(directory, NAME).lines().toList();
-      if (lines.isEmpty() || !lines.get(0).equals(HEAD)) {
-        throw new IllegalArgumentException("it does not start with '" + HEAD + "'");
-      }
       Map<NodeId, String> addresses = new HashMap<>();
-      for (String line : lines.subList(1, lines.size())) {
-        int equals = line.indexOf(" = ");
-        if (equals < 0) {
-          throw new IllegalArgumentException("a line is not 'node = address'");
-        }
-        addresses.put(NodeId.of(line.substring(0, equals)), line.substring(equals + 3));
+      for (Line line : LAYOUT.read(directory, NAME)) {
+        addresses.put(NodeId.of(line.key()), line.value());
       }
       return addresses;
     } catch (IOException | IllegalArgumentException damaged) {
@@ -62,11 +53,10 @@ public final class AddressFile {
 
   /** Replaces it; durable when this returns. Blocks. */
   public void write(Map<NodeId, String> addresses) {
-    StringBuilder text = new StringBuilder(HEAD).append('\n');
-    new TreeMap<>(addresses)
-        .forEach((node, address) -> text.append(node).append(" = ").append(address).append('\n'));
+    List<Line> lines = new ArrayList<>();
+    new TreeMap<>(addresses).forEach((node, address) -> lines.add(new Line(node.value(), address)));
     try {
-      DurableText.replace(directory, NAME, text.toString());
+      LAYOUT.write(directory, NAME, lines);
     } catch (IOException failed) {
       LOG.warn("the members' addresses cannot be remembered: {}", failed.toString());
     }

@@ -2,6 +2,9 @@ package io.pekkoraft.cluster.directory;
 
 import io.pekkoraft.log.NameRules;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.file.KeyValueText;
+import io.pekkoraft.persistence.file.KeyValueText.Line;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -18,21 +21,21 @@ import java.util.List;
  * <p>{@link io.pekkoraft.persistence.file.DurableText} adds the checksum.
  */
 public final class IdentityFile {
-  private static final String HEAD = "pekko-raft data directory, format ";
-  private static final String FORMAT = "1";
-  private static final int LINES = 4;
-  private static final String WITNESS = "witness = true";
+  private static final KeyValueText LAYOUT = new KeyValueText("data directory");
+  private static final int LINES = 3;
+  private static final Line WITNESS = new Line("witness", "true");
 
   private IdentityFile() {}
 
   static String write(LocalNode node) {
-    return HEAD
-        + FORMAT
-        + names(node.cluster(), node.id())
-        + "incarnation = "
-        + String.format("%016x", node.incarnation())
-        + (node.witness() ? "\n" + WITNESS : "")
-        + "\n";
+    List<Line> lines = new ArrayList<>();
+    lines.add(new Line("cluster", node.cluster()));
+    lines.add(new Line("node", node.id().value()));
+    lines.add(Line.ofHex("incarnation", node.incarnation()));
+    if (node.witness()) {
+      lines.add(WITNESS);
+    }
+    return LAYOUT.format(lines);
   }
 
   /** The lines that say whose the directory is. */
@@ -44,31 +47,16 @@ public final class IdentityFile {
    * @throws IllegalArgumentException if it is not what {@link #write} wrote
    */
   public static LocalNode read(String text) {
-    List<String> lines = text.lines().toList();
-    if (lines.isEmpty() || !lines.get(0).startsWith(HEAD)) {
-      throw new IllegalArgumentException("it does not start with '" + HEAD + "'");
-    }
-    String format = lines.get(0).substring(HEAD.length());
-    if (!format.equals(FORMAT)) {
-      throw new IllegalArgumentException(
-          "this version reads format " + FORMAT + ", not '" + format + "'");
-    }
+    List<Line> lines = LAYOUT.parse(text);
     boolean witness = lines.size() == LINES + 1 && lines.get(LINES).equals(WITNESS);
     if (lines.size() != LINES && !witness) {
-      throw new IllegalArgumentException("it has " + lines.size() + " lines, not " + LINES);
+      throw new IllegalArgumentException(
+          "it has " + (lines.size() + 1) + " lines, not " + (LINES + 1)); // with the heading
     }
     return new LocalNode(
-        NameRules.check("cluster name", value(lines.get(1), "cluster")),
-        NodeId.of(value(lines.get(2), "node")),
-        Long.parseUnsignedLong(value(lines.get(3), "incarnation"), 16),
+        NameRules.check("cluster name", lines.get(0).withKey("cluster").value()),
+        NodeId.of(lines.get(1).withKey("node").value()),
+        lines.get(2).withKey("incarnation").hexValue(),
         witness);
-  }
-
-  private static String value(String line, String key) {
-    String start = key + " = ";
-    if (!line.startsWith(start)) {
-      throw new IllegalArgumentException("a line should start with '" + start + "'");
-    }
-    return line.substring(start.length());
   }
 }

@@ -1,8 +1,10 @@
 package io.pekkoraft.cluster.directory;
 
-import io.pekkoraft.persistence.file.DurableText;
+import io.pekkoraft.persistence.file.KeyValueText;
+import io.pekkoraft.persistence.file.KeyValueText.Line;
 import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,8 +20,7 @@ import java.util.TreeMap;
  */
 public final class IncarnationsFile {
   public static final String NAME = "INCARNATIONS";
-  private static final String HEAD = "pekko-raft incarnations, format 1";
-  private static final String EQUALS = " = ";
+  private static final KeyValueText LAYOUT = new KeyValueText("incarnations");
 
   private IncarnationsFile() {}
 
@@ -27,39 +28,26 @@ public final class IncarnationsFile {
    * @throws IllegalArgumentException if it is damaged
    */
   public static Map<String, Long> read(Storage directory) throws IOException {
-    return directory.list().contains(NAME) ? parse(DurableText.read(directory, NAME)) : Map.of();
+    return byGroup(LAYOUT.read(directory, NAME));
   }
 
   /**
    * @throws IllegalArgumentException if it is not what {@link #write} wrote
    */
   static Map<String, Long> parse(String text) {
+    return byGroup(LAYOUT.parse(text));
+  }
+
+  private static Map<String, Long> byGroup(List<Line> lines) {
     Map<String, Long> incarnations = new TreeMap<>();
-    List<String> lines = text.lines().toList();
-    if (lines.isEmpty() || !lines.get(0).equals(HEAD)) {
-      throw new IllegalArgumentException("it does not start with '" + HEAD + "'");
-    }
-    for (String line : lines.subList(1, lines.size())) {
-      int equals = line.indexOf(EQUALS);
-      if (equals < 0) {
-        throw new IllegalArgumentException("a line is not 'group = incarnation'");
-      }
-      incarnations.put(
-          line.substring(0, equals),
-          Long.parseUnsignedLong(line.substring(equals + EQUALS.length()), 16));
-    }
+    lines.forEach(line -> incarnations.put(line.key(), line.hexValue()));
     return incarnations;
   }
 
   /** Durable when this returns. */
   static void write(Storage directory, Map<String, Long> incarnations) throws IOException {
-    StringBuilder text = new StringBuilder(HEAD).append('\n');
-    incarnations.forEach(
-        (group, incarnation) ->
-            text.append(group)
-                .append(EQUALS)
-                .append(String.format("%016x", incarnation))
-                .append('\n'));
-    DurableText.replace(directory, NAME, text.toString());
+    List<Line> lines = new ArrayList<>();
+    incarnations.forEach((group, incarnation) -> lines.add(Line.ofHex(group, incarnation)));
+    LAYOUT.write(directory, NAME, lines);
   }
 }

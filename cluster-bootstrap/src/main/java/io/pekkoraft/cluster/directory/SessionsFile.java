@@ -1,7 +1,8 @@
 package io.pekkoraft.cluster.directory;
 
 import io.pekkoraft.coordination.SessionId;
-import io.pekkoraft.persistence.file.DurableText;
+import io.pekkoraft.persistence.file.KeyValueText;
+import io.pekkoraft.persistence.file.KeyValueText.Line;
 import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class SessionsFile {
   private static final Logger LOG = LoggerFactory.getLogger(SessionsFile.class);
   private static final String NAME = "SESSIONS";
-  private static final String HEAD = "pekko-raft sessions, format 1";
+  private static final KeyValueText LAYOUT = new KeyValueText("sessions");
 
   /** A process that fails at once may be started several times while a lease lasts. */
   private static final int KEPT = 16;
@@ -56,14 +57,9 @@ public final class SessionsFile {
 
   private List<SessionId> read() {
     try {
-      if (!directory.list().contains(NAME)) {
-        return List.of();
-      }
-      List<String> lines = DurableText.read(directory, NAME).lines().toList();
-      if (lines.isEmpty() || !lines.get(0).equals(HEAD)) {
-        throw new IllegalArgumentException("it does not start with '" + HEAD + "'");
-      }
-      return lines.subList(1, lines.size()).stream().map(SessionsFile::session).toList();
+      return LAYOUT.read(directory, NAME).stream()
+          .map(line -> new SessionId(line.key(), line.hexValue()))
+          .toList();
     } catch (IOException | IllegalArgumentException damaged) {
       LOG.warn(
           "{} in {} is not used, so leases of this process's last life have to run out: {}",
@@ -74,23 +70,12 @@ public final class SessionsFile {
     }
   }
 
-  private static SessionId session(String line) {
-    int equals = line.indexOf(" = ");
-    if (equals < 0) {
-      throw new IllegalArgumentException("a line is not 'address = life'");
-    }
-    return new SessionId(
-        line.substring(0, equals), Long.parseUnsignedLong(line.substring(equals + 3), 16));
-  }
-
   private void write(List<SessionId> sessions) {
-    StringBuilder text = new StringBuilder(HEAD).append('\n');
-    for (SessionId session : sessions) {
-      text.append(session.name()).append(" = ");
-      text.append(String.format("%016x", session.life())).append('\n');
-    }
     try {
-      DurableText.replace(directory, NAME, text.toString());
+      LAYOUT.write(
+          directory,
+          NAME,
+          sessions.stream().map(one -> Line.ofHex(one.name(), one.life())).toList());
     } catch (IOException failed) {
       LOG.warn(
           "this session cannot be remembered, so its leases have to run out if the process ends"
