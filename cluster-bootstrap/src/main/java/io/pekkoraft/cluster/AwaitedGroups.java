@@ -5,6 +5,8 @@ import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftHealth;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +18,7 @@ final class AwaitedGroups {
   private static final String REQUIRED = "pekko-raft.node.required-groups";
 
   private final List<String> required;
+  private final List<String> optional;
   private final List<String> awaited;
 
   /**
@@ -24,15 +27,27 @@ final class AwaitedGroups {
    */
   AwaitedGroups(List<String> held, Config config) {
     try {
-      List<String> optional = config.getStringList(OPTIONAL);
+      this.optional = config.getStringList(OPTIONAL);
       this.required = config.getStringList(REQUIRED);
       this.awaited =
-          Stream.concat(required.stream(), held.stream().filter(name -> !optional.contains(name)))
+          Stream.concat(required.stream(), held.stream().filter(name -> !isOptional(name)))
               .distinct()
               .sorted()
-              .toList();
+              .collect(Collectors.toCollection(CopyOnWriteArrayList::new));
     } catch (ConfigException wrong) {
       throw OperatorException.configuration("configuration: " + wrong.getMessage());
+    }
+  }
+
+  /** Whether the process is ready without this group. */
+  boolean isOptional(String group) {
+    return optional.contains(group) && !required.contains(group);
+  }
+
+  /** The data directory does not hold this group any more. */
+  void forget(String group) {
+    if (!required.contains(group)) {
+      awaited.remove(group);
     }
   }
 

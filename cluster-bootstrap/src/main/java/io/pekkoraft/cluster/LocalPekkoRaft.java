@@ -1,10 +1,9 @@
 package io.pekkoraft.cluster;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftHealth;
-import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.client.Clients;
 import io.pekkoraft.cluster.AddressSettings.From;
 import io.pekkoraft.cluster.NodeConfiguration.ListedMember;
@@ -15,19 +14,15 @@ import io.pekkoraft.cluster.config.ConfigurationReader;
 import io.pekkoraft.cluster.config.ContactPoints;
 import io.pekkoraft.cluster.config.CoordinatorLeaseCheck;
 import io.pekkoraft.cluster.config.OwnAddress;
+import io.pekkoraft.cluster.config.RemotingRequirements;
 import io.pekkoraft.cluster.directory.AddressFile;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.Ownership;
-import io.pekkoraft.cluster.directory.SessionsFile;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
-import io.pekkoraft.coordination.CoordinationTable;
-import io.pekkoraft.coordination.actor.ApplicationSession;
-import io.pekkoraft.coordination.actor.Coordination;
-import io.pekkoraft.coordination.actor.CoordinationSettings;
-import io.pekkoraft.coordination.actor.OwnGroup;
+import io.pekkoraft.host.Host;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NameRules;
@@ -35,20 +30,20 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.session.Session;
+import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.AddressBook;
-import io.pekkoraft.transport.RemotingCheck;
-import io.pekkoraft.transport.Transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
@@ -72,10 +67,10 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   /** Null in a client, which is ready without any group. */
   private final @Nullable AwaitedGroups awaited;
 
-  private final Map<String, LocalMember> groups = new ConcurrentHashMap<>();
-  private boolean stopping;
-  private String secondSelf = "";
-  private @Nullable Session session;
+  private final LocalGroups groups;
+  private final CoordinationGroup coordination;
+  private final List<SystemGroup> systemGroups;
+  private volatile boolean isEnding;
 
   private LocalPekkoRaft(
       ActorSystem<?> system,
@@ -86,13 +81,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     this.awaited =
         data == null ? null : new AwaitedGroups(data.groups(), system.settings().config());
     AddressBook book = new AddressBook(address.known(configuration, data));
-    @Nullable ActorRef<AddressActor.Command> addresses =
-        configuration.addresses().from() == From.CONFIGURATION
-            ? null
-            : AddressActor.start(
-                system,
-                whomToAsk(system, configuration, address.text(), book),
-                new AddressListener(data));
+    AtomicReference<@Nullable ActorRef<AddressActor.Command>> addresses = new AtomicReference<>();
     here =
         new ProcessContext(
             system,
@@ -101,7 +90,19 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             address.list(configuration),
             book,
             joins(system),
-            members -> admit(addresses, members));
+            members -> admit(addresses.get(), members),
+            () -> isEnding);
+    groups = new LocalGroups(here, data);
+    coordination = new CoordinationGroup(here, groups);
+    systemGroups = List.of(coordination);
+    if (configuration.addresses().from() != From.CONFIGURATION) {
+      // Last, because its listener needs the groups.
+      addresses.set(
+          AddressActor.start(
+              system,
+              whomToAsk(system, configuration, address.text(), book),
+              new AddressListener(data)));
+    }
   }
 
   private static boolean joins(ActorSystem<?> system) {
@@ -117,7 +118,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     BackupSchedule.Settings backups = BackupSchedule.Settings.of(config);
     OwnAddress address = OwnAddress.of(system);
     address.requireConfigured(configuration);
-    requireRemoting(system, configuration);
+    RemotingRequirements.check(system, configuration);
     CoordinatorLeaseCheck.warn(config);
     DataDirectory data = open(system, configuration);
     if (data != null) {
@@ -125,41 +126,17 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     }
     openTransport(system, data);
     LocalPekkoRaft raft = new LocalPekkoRaft(system, configuration, address, data);
-    Clients.of(system).withhold(configuration.coordinationGroup());
-    RemoteAdmin.of(system).answerFor(() -> raft.groups, configuration.coordinationGroup());
+    List<String> systemNames = raft.systemGroups.stream().map(SystemGroup::name).toList();
+    systemNames.forEach(Clients.of(system)::withhold);
+    RemoteAdmin.of(system).answerFor(raft.groups::byName, systemNames);
     ShutdownOrder.register(system, raft);
-    BackupSchedule.start(system, backups, () -> raft.groups, raft::backupTroubled);
-    if (configuration.coordinationAtOnce()) {
-      raft.session();
-    }
+    BackupSchedule.start(system, backups, raft.groups::byName, raft.groups::backupTroubled);
+    raft.groups.resumeDeletions();
+    raft.systemGroups.stream().filter(SystemGroup::startsAtOnce).forEach(SystemGroup::start);
     return raft;
   }
 
   // --- where this process is
-
-  /** Before anything is promised, not when the group is formed. */
-  private static void requireRemoting(ActorSystem<?> system, NodeConfiguration configuration) {
-    if (configuration.self() != null) {
-      try {
-        RemotingCheck.check(system);
-      } catch (IllegalStateException unfit) {
-        throw OperatorException.configuration(
-            unfit.getMessage()
-                + ". Or begin application.conf with include"
-                + " classpath(\"pekko-raft-application.conf\").");
-      }
-      requireFrames(system, configuration, null);
-    }
-  }
-
-  private static void requireFrames(
-      ActorSystem<?> system, NodeConfiguration configuration, @Nullable String group) {
-    try {
-      RemotingCheck.checkSizes(system, configuration.protocol(), group);
-    } catch (IllegalStateException unfit) {
-      throw OperatorException.configuration(unfit.getMessage() + ".");
-    }
-  }
 
   private static @Nullable DataDirectory open(
       ActorSystem<?> system, NodeConfiguration configuration) {
@@ -185,7 +162,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
   private static void openTransport(ActorSystem<?> system, @Nullable DataDirectory data) {
     try {
-      Transport.open(system, data == null ? null : data.files());
+      Host.of(system).open(data == null ? null : data.files());
     } catch (IllegalStateException unfit) {
       throw OperatorException.configuration(unfit.getMessage() + ".");
     }
@@ -277,21 +254,12 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
       if (isNews) {
         LOG.error("{}", reason);
       }
-      refuse(reason);
+      groups.refuseAsDuplicate(reason);
     }
   }
 
   private boolean sameDirectory(Introduction other) {
     return data != null && data.owner().incarnation() == other.incarnation();
-  }
-
-  /**
-   * No group is formed, joined or started with two processes of one id. Members that run find out
-   * by themselves which of their peers are two, and count neither.
-   */
-  private synchronized void refuse(String reason) {
-    secondSelf = reason;
-    groups.values().forEach(member -> member.takeNoPart(reason));
   }
 
   // --- groups
@@ -306,158 +274,70 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
   @Override
   public RaftMember start(RaftGroupSetup setup) {
-    String group = setup.name();
+    requireApplicationGroup(setup.name(), "starts by itself. Choose another name");
+    return groups.start(setup);
+  }
+
+  @Override
+  public CompletionStage<Done> delete(String group, Duration timeout) {
+    Objects.requireNonNull(timeout, "timeout");
+    requireApplicationGroup(group, "cannot be deleted");
+    CompletionStage<Done> deleted =
+        groups.delete(group, () -> Objects.requireNonNull(awaited).forget(group));
+    String late = "the group '" + group + "' is not deleted yet; the deletion goes on";
+    return Completions.of(here.system())
+        .handOver(
+            Deadlines.fail(here.system(), deleted.toCompletableFuture().copy(), timeout, late));
+  }
+
+  /**
+   * @param refusal what the application is told about a system group
+   */
+  private void requireApplicationGroup(String group, String refusal) {
     try {
       NameRules.check("a group's name", group);
     } catch (IllegalArgumentException wrong) {
       throw OperatorException.configuration("group '" + group + "': " + wrong.getMessage() + ".");
     }
-    if (group.equals(here.configuration().coordinationGroup())) {
-      throw OperatorException.configuration(
-          "'"
-              + group
-              + "' is the group of singletons and leases (pekko-raft.coordination.group), which"
-              + " starts by itself. Choose another name.");
+    for (SystemGroup system : systemGroups) {
+      if (system.name().equals(group)) {
+        throw OperatorException.configuration(
+            "'" + group + "' is " + system.description() + ", which " + refusal + ".");
+      }
     }
-    return startMember(setup);
-  }
-
-  private synchronized LocalMember startMember(RaftGroupSetup setup) {
-    String group = setup.name();
-    if (stopping) {
-      throw new IllegalStateException("the actor system is ending: no group is started any more");
-    }
-    if (groups.containsKey(group)) {
-      throw new IllegalStateException(
-          "the group '"
-              + group
-              + "' has been started in this actor system already; also after it was stopped, a"
-              + " group starts again only in a new actor system");
-    }
-    DataDirectory directory = data;
-    if (directory == null) {
-      throw notAMember(group);
-    }
-    if (!secondSelf.isEmpty()) {
-      throw OperatorException.configuration(secondSelf + ".");
-    }
-    requireFrames(here.system(), here.configuration(), group);
-    LocalMember member =
-        LocalMember.start(here, directory, group, setup.stateMachine(), setup.failureListener());
-    groups.put(group, member);
-    return member;
-  }
-
-  private OperatorException notAMember(String group) {
-    NodeConfiguration configuration = here.configuration();
-    List<NodeId> listed = configuration.members().stream().map(ListedMember::id).toList();
-    return OperatorException.configuration(
-        "the group '"
-            + group
-            + "' cannot be started here: pekko-raft.node.id is "
-            + (configuration.id() == null
-                ? "not set"
-                : "'" + configuration.id() + "', which is not in")
-            + (configuration.id() == null ? ", so this process is none of" : "")
-            + " pekko-raft.node.members: "
-            + listed
-            + ". Only members host groups.");
   }
 
   @Override
   public Optional<RaftMember> group(String name) {
-    return Optional.ofNullable(groups.get(name));
-  }
-
-  private void backupTroubled(String group, String reason) {
-    LocalMember member = groups.get(group);
-    if (member != null) {
-      member.backupTroubled(reason);
-    }
+    return Optional.ofNullable(groups.byName().get(name));
   }
 
   @Override
   public CompletionStage<RaftHealth> health() {
-    CompletionStage<RaftHealth> all = CompletableFuture.completedFuture(healthOfStart());
-    for (LocalMember member : groups.values()) {
-      String name = member.identity().group();
-      all = all.thenCombine(member.status(), (others, own) -> others.and(health(name, own)));
-    }
-    return all;
-  }
-
-  /**
-   * The application may use the coordination group only once it is ready, so that group is started
-   * here when it is the last one missing. By then the application has bound its metrics.
-   */
-  private RaftHealth healthOfStart() {
-    if (awaited == null) {
-      return RaftHealth.GOOD;
-    }
-    List<String> coordination = List.of(here.configuration().coordinationGroup());
-    if (awaited.missing(groups.keySet()).equals(coordination)) {
-      try {
-        session();
-      } catch (OperatorException | IllegalStateException cannotStart) {
-        return new RaftHealth(true, false, String.valueOf(cannotStart.getMessage()));
-      }
-    }
-    return awaited.health(groups.keySet());
-  }
-
-  private static RaftHealth health(String group, RaftStatus status) {
-    RaftHealth health = RaftHealth.of(status);
-    return health.ready()
-        ? health
-        : new RaftHealth(health.alive(), false, group + ": " + health.reason());
+    return awaited == null
+        ? CompletableFuture.completedFuture(RaftHealth.GOOD)
+        : new ProcessHealth(awaited, groups, systemGroups).check();
   }
 
   @Override
-  public synchronized Session session() {
-    Session present = session;
-    if (present == null) {
-      present = startSession();
-      session = present;
-    }
-    return present;
-  }
-
-  private Session startSession() {
-    CoordinationSettings settings;
-    try {
-      settings = CoordinationSettings.of(here.system().settings().config().getConfig("pekko-raft"));
-    } catch (ConfigException wrong) {
-      throw OperatorException.configuration("configuration: " + wrong.getMessage());
-    }
-    DataDirectory directory = data;
-    if (directory == null) {
-      return Coordination.start(
-          here.system(), settings, here.book()::addresses, null, session -> List.of());
-    }
-    CoordinationTable table = new CoordinationTable();
-    LocalMember member = startMember(RaftGroupSetup.of(settings.group(), table));
-    return Coordination.start(
-        here.system(),
-        settings,
-        here.book()::addresses,
-        new Coordination.Hosted(member, table, new OwnGroup(member::epoch, member::hasMemberAt)),
-        new SessionsFile(directory.files())::begin);
+  public Session session() {
+    return coordination.session();
   }
 
   // --- the end
 
   @Override
-  public synchronized CompletionStage<Done> leave(Duration timeout) {
-    stopping = true;
-    groups.values().forEach(LocalMember::prepareToStop);
-    Session present = session;
-    return present == null
-        ? CompletableFuture.completedFuture(Done.done())
-        : ApplicationSession.direct(present).leave(timeout).handle((done, failure) -> Done.done());
+  public CompletionStage<Done> leave(Duration timeout) {
+    isEnding = true;
+    CompletionStage<Done> all = CompletableFuture.completedFuture(Done.done());
+    for (SystemGroup group : systemGroups) {
+      all = all.thenCombine(group.leave(timeout), (others, own) -> own);
+    }
+    return all;
   }
 
   @Override
   public List<LocalMember> groups() {
-    return List.copyOf(groups.values());
+    return groups.all();
   }
 }

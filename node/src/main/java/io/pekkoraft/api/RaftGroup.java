@@ -162,9 +162,10 @@ public interface RaftGroup extends RaftClient {
    * to the actor system, stays open for others. A second call returns the first one's stage.
    *
    * @param timeout how long all of this may take; what still waits then is answered as unknown
-   * @return completed when the member's actors have ended; to start it again takes a new actor
-   *     system; exceptionally, with a {@link java.util.concurrent.TimeoutException}, if they have
-   *     not within {@code timeout}, as when the state machine blocks
+   * @return completed when the member's actors have ended, after which {@code PekkoRaft} can start
+   *     the group again or delete it; exceptionally, with a {@link
+   *     java.util.concurrent.TimeoutException}, if they have not within {@code timeout}, as when
+   *     the state machine blocks
    */
   CompletionStage<Done> stop(Duration timeout);
 

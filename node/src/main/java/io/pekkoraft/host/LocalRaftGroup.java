@@ -6,7 +6,6 @@ import io.pekkoraft.api.GroupEvent;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
@@ -49,7 +48,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /** The handle of a member that runs here. */
-final class LocalRaftGroup implements RaftGroup {
+final class LocalRaftGroup implements HostedMember {
   private static final String STOPPED = "this member has stopped";
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
@@ -249,6 +248,11 @@ final class LocalRaftGroup implements RaftGroup {
   @Override
   public CompletionStage<Done> stop(Duration timeout) {
     return stop.begin(this, timeout);
+  }
+
+  @Override
+  public CompletionStage<Done> ended() {
+    return stop.ended();
   }
 
   @Override

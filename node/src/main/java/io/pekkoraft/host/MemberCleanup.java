@@ -5,7 +5,6 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
-import io.pekkoraft.time.Deadlines;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -15,11 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -35,13 +32,13 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(MemberCleanup.class);
-  private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(10);
   private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(1);
 
   /** An actor of an earlier start may still have its name. */
   private static final AtomicLong STARTED = new AtomicLong();
 
   private final ActorSystem<?> system;
+  private final Host host;
   private final RequestQueue gate;
   private final SnapshotFiles files;
   private final AtomicReference<@Nullable Leadership> leadership = new AtomicReference<>();
@@ -61,6 +58,7 @@ final class MemberCleanup {
    */
   MemberCleanup(ActorSystem<?> system, RequestQueue gate, SnapshotFiles files) {
     this.system = system;
+    this.host = Host.of(system);
     this.gate = gate;
     this.files = files;
   }
@@ -84,20 +82,12 @@ final class MemberCleanup {
    * @param nodeName the name that the node's actor will have
    */
   void start(String nodeName) {
-    DispatcherSelector dispatcher = DispatcherSelector.fromConfig(RaftNode.DISPATCHER);
-    expiry =
-        system
-            .scheduler()
-            .scheduleAtFixedRate(
-                EXPIRY_INTERVAL,
-                EXPIRY_INTERVAL,
-                gate::expire,
-                system.dispatchers().lookup(DispatcherSelector.fromConfig(Deadlines.DISPATCHER)));
+    expiry = host.expireRequestsOf(gate);
     actor =
         system.systemActorOf(
             Behaviors.withTimers(this::waiting),
             nodeName + "-undertaker-" + STARTED.incrementAndGet(),
-            dispatcher);
+            host.eventLoop());
   }
 
   /** The node's actor has been started. */
@@ -127,7 +117,7 @@ final class MemberCleanup {
                 .onMessage(
                     NodeEnded.class,
                     nodeEnded -> {
-                      if (!hasItsName(nodeEnded.node())) {
+                      if (!host.hasItsName(nodeEnded.node())) {
                         return Behaviors.stopped();
                       }
                       timers.startSingleTimer(nodeEnded, LOOK_AGAIN_AFTER);
@@ -141,15 +131,6 @@ final class MemberCleanup {
                       return Behaviors.same();
                     })
                 .build());
-  }
-
-  /**
-   * Whoever watches an actor may hear of its end before its parent, which frees the name, has
-   * handled that.
-   */
-  private boolean hasItsName(ActorRef<NodeCommand> node) {
-    return Adapter.toClassic(system) instanceof ExtendedActorSystem extended
-        && extended.provider().resolveActorRef(node.path()).equals(Adapter.toClassic(node));
   }
 
   @SuppressWarnings("deprecation") // to users alone: here it is the member's own leadership

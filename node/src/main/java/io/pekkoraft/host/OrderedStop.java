@@ -35,6 +35,10 @@ final class OrderedStop {
     this.ended = ended;
   }
 
+  CompletionStage<Done> ended() {
+    return ended.copy();
+  }
+
   /** Half of the time is for the transfer, a quarter for requests, the rest for the actors. */
   synchronized CompletionStage<Done> begin(RaftGroup group, Duration timeout) {
     CompletionStage<Done> present = answer;

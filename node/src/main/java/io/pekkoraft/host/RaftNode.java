@@ -37,7 +37,6 @@ import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.AddressBook;
 import io.pekkoraft.transport.MemberActors;
 import io.pekkoraft.transport.RemotingCheck;
-import io.pekkoraft.transport.Transport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -131,7 +130,7 @@ public final class RaftNode {
    * @param observer hears what the member decides, in its actor; must neither block nor throw
    * @param listeners of the application
    */
-  public static RaftGroup start(
+  public static HostedMember start(
       ActorSystem<?> system,
       RaftNodeSettings settings,
       AddressBook book,
@@ -139,19 +138,17 @@ public final class RaftNode {
       Listeners listeners) {
     SerializationCheck.check(system);
     RemotingCheck.check(system);
-    SnapshotBudget.check(system.settings().config());
+    Host host = Host.of(system);
+    SnapshotBudget unusedYet = host.snapshotBudget(); // a wrong setting is thrown to the caller
     RemotingCheck.checkSizes(system, settings.protocol(), settings.group().group());
-    Transport.open(system, null);
+    host.open(null);
     TimeAndChance time = TimeAndChance.of(system);
     if (!settings.witness() && settings.stateMachine().newestVersion() < 1) {
       throw new IllegalArgumentException(
           "versions of state machines are counted from 1; this one says that it knows "
               + settings.stateMachine().newestVersion());
     }
-    RequestQueue gate =
-        new RequestQueue(
-            settings.maxRequests(), time::monotonicNanos, settings.protocol().heartbeatInterval());
-    gate.enterEpoch(settings.group().incarnation());
+    RequestQueue gate = host.newRequestQueue(settings);
     gate.traceBy(tracer(system, settings));
     if (!settings.witness() && settings.stateMachine().usesTime()) {
       gate.sayTime();
@@ -169,7 +166,7 @@ public final class RaftNode {
     try {
       undertaker.start(actorName(settings.group()));
       ActorRef<NodeCommand> node =
-          Transport.of(system)
+          host.transport()
               .start(
                   behavior(
                       settings,
@@ -180,12 +177,12 @@ public final class RaftNode {
                       recorder,
                       NodeObservers.both(kept, all)),
                   actorName(settings.group()),
-                  DispatcherSelector.fromConfig(DISPATCHER),
+                  host.eventLoop(),
                   NodeCommand.Envelope.class,
                   members);
       members.tell(node);
       Runnable unwatch =
-          Transport.of(system)
+          host.transport()
               .watch(
                   kept::addresses,
                   process ->
@@ -291,7 +288,7 @@ public final class RaftNode {
     ActorRef<NodeCommand> self = context.getSelf();
     DispatcherSelector blocking = DispatcherSelector.fromConfig(STATE_MACHINE_DISPATCHER);
     TimeAndChance time = TimeAndChance.of(context.getSystem());
-    SnapshotBudget budget = SnapshotBudget.of(context.getSystem());
+    SnapshotBudget budget = Host.of(context.getSystem()).snapshotBudget();
     SnapshotPace pace = new SnapshotPace(budget, time::monotonicNanos);
     Applier applier =
         settings.witness()
@@ -323,7 +320,8 @@ public final class RaftNode {
             settings.mayFound(),
             settings.journalPlugin(),
             settings.snapshotPlugin(),
-            new UnloadRule(settings.protocol().retainedLogBytes()));
+            new UnloadRule(settings.protocol().retainedLogBytes()),
+            settings.followsDeleted());
     PersistentJournal journal =
         PersistentJournal.open(
             Adapter.toClassic(context),

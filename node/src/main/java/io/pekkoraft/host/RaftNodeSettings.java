@@ -25,6 +25,7 @@ import java.nio.file.Path;
  * @param maxRequests how many requests of clients may be unanswered
  * @param witness true if this member keeps neither commands nor a state; the state machine is not
  *     used then
+ * @param followsDeleted true if a group of this name was deleted from the data directory
  */
 public record RaftNodeSettings(
     GroupIdentity group,
@@ -38,7 +39,8 @@ public record RaftNodeSettings(
     String journalPlugin,
     String snapshotPlugin,
     int maxRequests,
-    boolean witness) {
+    boolean witness,
+    boolean followsDeleted) {
 
   /** Of one of the members that the group was formed with. */
   public RaftNodeSettings(
@@ -65,6 +67,7 @@ public record RaftNodeSettings(
         journalPlugin,
         snapshotPlugin,
         maxRequests,
-        members.isWitness(self));
+        members.isWitness(self),
+        false);
   }
 }

@@ -21,7 +21,7 @@ public final class SettingsReader {
    */
   public static NodeSettings protocol(Config config) {
     Config full = config.atPath(ROOT); // so that mistakes are named by their whole path
-    SnapshotBudget.check(full);
+    SnapshotBudget unusedBudget = SnapshotBudget.from(full, 0); // checks its settings
     try {
       return new NodeSettings(
           full.getDuration(PREFIX + "heartbeat-interval"),

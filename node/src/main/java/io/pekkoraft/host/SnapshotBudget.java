@@ -2,20 +2,15 @@ package io.pekkoraft.host;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import io.pekkoraft.time.TimeAndChance;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * How fast the snapshots of this process move, of all its groups together: {@code
  * pekko-raft.snapshot-bytes-per-second} and {@code snapshot-bytes-per-second-under-load}. Safe to
  * use from any thread.
  */
-final class SnapshotBudget implements Extension {
-  private static final Id ID = new Id();
+final class SnapshotBudget {
   private static final String LIMIT = "pekko-raft.snapshot-bytes-per-second";
   private static final String UNDER_LOAD = LIMIT + "-under-load";
 
@@ -27,14 +22,6 @@ final class SnapshotBudget implements Extension {
 
   /** Bytes that wait are not told of a hurry: so none wait for long. */
   private static final long LEAST_UNDER_LOAD = 1 << 20;
-
-  /** Makes one for each actor system. */
-  private static final class Id extends ExtensionId<SnapshotBudget> {
-    @Override
-    public SnapshotBudget createExtension(ActorSystem<?> system) {
-      return from(system.settings().config(), TimeAndChance.of(system).monotonicNanos());
-    }
-  }
 
   /** Bytes that follow each other at some speed. */
   private static final class Rate {
@@ -76,20 +63,12 @@ final class SnapshotBudget implements Extension {
     this.hurriedUntilNanos = nowNanos;
   }
 
-  static SnapshotBudget of(ActorSystem<?> system) {
-    return ID.apply(system);
-  }
-
-  static SnapshotBudget from(Config config, long nowNanos) {
-    return new SnapshotBudget(
-        rate(config, LIMIT, 1), rate(config, UNDER_LOAD, LEAST_UNDER_LOAD), nowNanos);
-  }
-
   /**
    * @throws ConfigException naming the key that is out of range
    */
-  static void check(Config config) {
-    SnapshotBudget unused = from(config, 0);
+  static SnapshotBudget from(Config config, long nowNanos) {
+    return new SnapshotBudget(
+        rate(config, LIMIT, 1), rate(config, UNDER_LOAD, LEAST_UNDER_LOAD), nowNanos);
   }
 
   private static long rate(Config config, String key, long least) {

@@ -86,8 +86,8 @@ class SnapshotPaceTest extends LoneMember {
   /** Whether snapshots would not give way to a request. */
   private static boolean hurries(ActorSystem<?> system) {
     long now = System.nanoTime();
-    SnapshotBudget.of(system).load(now);
-    return !SnapshotBudget.of(system).givesWay(now);
+    Host.of(system).snapshotBudget().load(now);
+    return !Host.of(system).snapshotBudget().givesWay(now);
   }
 
   private static boolean rests(Thread writer) {
@@ -114,7 +114,7 @@ class SnapshotPaceTest extends LoneMember {
   void reads_are_load_too() {
     ActorSystem<Void> system = start(SLOW);
     RaftGroup group = member(system);
-    SnapshotBudget budget = SnapshotBudget.of(system);
+    SnapshotBudget budget = Host.of(system).snapshotBudget();
     await(() -> !budget.givesWay(System.nanoTime()));
     long before = System.nanoTime();
     var unused =

@@ -16,15 +16,28 @@ import io.pekkoraft.log.UnloadRule;
  *     default
  * @param snapshotPlugin configuration path of the snapshot-store plug-in; empty for the default
  * @param unloading which commands a start leaves in the journal
+ * @param followsDeleted true if a group of this name was deleted from this journal: the id then has
+ *     the node's incarnation in it even if the node is a founder
  */
 public record JournalSettings(
     Founded founded,
     boolean mayFound,
     String journalPlugin,
     String snapshotPlugin,
-    UnloadRule unloading) {
+    UnloadRule unloading,
+    boolean followsDeleted) {
 
   private static final String PREFIX = "pekko-raft|";
+
+  /** Of a group whose name was never deleted. */
+  public JournalSettings(
+      Founded founded,
+      boolean mayFound,
+      String journalPlugin,
+      String snapshotPlugin,
+      UnloadRule unloading) {
+    this(founded, mayFound, journalPlugin, snapshotPlugin, unloading, false);
+  }
 
   /** A start gives all commands. */
   public JournalSettings(
@@ -42,10 +55,13 @@ public record JournalSettings(
    * its incarnation in it: so neither finds the other's log.
    */
   public static String persistenceId(Founded founded) {
-    String id = persistenceId(founded.group(), founded.node());
     return founded.configuration().has(founded.node(), founded.nodeIncarnation())
-        ? id
-        : id + suffix(founded.nodeIncarnation());
+        ? persistenceId(founded.group(), founded.node())
+        : idWithIncarnation(founded);
+  }
+
+  static String idWithIncarnation(Founded founded) {
+    return persistenceId(founded.group(), founded.node()) + suffix(founded.nodeIncarnation());
   }
 
   /** What tells the ids of a member that came later; no name can hold a number sign. */
@@ -70,6 +86,6 @@ public record JournalSettings(
   }
 
   String persistenceId() {
-    return persistenceId(founded);
+    return followsDeleted ? idWithIncarnation(founded) : persistenceId(founded);
   }
 }

@@ -159,6 +159,7 @@ public final class RecoveryCheck {
 
   private String otherId(Founded found) {
     return JournalSettings.persistenceId(found).equals(persistenceId)
+            || JournalSettings.idWithIncarnation(found).equals(persistenceId)
         ? ""
         : "node " + found.node() + " of group " + found.group();
   }

@@ -13,8 +13,11 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -41,14 +44,19 @@ public final class DataDirectory implements AutoCloseable {
   /** So that a disk that loses everything again and again does not fill up. */
   private static final int MOST_SET_ASIDE = 3;
 
+  /** Each deleted name keeps a line in INCARNATIONS, and that file must stay readable. */
+  private static final int MOST_DELETED_NAMES = 10_000;
+
   private final StorageProvider provider;
   private final Path path;
   private final Storage files;
   private final LocalNode owner;
   private final LongSupplier random;
 
-  /** Of the groups to which this node has come back as a new member. */
+  /** Of the groups in which this node's first member was replaced or deleted. */
   private final Map<String, Long> incarnations;
+
+  private final Map<String, DeletionFile> deletions;
 
   private DataDirectory(
       StorageProvider provider,
@@ -56,20 +64,22 @@ public final class DataDirectory implements AutoCloseable {
       Storage files,
       LocalNode owner,
       LongSupplier random,
-      Map<String, Long> incarnations) {
+      Map<String, Long> incarnations,
+      Map<String, DeletionFile> deletions) {
     this.provider = provider;
     this.path = path;
     this.files = files;
     this.owner = owner;
     this.random = random;
     this.incarnations = incarnations;
+    this.deletions = deletions;
   }
 
   /**
    * Opens the directory of a node, creating it if there is none. Blocks.
    *
    * @param provider opens it, and the parts of the groups in it
-   * @param random draws the incarnation of a new directory, and of a group that begins anew
+   * @param random draws the incarnation of a new directory, and of each new member of a group
    * @throws OperatorException if it is not this node's, in use, or cannot be used
    */
   static DataDirectory open(
@@ -92,7 +102,13 @@ public final class DataDirectory implements AutoCloseable {
         DirectoryRewrite.requireFinished(directory, files);
         Ownership found = Ownership.of(provider, directory, files, claim, random);
         return new DataDirectory(
-            provider, directory, files, found.owner(), random, found.incarnations());
+            provider,
+            directory,
+            files,
+            found.owner(),
+            random,
+            found.incarnations(),
+            DeletionFile.readAll(files));
       } catch (IOException | RuntimeException failed) {
         files.close();
         throw failed;
@@ -131,6 +147,12 @@ public final class DataDirectory implements AutoCloseable {
    */
   public synchronized GroupDirectory group(String name) {
     try {
+      removeDeletedFiles(name);
+      if (deletions.containsKey(name) && !incarnations.containsKey(name)) {
+        // INCARNATIONS has lost the line. The deleted member must not run again.
+        incarnations.put(name, anotherIncarnation());
+        IncarnationsFile.write(files, incarnations);
+      }
       GroupDirectory found = part(name);
       if (found.hasReturned() && !found.isLater()) {
         // The first member must not run again. One that has no log finds that it has to come back.
@@ -139,7 +161,7 @@ public final class DataDirectory implements AutoCloseable {
             path,
             IncarnationsFile.NAME,
             name);
-        incarnations.put(name, Incarnation.another(owner.incarnation(), random.getAsLong()));
+        incarnations.put(name, anotherIncarnation());
         return part(name);
       }
       return found;
@@ -158,7 +180,7 @@ public final class DataDirectory implements AutoCloseable {
       List<String> held = new ArrayList<>();
       for (String directory : provider.directories(path)) {
         String name = directory.startsWith(GROUP) ? directory.substring(GROUP.length()) : "";
-        if (!name.isEmpty() && (incarnations.containsKey(name) || wasStarted(directory))) {
+        if (!name.isEmpty() && !hasFilesLeft(name) && (isLater(name) || wasStarted(directory))) {
           held.add(name);
         }
       }
@@ -175,23 +197,38 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private GroupDirectory part(String name) throws IOException {
-    Long own = incarnations.get(name);
     return GroupDirectory.open(
         provider,
         path.resolve(GROUP + name),
-        own == null ? owner.in(name) : new Identity(owner.cluster(), name, owner.id(), own),
-        own != null,
-        setAside(name).isEmpty());
+        identity(name),
+        new GroupDirectory.History(
+            isLater(name), setAside(name).isEmpty(), deletions.containsKey(name)));
+  }
+
+  /** Whether the member replaces one that lost its data. One that follows a deletion does not. */
+  private boolean isLater(String name) {
+    Long own = incarnations.get(name);
+    DeletionFile deletion = deletions.get(name);
+    return own != null && (deletion == null || deletion.successor() != own);
+  }
+
+  private long anotherIncarnation() {
+    return Incarnation.another(owner.incarnation(), random.getAsLong());
+  }
+
+  /** Who this node's member of a group is, or will be when it is started. */
+  public synchronized Identity identity(String name) {
+    return owner.in(name, incarnations.getOrDefault(name, owner.incarnation()));
   }
 
   /**
    * This node is to come back to a group as a new member, with an empty part of this directory.
    * What the old one had is set aside: {@link #setAside}. Blocks. If it is cut short, the next
-   * start finds that the old member is none any more, and begins anew.
+   * start finds that the old member is none any more, and replaces it again.
    *
    * @throws OperatorException if too much is set aside already, or the disk does not do it
    */
-  public synchronized void beginAnew(String name) {
+  public synchronized void replaceMember(String name) {
     GroupDirectory before = group(name);
     try {
       if (before.wasStarted()) {
@@ -209,7 +246,7 @@ public final class DataDirectory implements AutoCloseable {
             path.resolve(GROUP + name),
             SET_ASIDE + name + String.format("-%016x", before.identity().incarnation()));
       }
-      incarnations.put(name, Incarnation.another(owner.incarnation(), random.getAsLong()));
+      incarnations.put(name, anotherIncarnation());
       IncarnationsFile.write(files, incarnations);
     } catch (IOException failed) {
       throw refuse(path, "cannot be used: " + failed);
@@ -229,9 +266,81 @@ public final class DataDirectory implements AutoCloseable {
         .toList();
   }
 
+  // --- deleting a group
+
+  /**
+   * Deletes a group of which nothing runs, in one durable step: from now on its name stands for a
+   * new member that has no data. {@link #removeDeletedFiles} and {@link #logsErased} follow.
+   * Blocks.
+   *
+   * @throws OperatorException if too many names were deleted
+   */
+  public synchronized void markDeleted(String name) throws IOException {
+    DeletionFile before = deletions.get(name);
+    if (before == null && deletions.size() >= MOST_DELETED_NAMES) {
+      throw refuse(
+          path,
+          "remembers "
+              + MOST_DELETED_NAMES
+              + " names of deleted groups, and has no room for '"
+              + name
+              + "'. Use names again, or replace this node by one with an empty data directory");
+    }
+    Set<Long> members = new LinkedHashSet<>(before == null ? List.of() : before.logsLeft());
+    members.add(identity(name).incarnation());
+    for (String kept : setAside(name)) {
+      members.add(Long.parseUnsignedLong(kept.substring(kept.lastIndexOf('-') + 1), 16));
+    }
+    DeletionFile deletion = new DeletionFile(anotherIncarnation(), true, List.copyOf(members));
+    // First in memory: a write that fails may be on disk all the same, and must then be finished.
+    deletions.put(name, deletion);
+    deletion.write(files, name);
+  }
+
+  private boolean hasFilesLeft(String name) {
+    DeletionFile deletion = deletions.get(name);
+    return deletion != null && deletion.filesLeft();
+  }
+
+  /** Removes what is left of a deleted group's files, if anything. Blocks. */
+  public synchronized void removeDeletedFiles(String name) throws IOException {
+    DeletionFile deletion = deletions.get(name);
+    if (deletion == null || !deletion.filesLeft()) {
+      return;
+    }
+    // Before any file goes: the old member must not start with a part of its data.
+    incarnations.put(name, deletion.successor());
+    IncarnationsFile.write(files, incarnations);
+    List<String> directories = new ArrayList<>(setAside(name));
+    directories.add(GROUP + name);
+    for (String directory : directories) {
+      DirectoryTree.delete(provider, path.resolve(directory));
+    }
+    new GrowthMark(files, name).remove();
+    files.syncDirectory();
+    store(name, new DeletionFile(deletion.successor(), false, deletion.logsLeft()));
+  }
+
+  /** The deletions whose logs may still be in the journal, by the name of the group. */
+  public synchronized Map<String, DeletionFile> unfinishedDeletions() {
+    Map<String, DeletionFile> unfinished = new TreeMap<>(deletions);
+    unfinished.values().removeIf(deletion -> deletion.logsLeft().isEmpty());
+    return unfinished;
+  }
+
+  /** Ends a deletion whose files were removed before. Blocks. */
+  public synchronized void logsErased(String name, DeletionFile deletion) throws IOException {
+    store(name, new DeletionFile(deletion.successor(), false, List.of()));
+  }
+
+  private void store(String name, DeletionFile deletion) throws IOException {
+    deletion.write(files, name);
+    deletions.put(name, deletion);
+  }
+
   /** Lets another process have it. To be called when nothing writes into it any more. */
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     files.close();
   }
 

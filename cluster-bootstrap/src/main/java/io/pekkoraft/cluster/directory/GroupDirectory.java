@@ -15,24 +15,30 @@ public final class GroupDirectory {
   private final StorageProvider provider;
   private final Path path;
   private final Identity identity;
-  private final boolean later;
-  private final boolean first;
+  private final History history;
   private volatile boolean started;
   private volatile boolean returned;
+
+  /**
+   * What the data directory knows of earlier members of a group of this name.
+   *
+   * @param later true if this member came back to the group as a new one
+   * @param first true if no member of the group is known to have run here before
+   * @param followsDeleted true if a group of this name was deleted here
+   */
+  record History(boolean later, boolean first, boolean followsDeleted) {}
 
   private GroupDirectory(
       StorageProvider provider,
       Path path,
       Identity identity,
-      boolean later,
-      boolean first,
+      History history,
       boolean started,
       boolean returned) {
     this.provider = provider;
     this.path = path;
     this.identity = identity;
-    this.later = later;
-    this.first = first;
+    this.history = history;
     this.started = started;
     this.returned = returned;
   }
@@ -41,12 +47,9 @@ public final class GroupDirectory {
    * Opens it, creating it if there is none. Blocks.
    *
    * @param identity who the member is
-   * @param later true if it came back to the group as a new member
-   * @param first true if no member is known to have run here before
    */
   static GroupDirectory open(
-      StorageProvider provider, Path path, Identity identity, boolean later, boolean first)
-      throws IOException {
+      StorageProvider provider, Path path, Identity identity, History history) throws IOException {
     try (Storage files = provider.open(path);
         Storage snapshots = provider.open(path.resolve(SNAPSHOTS))) {
       boolean marked = files.list().contains(STARTED);
@@ -56,7 +59,7 @@ public final class GroupDirectory {
       // Only a member has snapshots: they say so too, should the mark be lost with the journal.
       boolean started = marked || !snapshots.list().isEmpty();
       return new GroupDirectory(
-          provider, path, identity, later, first, started, files.list().contains(RETURNED));
+          provider, path, identity, history, started, files.list().contains(RETURNED));
     }
   }
 
@@ -66,12 +69,17 @@ public final class GroupDirectory {
 
   /** True if the member came back to the group as a new one. */
   public boolean isLater() {
-    return later;
+    return history.later();
   }
 
   /** True if no member is known to have run here before this one: there may be no group yet. */
   public boolean mayBeFirst() {
-    return first;
+    return history.first();
+  }
+
+  /** True if a group of this name was deleted here: its persistence ids are not used again. */
+  public boolean followsDeleted() {
+    return history.followsDeleted();
   }
 
   /** Where the state machine's snapshots are. */
@@ -98,7 +106,7 @@ public final class GroupDirectory {
       mark(STARTED);
       started = true;
     }
-    if (later && !returned) {
+    if (isLater() && !returned) {
       mark(RETURNED);
       returned = true;
     }

@@ -35,6 +35,11 @@ public final class GrowthMark {
     }
   }
 
+  /** Durable after the next sync of the directory. Blocks. */
+  void remove() throws IOException {
+    directory.delete(name);
+  }
+
   /**
    * Blocks.
    *

@@ -13,7 +13,7 @@ import io.pekkoraft.log.NodeId;
 public record LocalNode(String cluster, NodeId id, long incarnation, boolean witness) {
 
   /** The node as a member of a group. */
-  Identity in(String group) {
-    return new Identity(cluster, group, id, incarnation);
+  Identity in(String group, long asIncarnation) {
+    return new Identity(cluster, group, id, asIncarnation);
   }
 }

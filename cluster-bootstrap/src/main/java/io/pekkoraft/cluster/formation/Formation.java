@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.formation;
 
+import io.pekkoraft.host.Host;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
@@ -8,6 +9,8 @@ import io.pekkoraft.transport.AddressBook;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -33,7 +36,7 @@ public final class Formation {
           Answer,
           HeardOther,
           EventsLost,
-          BeginAnew {}
+          Restart {}
 
   enum Internal implements Command {
     /** Time to ask again. */
@@ -74,7 +77,7 @@ public final class Formation {
   record EventsLost(RuntimeException cause) implements Command {}
 
   /** The node is another member from now on; for {@link FormationSupervisor}. */
-  record BeginAnew(Settings settings) implements Command {}
+  record Restart(Settings settings) implements Command {}
 
   /**
    * What it needs to know.
@@ -90,6 +93,8 @@ public final class Formation {
    * @param joins true if it is to join a group that exists, unless it is a member of one already
    * @param learner true if it is to learn only, where it has not voted yet
    * @param returns true if it comes back to its group as a new member
+   * @param hasOwnIds true if the persistence id contains the incarnation, because an earlier member
+   *     of this name has used the journal
    * @param mayForm true if the group may not exist, although the node is to come back to it: what
    *     it lost was no member yet
    * @param former those that were removed, as far as this process has seen
@@ -106,13 +111,24 @@ public final class Formation {
       boolean joins,
       boolean learner,
       boolean returns,
+      boolean hasOwnIds,
       boolean mayForm,
-      FormerMembers former) {}
+      FormerMembers former) {
+
+    /** Whether the node has yet to find the group that it is to join, or to come back to. */
+    boolean isToJoin(FormationState state) {
+      return (joins || returns) && !wasStarted && state.step() == FormationState.Step.NEW;
+    }
+  }
 
   private final CompletableFuture<ActorRef<Command>> actor = new CompletableFuture<>();
 
+  private volatile boolean stopped;
+
   private void tell(Command command) {
-    var unused = actor.thenAccept(formation -> formation.tell(command));
+    if (!stopped) {
+      var unused = actor.thenAccept(formation -> formation.tell(command));
+    }
   }
 
   /** To be called once; the actor is under {@code /system}, where the other nodes look for it. */
@@ -125,6 +141,16 @@ public final class Formation {
                 Props.empty(),
                 FormationMessage.class,
                 speaker(settings)));
+  }
+
+  /**
+   * Ends the actor: this node neither asks nor answers about the group any more.
+   *
+   * @return completed when another formation of the group can be started
+   */
+  public CompletionStage<Done> stop(ActorSystem<?> system) {
+    stopped = true;
+    return actor.thenCompose(Host.of(system)::stopActor);
   }
 
   private Transport.Speaker<FormationMessage> speaker(Settings settings) {
@@ -147,8 +173,8 @@ public final class Formation {
    * This node was told that it has lost what it had stored, and has set aside what is left: it is
    * another member from now on.
    */
-  public void beginAnew(Settings settings) {
-    tell(new BeginAnew(settings));
+  public void restart(Settings settings) {
+    tell(new Restart(settings));
   }
 
   /** The node's log is founded: from now on an empty one is refused as lost. */

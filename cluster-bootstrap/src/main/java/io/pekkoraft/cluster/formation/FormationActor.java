@@ -24,17 +24,15 @@ import io.pekkoraft.cluster.formation.FormationEvent.Joined;
 import io.pekkoraft.cluster.formation.FormationEvent.Joins;
 import io.pekkoraft.cluster.formation.FormationEvent.Promised;
 import io.pekkoraft.cluster.formation.FormationEvent.Started;
-import io.pekkoraft.log.Configuration;
-import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.persistence.wal.WalStores;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -52,14 +50,14 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what {@link BootstrapDecider} decides: tells and asks the listed nodes over Artery,
- * and keeps each {@link FormationEvent} before anybody hears of it. Lives as long as the process,
- * because whoever is still forming the group asks it.
+ * Forms or joins a group as {@link BootstrapDecider} decides, and stores each {@link
+ * FormationEvent} before any other node hears of it. It lives as long as the member, because other
+ * nodes may still be forming or joining the group. {@link MemberDiscovery} and {@link
+ * GroupConflicts} do the work that needs no stored event.
  */
 @InternalApi
 public final class FormationActor
@@ -76,22 +74,13 @@ public final class FormationActor
   private final FormationListener listener;
   private final BootstrapDecider decider;
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final FormationSender sender;
+  private final MemberDiscovery discovery;
+  private final GroupConflicts conflicts;
+  private final FormationPhase phase = new FormationPhase();
   private final Map<NodeId, Statement> heard = new HashMap<>();
-  private final Askers askers;
-  private final MemberAddresses addresses;
-  private final LaterDirectory laterDirectory;
-  private final FormationSender voice;
   private List<String> waitingFor = List.of();
-  private @Nullable Configuration members;
-  private @Nullable NodeId leader;
-  private boolean done;
-  private boolean isRefusedForGood;
-  private boolean formedByThisProcess;
   private Runnable endWatch = () -> {};
-
-  /** Its group is no more: nobody hears of that from this node, and looks for it. */
-  private boolean isLeftBehind;
 
   /** The group was formed without this node: its present members say whether it is one. */
   private boolean mayHaveJoined;
@@ -101,16 +90,13 @@ public final class FormationActor
       FormationListener listener,
       ActorContext<Command> context,
       TimerScheduler<Command> timers) {
-    super(PersistenceId.ofUniqueId(persistenceId(settings.identity(), settings.returns())));
+    super(PersistenceId.ofUniqueId(persistenceId(settings.identity(), settings.hasOwnIds())));
     this.settings = settings;
     this.listener = listener;
     this.context = context;
-    this.timers = timers;
-    this.voice = new FormationSender(context.getSystem(), settings);
-    this.askers = new Askers(settings.former());
-    this.addresses =
-        new MemberAddresses(settings.identity().node(), settings.list(), settings.book());
-    this.laterDirectory = new LaterDirectory(settings.identity(), settings.address());
+    this.sender = new FormationSender(context.getSystem(), settings);
+    this.discovery = new MemberDiscovery(settings, listener, phase, sender, timers);
+    this.conflicts = new GroupConflicts(settings, listener, phase, discovery);
     decider =
         new BootstrapDecider(
             settings.identity(),
@@ -129,16 +115,16 @@ public final class FormationActor
   /**
    * Under which the node keeps how far it is.
    *
-   * @param returns as in {@link Settings}
+   * @param hasOwnIds as in {@link Settings}
    */
-  public static String persistenceId(Identity identity, boolean returns) {
+  public static String persistenceId(Identity identity, boolean hasOwnIds) {
     return "pekko-raft|"
         + identity.cluster()
         + "|"
         + identity.group()
         + "|"
         + identity.node()
-        + (returns ? JournalSettings.suffix(identity.incarnation()) : "")
+        + (hasOwnIds ? JournalSettings.suffix(identity.incarnation()) : "")
         + FORMATION;
   }
 
@@ -179,17 +165,26 @@ public final class FormationActor
         .onCommand(Statement.class, this::onStatement)
         .onCommand(Internal.class, this::onInternal)
         .onCommand(TakeNoPart.class, this::onTakeNoPart)
-        .onCommand(MembersRequest.class, this::onMembersRequest)
+        .onCommand(MembersRequest.class, withoutEvent(discovery::onMembersRequest))
         .onCommand(MembersReply.class, this::onMembersReply)
         .onCommand(MembersAre.class, this::onMembersAre)
         .onCommand(Committed.class, this::onCommitted)
         .onCommand(SaidElsewhere.class, this::onSaidElsewhere)
-        .onCommand(Hears.class, this::onHears)
+        .onCommand(Hears.class, withoutEvent(discovery::onHears))
         .onCommand(JoinAnswer.class, this::onJoinAnswer)
-        .onCommand(Answer.class, this::onAnswer)
-        .onCommand(HeardOther.class, this::onHeardOther)
+        .onCommand(Answer.class, withoutEvent((state, answer) -> discovery.onAnswer(answer)))
+        .onCommand(HeardOther.class, withoutEvent(discovery::onHeardOther))
         .onCommand(EventsLost.class, this::onEventsLost)
         .build();
+  }
+
+  /** A handler that stores nothing. */
+  private <C> BiFunction<FormationState, C, Effect<FormationEvent, FormationState>> withoutEvent(
+      BiConsumer<FormationState, C> handler) {
+    return (state, command) -> {
+      handler.accept(state, command);
+      return Effect().none();
+    };
   }
 
   @Override
@@ -204,7 +199,7 @@ public final class FormationActor
   private void begin() {
     watchJournal();
     if (settings.list().entries().size() > 1 || settings.joins() || settings.returns()) {
-      startAsking();
+      discovery.startAsking();
     }
     context.getSelf().tell(Internal.DECIDE);
   }
@@ -225,8 +220,8 @@ public final class FormationActor
   }
 
   private Effect<FormationEvent, FormationState> onEventsLost(EventsLost lost) {
-    if (!isRefusedForGood && Readmission.isNeededAfter(lost.cause())) {
-      isRefusedForGood = true;
+    if (!phase.isRefused() && Readmission.isNeededAfter(lost.cause())) {
+      phase.refuse();
       end();
       listener.lost(settings.identity(), "NEEDS_READMISSION: " + lost.cause().getMessage());
     }
@@ -238,15 +233,10 @@ public final class FormationActor
     fail("stopped accepting writes");
   }
 
-  private void startAsking() {
-    timers.startTimerWithFixedDelay(
-        Internal.ASK, Internal.ASK, Duration.ZERO, settings.askAgainAfter());
-  }
-
   /** Called for one failure more than once. */
   private void onRecoveryFailed(Throwable failure) {
-    if (!done && Readmission.isNeededAfter(failure)) {
-      done = true;
+    if (phase.isDeciding() && Readmission.isNeededAfter(failure)) {
+      phase.decide();
       Throwable first = failure;
       for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
         first = cause;
@@ -258,78 +248,49 @@ public final class FormationActor
   }
 
   private void fail(String what) {
-    if (!done) {
-      done = true;
+    if (phase.isDeciding()) {
+      phase.decide();
       listener.failed("the journal of the group's formation " + what);
     }
   }
 
-  /**
-   * Whether somebody is of the group that took the place of this node's after that had lost its
-   * majority. This node has no part in it.
-   */
-  private boolean isReplaced(FormationState state, Identity teller, @Nullable Proposal told) {
-    Proposal own = state.proposal();
-    if (own == null || told == null || !own.isReplacedBy(told)) {
-      return false;
-    }
-    if (!isRefusedForGood) {
-      isRefusedForGood = true;
-      isLeftBehind = true;
-      end();
-      listener.replaced(
-          "the group '%s' was started anew without this member, from survivors or a backup, says"
-                  .formatted(own.group().group())
-              + " '%s': it is %s, and this member is of %s, which is no more. Stop this process,"
-                  .formatted(teller.node(), told.group(), own.group())
-              + " rename its data directory, and let it join with an empty one"
-              + " (pekko-raft.node.join = true, PEKKO_RAFT_JOIN). But if this member's group was"
-              + " started anew too, and is to stay, stop the other one, and start this process"
-              + " again");
-    }
-    return true;
-  }
-
   private Effect<FormationEvent, FormationState> onStatement(
       FormationState state, Statement statement) {
-    if (isReplaced(state, statement.sender(), statement.state().proposal())) {
+    if (conflicts.isReplaced(state, statement.sender(), statement.state().proposal())) {
       return Effect().none();
     }
-    NodeId sender = statement.sender().node();
-    boolean listed = settings.list().address(sender) != null;
+    NodeId from = statement.sender().node();
+    boolean listed = settings.list().address(from) != null;
     if (listed
-        || heard.containsKey(sender)
+        || heard.containsKey(from)
         || heard.size() < settings.list().entries().size() + MAX_UNLISTED) {
-      heard.put(sender, statement);
+      heard.put(from, statement);
     }
-    if (statement.question() && !isLeftBehind && helpsToForm(state)) {
-      voice.answer(statement, state);
-      Configuration present = members;
-      if (state.step().isFormed() && present != null) {
-        askers.looksForGroup(statement.sender(), present);
+    if (statement.question() && !phase.isLeftBehind() && helpsToForm(state)) {
+      sender.answer(statement, state);
+      if (state.step().isFormed()) {
+        discovery.onLateFounder(statement.sender());
       }
     }
-    return done ? Effect().none() : decide(state);
+    return phase.isDeciding() ? decide(state) : Effect().none();
   }
 
   private Effect<FormationEvent, FormationState> onInternal(
       FormationState state, Internal command) {
     return switch (command) {
       case ASK -> {
-        if (!done && helpsToForm(state)) {
-          voice.tellAll(state, true);
+        if (phase.isDeciding() && helpsToForm(state)) {
+          sender.tellAll(state, true);
           if (state.step() == FormationState.Step.NEW) {
-            voice.askForMembers(
-                state); // those who do not know this process do not hear its statements
+            // Nodes that do not know this process do not hear its statements.
+            sender.askForMembers(state);
           }
-        } else if (hasRounds(state)) {
-          takeRound(state);
         } else {
-          timers.cancel(Internal.ASK);
+          discovery.onRoundDue(state);
         }
         yield Effect().none();
       }
-      case DECIDE -> done ? Effect().none() : decide(state);
+      case DECIDE -> phase.isDeciding() ? decide(state) : Effect().none();
       case RECORD_STARTED ->
           state.step() == FormationState.Step.FORMED
               ? Effect().persist(new Started())
@@ -347,13 +308,13 @@ public final class FormationActor
       return keep(new Promised(promise.proposal()));
     }
     if (decision instanceof Form form) {
-      formedByThisProcess = true;
+      conflicts.formsOwnGroup();
       return keep(new Formed(form.proposal()));
     }
     if (decision instanceof Start start) {
       end();
       if (state.step().isJoining()) {
-        startAsking();
+        discovery.startAsking();
         listener.isJoining();
       }
       listener.formed(start.proposal(), start.mayFound());
@@ -384,24 +345,19 @@ public final class FormationActor
 
   private Effect<FormationEvent, FormationState> onTakeNoPart(
       FormationState state, TakeNoPart command) {
-    if (!done) {
+    if (phase.isDeciding()) {
       end();
       listener.refused(command.reason());
-    } else if (state.step().isJoining() && !isAdmitted() && !isRefusedForGood) {
-      isRefusedForGood = true;
+    } else if (state.step().isJoining() && !discovery.isAdmitted() && !phase.isRefused()) {
+      phase.refuse();
       listener.joinAnswered(command.reason(), true);
     }
     return Effect().none();
   }
 
-  private boolean isAdmitted() {
-    Identity self = settings.identity();
-    return members != null && members.has(self.node(), self.incarnation());
-  }
-
   private void end() {
-    done = true;
-    timers.cancel(Internal.ASK);
+    phase.decide();
+    discovery.stopAsking();
   }
 
   /** Nobody hears of a step before it is durable. */
@@ -411,22 +367,16 @@ public final class FormationActor
         .thenRun(
             (FormationState state) -> {
               LOG.debug("{}", event);
-              voice.tellAll(state, false);
+              sender.tellAll(state, false);
               context.getSelf().tell(Internal.DECIDE);
             });
   }
 
   // --- joining a group that exists
 
-  private boolean isToJoin(FormationState state) {
-    return (settings.joins() || settings.returns())
-        && !settings.wasStarted()
-        && state.step() == FormationState.Step.NEW;
-  }
-
-  /** Whoever joins forms nothing, unless nobody knows of a group that this node could have lost. */
+  /** A joining node forms no group, unless nobody knows of one that this node could have lost. */
   private boolean helpsToForm(FormationState state) {
-    return !isToJoin(state)
+    return !settings.isToJoin(state)
         || (settings.mayForm()
             && heard.values().stream()
                 .noneMatch(
@@ -443,116 +393,6 @@ public final class FormationActor
     return Effect().none();
   }
 
-  private boolean mustAsk(FormationState state) {
-    NodeId heardLeader = leader;
-    return !isRefusedForGood
-        && (isToJoin(state)
-            || state.step().isJoining()
-            || heardLeader == null
-            || (!heardLeader.equals(settings.identity().node())
-                && settings.book().address(heardLeader) == null));
-  }
-
-  /** Whether there is something to ask or to tell again and again. */
-  private boolean hasRounds(FormationState state) {
-    return mustAsk(state)
-        || (!isRefusedForGood
-            && (addresses.hasDoubts() || neverStands() || soleFounder(state) != null));
-  }
-
-  private void keepRounds(FormationState state) {
-    if (done && !timers.isTimerActive(Internal.ASK) && hasRounds(state)) {
-      startAsking();
-    }
-  }
-
-  private void takeRound(FormationState state) {
-    if (mustAsk(state)) {
-      voice.askForMembers(state);
-    } else if (neverStands()) {
-      voice.askForMembers(state, addressesOfMembers());
-    }
-    voice.askForMembers(state, addresses.nextRound());
-    NodeId founder = soleFounder(state);
-    String address = founder == null ? null : settings.book().address(founder);
-    if (founder != null && address != null) {
-      tellMembers(state, founder, address);
-    }
-  }
-
-  /** A learner or a witness asks for no election, so nothing says when it has lost its leader. */
-  private boolean neverStands() {
-    NodeId self = settings.identity().node();
-    return members != null && isAdmitted() && (!members.isVoter(self) || members.isWitness(self));
-  }
-
-  private List<String> addressesOfMembers() {
-    return Stream.ofNullable(members)
-        .flatMap(present -> present.members().stream())
-        .flatMap(member -> Stream.ofNullable(settings.book().address(member.id())))
-        .toList();
-  }
-
-  /**
-   * The other member that formed the group alone; null if there is none. Its settings may list
-   * nobody else, so it has nobody to ask when it loses its disk, and is told of the group unasked.
-   */
-  private @Nullable NodeId soleFounder(FormationState state) {
-    Proposal proposal = state.proposal();
-    if (proposal == null || members == null || proposal.configuration().members().size() > 1) {
-      return null;
-    }
-    NodeId founder = proposal.configuration().members().get(0).id();
-    boolean isOther = !founder.equals(settings.identity().node());
-    return isOther && members.member(founder) != null && isAdmitted() ? founder : null;
-  }
-
-  private void tellMembers(FormationState state, NodeId to, String address) {
-    Proposal proposal = state.proposal();
-    Configuration present = members;
-    if (proposal != null && present != null) {
-      voice.tell(
-          address,
-          new MembersReply(settings.identity(), proposal, present, askers.isAwaited(to, present)));
-    }
-  }
-
-  private Effect<FormationEvent, FormationState> onMembersRequest(
-      FormationState state, MembersRequest request) {
-    Identity self = settings.identity();
-    Identity asker = request.asker();
-    Configuration present = members;
-    if (asker.sameGroup(self)) {
-      addresses.heard(asker, request.address(), request.joins());
-      keepRounds(state);
-    }
-    if (present != null && !isLeftBehind && isAdmitted() && asker.sameGroup(self)) {
-      tellMembers(state, asker.node(), request.address());
-      if (request.joins()) {
-        askers.asksToJoin(request, present);
-        listener.asksToJoin(
-            new Member(asker.node(), asker.incarnation(), request.address(), request.witness()),
-            request.learns(),
-            request.returns());
-      }
-    }
-    return Effect().none();
-  }
-
-  private Effect<FormationEvent, FormationState> onHeardOther(
-      FormationState state, HeardOther other) {
-    String address = settings.book().address(other.member());
-    Proposal proposal = state.proposal();
-    Configuration present = members;
-    if (address != null
-        && proposal != null
-        && present != null
-        && other.group().isReplacedBy(proposal.group())) {
-      voice.tell(address, new MembersReply(settings.identity(), proposal, present, false));
-    }
-    return Effect().none();
-  }
-
   /** It says where a member is, or it is for a founder that knows nobody: nothing else is heard. */
   private Effect<FormationEvent, FormationState> onSaidElsewhere(
       FormationState state, SaidElsewhere said) {
@@ -562,70 +402,30 @@ public final class FormationActor
     boolean needsAddress =
         isOwnGroup
             ? settings.book().address(reply.teller().node()) == null
-            : isToJoin(state) && !done;
-    if (needsAddress && claimsLoneNode(reply)) {
+            : settings.isToJoin(state) && phase.isDeciding();
+    if (needsAddress && conflicts.claimsLoneNode(reply)) {
       settings.book().put(reply.teller().node(), said.process());
       return onMembersReply(state, reply);
     } else if (isOwnGroup) {
-      addresses.heard(reply.teller(), said.process(), false);
-      keepRounds(state);
+      discovery.onReplyFrom(state, reply.teller(), said.process());
     } else {
-      noteOtherGroup(state, reply);
+      conflicts.noteOtherGroup(state, reply);
     }
     return Effect().none();
   }
 
-  /** Whether this node lists only itself, and the teller has it as a member of its group. */
-  private boolean claimsLoneNode(MembersReply reply) {
-    return settings.list().entries().size() == 1
-        && reply.teller().sameGroup(settings.identity())
-        && reply.members().member(settings.identity().node()) != null;
-  }
-
-  private void noteOtherGroup(FormationState state, MembersReply reply) {
-    Proposal own = state.proposal();
-    Proposal other = reply.proposal();
-    if (own != null
-        && !state.step().isLater()
-        && !isRefusedForGood
-        && claimsLoneNode(reply)
-        && !other.isReplacedBy(own)) {
-      listener.memberOfOther(
-          reply.teller().node(), other.group(), reply.members(), formedByThisProcess);
-    }
-  }
-
-  private void onReplyOfOwnGroup(FormationState state, MembersReply reply) {
-    addresses.logged(reply.teller().node(), reply.members());
-    String address = settings.book().address(reply.teller().node());
-    if (address != null) {
-      addresses.heard(reply.teller(), address, false);
-    }
-    keepRounds(state);
-    Configuration own = members;
-    boolean wasAdmitted = own != null && !state.step().isJoining() && !isRefusedForGood;
-    if (own != null && wasAdmitted && laterDirectory.isProvenBy(reply, own)) {
-      isRefusedForGood = true;
-      listener.lost(
-          settings.identity(),
-          "NEEDS_READMISSION: the group has readmitted '%s' with another data directory since this"
-                  .formatted(settings.identity().node())
-              + " one was last used, as happens when a volume is not mounted for one start.");
-    }
-  }
-
   private Effect<FormationEvent, FormationState> onMembersReply(
       FormationState state, MembersReply reply) {
-    if (isReplaced(state, reply.teller(), reply.proposal())) {
+    if (conflicts.isReplaced(state, reply.teller(), reply.proposal())) {
       return Effect().none();
     }
-    boolean isNew = state.step() == FormationState.Step.NEW && !done;
+    boolean isNew = state.step() == FormationState.Step.NEW && phase.isDeciding();
     boolean isKnown = reply.members().member(settings.identity().node()) != null;
-    if (isNew && (isToJoin(state) || isKnown || mayHaveJoined)) {
+    if (isNew && (settings.isToJoin(state) || isKnown || mayHaveJoined)) {
       Decision decision =
           decider.join(reply, settings.joins(), settings.learner(), settings.returns());
       if (decision instanceof Join join) {
-        addresses.logged(reply.teller().node(), reply.members());
+        discovery.learnAddresses(reply);
         return keep(new Joins(join.proposal(), join.as()));
       }
       if (decision instanceof Refuse refuse) {
@@ -636,19 +436,11 @@ public final class FormationActor
         listener.lookingForGroup(waitingFor);
       }
     } else if (reply.proposal().equals(state.proposal())) {
-      onReplyOfOwnGroup(state, reply);
+      discovery.onReply(state, reply);
+      conflicts.checkReadmission(state, reply);
     } else {
-      noteOtherGroup(state, reply);
+      conflicts.noteOtherGroup(state, reply);
     }
-    return Effect().none();
-  }
-
-  private Effect<FormationEvent, FormationState> onAnswer(FormationState state, Answer answer) {
-    Member newcomer = answer.newcomer();
-    voice.tell(
-        newcomer.address(),
-        new JoinAnswer(
-            settings.identity(), newcomer.incarnation(), answer.text(), answer.isFinal()));
     return Effect().none();
   }
 
@@ -657,7 +449,9 @@ public final class FormationActor
     if (state.step().isJoining()
         && answer.teller().sameGroup(settings.identity())
         && answer.incarnation() == settings.identity().incarnation()) {
-      isRefusedForGood |= answer.isFinal();
+      if (answer.isFinal()) {
+        phase.refuse();
+      }
       listener.joinAnswered(answer.answer(), answer.isFinal());
     }
     return Effect().none();
@@ -666,16 +460,7 @@ public final class FormationActor
   private Effect<FormationEvent, FormationState> onMembersAre(
       FormationState state, MembersAre now) {
     Identity self = settings.identity();
-    addresses.logged(self.node(), now.members());
-    boolean isFirst = members == null;
-    members = now.members();
-    if (isFirst && settings.wasStarted()) {
-      voice.askForMembers(state, addressesOfMembers()); // for LaterDirectory
-    }
-    if (addresses.hasDoubts() || neverStands() || soleFounder(state) != null) {
-      keepRounds(state);
-    }
-    askers.membersAre(now.members());
+    discovery.onMembersChanged(state, now.members());
     boolean isThere =
         !now.members().isJoint() && now.members().has(self.node(), self.incarnation());
     boolean votes = isThere && now.members().isVoter(self.node());
@@ -703,17 +488,6 @@ public final class FormationActor
         && now.members().has(self.node(), self.incarnation())) {
       listener.isMember();
       return Effect().persist(new Joined());
-    }
-    return Effect().none();
-  }
-
-  private Effect<FormationEvent, FormationState> onHears(FormationState state, Hears now) {
-    leader = now.leader();
-    if (leader != null) {
-      addresses.forgetOtherLogs();
-    }
-    if (done && mustAsk(state)) {
-      startAsking();
     }
     return Effect().none();
   }

@@ -75,4 +75,10 @@ public interface FormationListener {
 
   /** The formation's own journal could not be read or written; nothing comes after it. */
   void failed(String reason);
+
+  /**
+   * The formation's actor has ended without being asked to, as it does when it cannot store an
+   * event. After {@link #formed} this is the only report of that.
+   */
+  void ended();
 }

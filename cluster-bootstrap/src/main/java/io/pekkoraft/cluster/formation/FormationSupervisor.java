@@ -1,7 +1,7 @@
 package io.pekkoraft.cluster.formation;
 
-import io.pekkoraft.cluster.formation.Formation.BeginAnew;
 import io.pekkoraft.cluster.formation.Formation.Command;
+import io.pekkoraft.cluster.formation.Formation.Restart;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -13,9 +13,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands where the other nodes look for {@link FormationActor}, and passes on what they say. When
- * the node begins anew, the actor of the old member makes room for another one, which has a journal
- * of its own.
+ * Stands at the path where other nodes look for the {@link FormationActor}, and forwards their
+ * messages. When the node rejoins as a new member, it replaces the actor by one with another
+ * persistence id. It reports an actor that ends by itself, as one does after a failed write.
  */
 final class FormationSupervisor extends AbstractBehavior<Command> {
   private final FormationListener listener;
@@ -43,13 +43,13 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(BeginAnew.class, this::onBeginAnew)
+        .onMessage(Restart.class, this::onRestart)
         .onMessage(Command.class, this::onOther)
         .onSignal(Terminated.class, ended -> onEnded())
         .build();
   }
 
-  private Behavior<Command> onBeginAnew(BeginAnew command) {
+  private Behavior<Command> onRestart(Restart command) {
     ActorRef<Command> old = present;
     if (old == null) {
       start(command.settings());
@@ -66,6 +66,8 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
     next = null;
     if (settings != null) {
       start(settings);
+    } else {
+      listener.ended();
     }
     return this;
   }

@@ -8,9 +8,12 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.transport.AddressBook;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
  * What all members of a process share.
@@ -18,6 +21,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param address of the actor system
  * @param joins true if it is to join groups that exist, and to form none
  * @param admitted told the members of each group that runs here
+ * @param isEnding whether the actor system has begun to shut down
  */
 public record ProcessContext(
     ActorSystem<?> system,
@@ -26,7 +30,15 @@ public record ProcessContext(
     MemberList list,
     AddressBook book,
     boolean joins,
-    Consumer<Configuration> admitted) {
+    Consumer<Configuration> admitted,
+    BooleanSupplier isEnding) {
+
+  /** For work on files, and calls of a state machine. */
+  Executor mayBlock() {
+    return system
+        .dispatchers()
+        .lookup(DispatcherSelector.fromConfig("pekko-raft.state-machine-dispatcher"));
+  }
 
   /** Whom the configuration lists, where they are known to be. */
   Configuration listedMembers() {

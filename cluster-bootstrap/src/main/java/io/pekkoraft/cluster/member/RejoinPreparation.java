@@ -33,7 +33,7 @@ final class RejoinPreparation {
    */
   static CompletionStage<GroupDirectory> prepare(
       ActorSystem<?> system, String journal, DataDirectory data, String group) throws IOException {
-    data.beginAnew(group);
+    data.replaceMember(group);
     GroupDirectory directory = data.group(group);
     List<String> setAside = data.setAside(group);
     if (!setAside.isEmpty()) {
@@ -44,16 +44,19 @@ final class RejoinPreparation {
           data.path(),
           setAside);
     }
+    WalStores.get(Adapter.toClassic(system)).replaceDamaged(journal);
+    return declareUnused(system, journal, directory.identity()).thenApply(done -> directory);
+  }
+
+  /** Tells a log that has lost events of unknown ids that a new member's ids are not among them. */
+  static CompletionStage<?> declareUnused(ActorSystem<?> system, String journal, Identity now) {
     WalStores stores = WalStores.get(Adapter.toClassic(system));
-    stores.replaceDamaged(journal);
-    Identity now = directory.identity();
     GroupIdentity ofGroup = new GroupIdentity(now.cluster(), now.group(), 0);
     String log =
         JournalSettings.persistenceId(ofGroup, now.node())
             + JournalSettings.suffix(now.incarnation());
     return stores
         .neverUsed(journal, FormationActor.persistenceId(now, true))
-        .thenCompose(done -> stores.neverUsed(journal, log))
-        .thenApply(done -> directory);
+        .thenCompose(done -> stores.neverUsed(journal, log));
   }
 }

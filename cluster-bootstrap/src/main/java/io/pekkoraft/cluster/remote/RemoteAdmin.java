@@ -58,7 +58,7 @@ public final class RemoteAdmin implements Extension {
   private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
   private final AtomicLong lastNumber = new AtomicLong(NOBODY_ASKED);
   private final CompletableFuture<String> presented = new CompletableFuture<>();
-  private volatile String coordination = "";
+  private volatile List<String> systemGroups = List.of();
   private volatile Supplier<? extends Map<String, ? extends RaftGroup>> groups = Map::of;
 
   private RemoteAdmin(ActorSystem<?> system) {
@@ -89,11 +89,11 @@ public final class RemoteAdmin implements Extension {
    * From now on questions are answered.
    *
    * @param present this process's groups, by name
-   * @param coordinationGroup which of them is not the application's
+   * @param ofSystem the names of the groups that are not the application's
    */
   public void answerFor(
-      Supplier<? extends Map<String, ? extends RaftGroup>> present, String coordinationGroup) {
-    coordination = coordinationGroup;
+      Supplier<? extends Map<String, ? extends RaftGroup>> present, List<String> ofSystem) {
+    systemGroups = ofSystem;
     groups = present;
   }
 
@@ -156,8 +156,10 @@ public final class RemoteAdmin implements Extension {
   private RemoteAnswer.Groups groups() {
     Map<String, ? extends RaftGroup> present = groups.get();
     List<String> names =
-        present.keySet().stream().filter(name -> !name.equals(coordination)).sorted().toList();
-    return new RemoteAnswer.Groups(names, present.containsKey(coordination) ? coordination : "");
+        present.keySet().stream().filter(name -> !systemGroups.contains(name)).sorted().toList();
+    // This version of the answer has room for one system group.
+    String system = systemGroups.stream().filter(present::containsKey).findFirst().orElse("");
+    return new RemoteAnswer.Groups(names, system);
   }
 
   private void send(String process, long number, boolean isAnswer, Bytes content) {

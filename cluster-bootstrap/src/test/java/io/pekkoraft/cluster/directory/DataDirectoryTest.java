@@ -167,7 +167,7 @@ class DataDirectoryTest {
       Files.writeString(data.group("kv").snapshots().resolve("snapshot-1"), "all that it had");
       data.group("other").markStarted();
       drawn.set(0x99_0000_0006L);
-      data.beginAnew("kv");
+      data.replaceMember("kv");
       anew = data.group("kv");
       assertThat(anew.wasStarted()).isFalse();
       assertThat(anew.isLater()).isTrue();
@@ -190,12 +190,12 @@ class DataDirectoryTest {
     AtomicLong drawn = new AtomicLong(5);
     try (DataDirectory data = open(path, () -> drawn.addAndGet(1L << 32))) {
       for (int i = 0; i < 3; i++) {
-        data.beginAnew("kv"); // nothing is there yet that could be set aside
+        data.replaceMember("kv"); // nothing is there yet that could be set aside
         data.group("kv").markStarted();
-        data.beginAnew("kv");
+        data.replaceMember("kv");
       }
       data.group("kv").markStarted();
-      refused(() -> data.beginAnew("kv"), "lost the group 'kv' again and again");
+      refused(() -> data.replaceMember("kv"), "lost the group 'kv' again and again");
       assertThat(data.setAside("kv")).hasSize(3);
       assertThat(data.group("kv").wasStarted()).isTrue();
     }

@@ -7,6 +7,7 @@ import io.pekkoraft.log.JournalEvent;
 import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.persistence.JournalEraser;
 import io.pekkoraft.persistence.JournalRefusedException;
 import io.pekkoraft.persistence.JournalSerializer;
 import io.pekkoraft.persistence.JournalSettings;
@@ -176,7 +177,9 @@ final class StoredMembers {
     Set<String> all = ids.stream().map(PersistenceId::id).collect(Collectors.toSet());
     for (PersistenceId id : ids) {
       Descriptor descriptor = descriptors.get(id.id());
-      if (JournalSettings.isPersistenceId(id.id())) {
+      if (!lost.contains(id.id()) && isErased(log, id)) {
+        descriptors.remove(id.id());
+      } else if (JournalSettings.isPersistenceId(id.id())) {
         groups.add(JournalSettings.groupOf(id.id()));
         if (lost.contains(id.id())) {
           tellPieces(log, id, descriptor);
@@ -185,6 +188,16 @@ final class StoredMembers {
         }
       }
     }
+  }
+
+  /** Whether it is the log of a group that was deleted. */
+  private static boolean isErased(LogInspection log, PersistenceId id) throws IOException {
+    boolean[] erased = {false};
+    if (JournalSettings.isPersistenceId(id.id())) {
+      log.replay(
+          id.id(), id.highest(), last -> erased[0] = JournalEraser.isTombstone(last.payload()));
+    }
+    return erased[0];
   }
 
   /** Null if nothing is left, or nobody wants pieces of a log that no start opens. */

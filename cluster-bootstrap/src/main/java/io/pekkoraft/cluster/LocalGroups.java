@@ -1,0 +1,175 @@
+package io.pekkoraft.cluster;
+
+import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.cluster.NodeConfiguration.ListedMember;
+import io.pekkoraft.cluster.config.RemotingRequirements;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.member.GroupDeletions;
+import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.log.NodeId;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members that this process hosts, by the name of their group, system groups included. A name
+ * has one member at a time: a stopped one stays here until the group is started again or deleted.
+ * Safe to use from any thread.
+ */
+final class LocalGroups {
+  private final ProcessContext here;
+
+  /** Null in a client, which hosts no group. */
+  private final @Nullable DataDirectory data;
+
+  private final @Nullable GroupDeletions deletions;
+  private final Map<String, LocalMember> members = new ConcurrentHashMap<>();
+  private final Set<String> beingDeleted = new HashSet<>();
+
+  /** Says which other process has this node's id; empty if none is known. */
+  private String duplicateProcess = "";
+
+  LocalGroups(ProcessContext here, @Nullable DataDirectory data) {
+    this.here = here;
+    this.data = data;
+    this.deletions = data == null ? null : new GroupDeletions(here, data);
+  }
+
+  /** Null in a client. */
+  @Nullable DataDirectory data() {
+    return data;
+  }
+
+  /** A view that follows later changes. */
+  Map<String, LocalMember> byName() {
+    return Collections.unmodifiableMap(members);
+  }
+
+  /** Includes a member whose start is under way. */
+  synchronized List<LocalMember> all() {
+    return List.copyOf(members.values());
+  }
+
+  /** Starts a group for the first time, or again. */
+  synchronized LocalMember start(RaftGroupSetup setup) {
+    String group = setup.name();
+    requireIdle(group, "started");
+    DataDirectory directory = data;
+    if (directory == null) {
+      throw notAMember(group, "started");
+    }
+    if (!duplicateProcess.isEmpty()) {
+      throw OperatorException.configuration(duplicateProcess + ".");
+    }
+    requireFresh(group, setup.stateMachine());
+    RemotingRequirements.checkFrames(here.system(), here.configuration(), group);
+    LocalMember member =
+        LocalMember.start(here, directory, group, setup.stateMachine(), setup.failureListener());
+    members.put(group, member);
+    return member;
+  }
+
+  /** The log is replayed into the state machine. Only a durable one knows what it has applied. */
+  private void requireFresh(String group, StateMachine stateMachine) {
+    LocalMember before = members.get(group);
+    if (before != null && before.uses(stateMachine) && !(stateMachine instanceof DurableState)) {
+      throw new IllegalArgumentException(
+          "the group '"
+              + group
+              + "' cannot be started again with the state machine that it had: its commands would"
+              + " be applied twice. Give it a new, empty one");
+    }
+  }
+
+  /**
+   * As {@link PekkoRaft#delete}, without a timeout.
+   *
+   * @param marked run as soon as the group counts as deleted
+   */
+  synchronized CompletionStage<Done> delete(String group, Runnable marked) {
+    requireIdle(group, "deleted");
+    if (deletions == null) {
+      throw notAMember(group, "deleted");
+    }
+    Runnable forget =
+        () -> {
+          members.remove(group);
+          marked.run();
+        };
+    beingDeleted.add(group);
+    return deletions.delete(group, forget).whenComplete((done, failure) -> deletionEnded(group));
+  }
+
+  private synchronized void deletionEnded(String group) {
+    beingDeleted.remove(group);
+  }
+
+  /** Finishes the deletions that the last process on this data directory did not. */
+  void resumeDeletions() {
+    if (deletions != null) {
+      deletions.resume();
+    }
+  }
+
+  private void requireIdle(String group, String verb) {
+    if (here.isEnding().getAsBoolean()) {
+      throw new IllegalStateException(
+          "the actor system is ending: no group is " + verb + " any more");
+    }
+    LocalMember member = members.get(group);
+    String obstacle = "";
+    if (beingDeleted.contains(group)) {
+      obstacle = "it is being deleted. Wait until that is done";
+    } else if (member != null && !member.isStopped()) {
+      obstacle = "it has been started in this actor system already. Stop its member first";
+    } else if (member != null && !member.isReleased()) {
+      obstacle = "its member is still stopping. Wait until that is done";
+    }
+    if (!obstacle.isEmpty()) {
+      throw new IllegalStateException(
+          "the group '" + group + "' cannot be " + verb + ": " + obstacle);
+    }
+  }
+
+  private OperatorException notAMember(String group, String verb) {
+    NodeConfiguration configuration = here.configuration();
+    List<NodeId> listed = configuration.members().stream().map(ListedMember::id).toList();
+    return OperatorException.configuration(
+        "the group '"
+            + group
+            + "' cannot be "
+            + verb
+            + " here: pekko-raft.node.id is "
+            + (configuration.id() == null
+                ? "not set"
+                : "'" + configuration.id() + "', which is not in")
+            + (configuration.id() == null ? ", so this process is none of" : "")
+            + " pekko-raft.node.members: "
+            + listed
+            + ". Only members host groups.");
+  }
+
+  /**
+   * No group is formed, joined or started with two processes of one id. Members that run detect
+   * duplicate processes among their peers themselves, and count neither.
+   */
+  synchronized void refuseAsDuplicate(String reason) {
+    duplicateProcess = reason;
+    members.values().forEach(member -> member.takeNoPart(reason));
+  }
+
+  void backupTroubled(String group, String reason) {
+    LocalMember member = members.get(group);
+    if (member != null) {
+      member.backupTroubled(reason);
+    }
+  }
+}

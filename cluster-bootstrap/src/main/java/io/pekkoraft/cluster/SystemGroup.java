@@ -1,0 +1,33 @@
+package io.pekkoraft.cluster;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+
+/**
+ * A group that the library runs for its own purposes, in a process that needs it. The application
+ * cannot start or delete a group of its name, clients in other processes cannot send it commands,
+ * and lists of the application's groups leave it out. Implementations are safe to use from any
+ * thread.
+ */
+interface SystemGroup {
+
+  String name();
+
+  /** For messages: what the group is for, and which setting names it. */
+  String description();
+
+  /** Whether it starts with the extension, and not on first use. */
+  boolean startsAtOnce();
+
+  /**
+   * Starts this process's part of it, unless that has started.
+   *
+   * @throws OperatorException if it cannot be started here; the message names the key
+   * @throws IllegalStateException if the actor system is ending
+   */
+  void start();
+
+  /** Gives up what this process holds in the group, before the members stop. Never fails. */
+  CompletionStage<Done> leave(Duration timeout);
+}

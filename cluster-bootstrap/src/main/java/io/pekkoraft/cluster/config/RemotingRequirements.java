@@ -1,0 +1,44 @@
+package io.pekkoraft.cluster.config;
+
+import io.pekkoraft.cluster.NodeConfiguration;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.transport.RemotingCheck;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses settings of Artery with which members would lose messages. */
+public final class RemotingRequirements {
+  private RemotingRequirements() {}
+
+  /**
+   * Checks a process before it promises anything, and not only when a group is formed.
+   *
+   * @throws OperatorException naming the key
+   */
+  public static void check(ActorSystem<?> system, NodeConfiguration configuration) {
+    if (configuration.self() != null) {
+      try {
+        RemotingCheck.check(system);
+      } catch (IllegalStateException unfit) {
+        throw OperatorException.configuration(
+            unfit.getMessage()
+                + ". Or begin application.conf with include"
+                + " classpath(\"pekko-raft-application.conf\").");
+      }
+      checkFrames(system, configuration, null);
+    }
+  }
+
+  /**
+   * @param group null for what all groups need
+   * @throws OperatorException if Artery's frames are too small
+   */
+  public static void checkFrames(
+      ActorSystem<?> system, NodeConfiguration configuration, @Nullable String group) {
+    try {
+      RemotingCheck.checkSizes(system, configuration.protocol(), group);
+    } catch (IllegalStateException unfit) {
+      throw OperatorException.configuration(unfit.getMessage() + ".");
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.pekkoraft.cluster.directory;
+
+import io.pekkoraft.persistence.file.DurableText;
+import io.pekkoraft.persistence.file.KeyValueText;
+import io.pekkoraft.persistence.file.KeyValueText.Line;
+import io.pekkoraft.persistence.file.Storage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file DELETED-NAME.txt of a data directory. A group is deleted from the moment at which it is
+ * written. It says what is left to do, so that a deletion can be finished after a crash, and it
+ * stays for good, because the persistence ids of the deleted members are never used again.
+ *
+ * <pre>
+ * pekko-raft deleted group, format 1
+ * successor = 5f3c1d0a77e2b941
+ * files = left                          until the group's directories are gone
+ * log = 91ab00c277e2b941                for each member whose log is not erased yet
+ * </pre>
+ *
+ * @param successor incarnation of the member that the next start of this name makes
+ * @param filesLeft true until the group's directories are gone
+ * @param logsLeft incarnations of the deleted members whose logs may still be in the journal
+ */
+public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLeft) {
+  private static final Logger LOG = LoggerFactory.getLogger(DeletionFile.class);
+  private static final KeyValueText LAYOUT = new KeyValueText("deleted group");
+  private static final Line FILES_LEFT = new Line("files", "left");
+  private static final String PREFIX = "DELETED-";
+
+  /** Without it, the file of the group "a.new" would be the temporary file of the group "a". */
+  private static final String SUFFIX = ".txt";
+
+  /** All that a damaged file says is that the name was deleted once. */
+  private static final DeletionFile DAMAGED = new DeletionFile(0, false, List.of());
+
+  /** Reads those of all groups, by name. Blocks. */
+  static Map<String, DeletionFile> readAll(Storage directory) throws IOException {
+    Map<String, DeletionFile> all = new TreeMap<>();
+    for (String file : directory.list()) {
+      if (file.startsWith(PREFIX) && file.endsWith(SUFFIX)) {
+        all.put(
+            file.substring(PREFIX.length(), file.length() - SUFFIX.length()),
+            read(directory, file));
+      }
+    }
+    return all;
+  }
+
+  private static DeletionFile read(Storage directory, String file) throws IOException {
+    try {
+      List<Line> lines = LAYOUT.parse(DurableText.read(directory, file));
+      if (lines.isEmpty()) {
+        throw new IllegalArgumentException("it names no successor");
+      }
+      return new DeletionFile(
+          lines.get(0).withKey("successor").hexValue(),
+          lines.contains(FILES_LEFT),
+          lines.stream().filter(line -> line.key().equals("log")).map(Line::hexValue).toList());
+    } catch (IllegalArgumentException damaged) {
+      LOG.warn("{} in {} is damaged: {}", file, directory.describe(), damaged.getMessage());
+      return DAMAGED;
+    }
+  }
+
+  /** Durable when this returns. Blocks. */
+  void write(Storage directory, String group) throws IOException {
+    List<Line> lines = new ArrayList<>();
+    lines.add(Line.ofHex("successor", successor));
+    if (filesLeft) {
+      lines.add(FILES_LEFT);
+    }
+    logsLeft.forEach(incarnation -> lines.add(Line.ofHex("log", incarnation)));
+    LAYOUT.write(directory, PREFIX + group + SUFFIX, lines);
+  }
+}

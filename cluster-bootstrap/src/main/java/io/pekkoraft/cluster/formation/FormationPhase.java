@@ -1,0 +1,50 @@
+package io.pekkoraft.cluster.formation;
+
+/**
+ * How far one {@link FormationActor} has come since it started. Unlike {@link FormationState} this
+ * is not stored. It only moves forward.
+ */
+final class FormationPhase {
+  private enum Phase {
+    /** The listener has not been told yet whether the member can start. */
+    DECIDING,
+    /** The listener has been told. The actor goes on answering other nodes. */
+    DECIDED,
+    /** The member can never take part under its identity, so it asks nobody any more. */
+    REFUSED,
+    /** Its group was replaced by a recovered one, so it tells nobody of the old group either. */
+    LEFT_BEHIND
+  }
+
+  private Phase phase = Phase.DECIDING;
+
+  boolean isDeciding() {
+    return phase == Phase.DECIDING;
+  }
+
+  boolean isRefused() {
+    return phase == Phase.REFUSED || isLeftBehind();
+  }
+
+  boolean isLeftBehind() {
+    return phase == Phase.LEFT_BEHIND;
+  }
+
+  void decide() {
+    advanceTo(Phase.DECIDED);
+  }
+
+  void refuse() {
+    advanceTo(Phase.REFUSED);
+  }
+
+  void leaveBehind() {
+    advanceTo(Phase.LEFT_BEHIND);
+  }
+
+  private void advanceTo(Phase next) {
+    if (next.compareTo(phase) > 0) {
+      phase = next;
+    }
+  }
+}

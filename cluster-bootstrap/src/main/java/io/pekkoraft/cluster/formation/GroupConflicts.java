@@ -1,0 +1,95 @@
+package io.pekkoraft.cluster.formation;
+
+import io.pekkoraft.cluster.formation.Formation.Settings;
+import io.pekkoraft.log.Configuration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out from what other nodes say that this node's data belongs to the wrong group or member:
+ * its group was replaced by a recovered one, a second group of the same name exists, or the group
+ * has readmitted the node with another data directory. Runs in the {@link FormationActor}.
+ */
+final class GroupConflicts {
+  private final Settings settings;
+  private final FormationListener listener;
+  private final FormationPhase phase;
+  private final MemberDiscovery discovery;
+  private final LaterDirectory laterDirectory;
+  private boolean formedByThisProcess;
+
+  GroupConflicts(
+      Settings settings,
+      FormationListener listener,
+      FormationPhase phase,
+      MemberDiscovery discovery) {
+    this.settings = settings;
+    this.listener = listener;
+    this.phase = phase;
+    this.discovery = discovery;
+    this.laterDirectory = new LaterDirectory(settings.identity(), settings.address());
+  }
+
+  /** This node's group is being formed now, so any other group of its name is older. */
+  void formsOwnGroup() {
+    formedByThisProcess = true;
+  }
+
+  /**
+   * Whether the teller belongs to a group that replaced this node's after the majority was lost.
+   * The listener is told the first time.
+   */
+  boolean isReplaced(FormationState state, Identity teller, @Nullable Proposal told) {
+    Proposal own = state.proposal();
+    if (own == null || told == null || !own.isReplacedBy(told)) {
+      return false;
+    }
+    if (!phase.isRefused()) {
+      phase.leaveBehind();
+      discovery.stopAsking();
+      listener.replaced(
+          "the group '%s' was started anew without this member, from survivors or a backup, says"
+                  .formatted(own.group().group())
+              + " '%s': it is %s, and this member is of %s, which is no more. Stop this process,"
+                  .formatted(teller.node(), told.group(), own.group())
+              + " rename its data directory, and let it join with an empty one"
+              + " (pekko-raft.node.join = true, PEKKO_RAFT_JOIN). But if this member's group was"
+              + " started anew too, and is to stay, stop the other one, and start this process"
+              + " again");
+    }
+    return true;
+  }
+
+  /** Whether this node lists only itself, and the teller has it as a member of its group. */
+  boolean claimsLoneNode(MembersReply reply) {
+    return settings.list().entries().size() == 1
+        && reply.teller().sameGroup(settings.identity())
+        && reply.members().member(settings.identity().node()) != null;
+  }
+
+  void noteOtherGroup(FormationState state, MembersReply reply) {
+    Proposal own = state.proposal();
+    Proposal other = reply.proposal();
+    if (own != null
+        && !state.step().isLater()
+        && !phase.isRefused()
+        && claimsLoneNode(reply)
+        && !other.isReplacedBy(own)) {
+      listener.memberOfOther(
+          reply.teller().node(), other.group(), reply.members(), formedByThisProcess);
+    }
+  }
+
+  /** Checks whether a member of the own group knows this node with a later data directory. */
+  void checkReadmission(FormationState state, MembersReply reply) {
+    Configuration own = discovery.members();
+    boolean wasAdmitted = own != null && !state.step().isJoining() && !phase.isRefused();
+    if (own != null && wasAdmitted && laterDirectory.isProvenBy(reply, own)) {
+      phase.refuse();
+      listener.lost(
+          settings.identity(),
+          "NEEDS_READMISSION: the group has readmitted '%s' with another data directory since this"
+                  .formatted(settings.identity().node())
+              + " one was last used, as happens when a volume is not mounted for one start.");
+    }
+  }
+}

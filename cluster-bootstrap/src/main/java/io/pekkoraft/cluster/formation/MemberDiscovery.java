@@ -1,0 +1,249 @@
+package io.pekkoraft.cluster.formation;
+
+import io.pekkoraft.cluster.formation.Formation.Answer;
+import io.pekkoraft.cluster.formation.Formation.Command;
+import io.pekkoraft.cluster.formation.Formation.HeardOther;
+import io.pekkoraft.cluster.formation.Formation.Hears;
+import io.pekkoraft.cluster.formation.Formation.Internal;
+import io.pekkoraft.cluster.formation.Formation.Settings;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a node in touch with the members of a group that exists. It asks who and where they are
+ * while the node is joining, hears no leader or doubts an address, and it answers the same question
+ * from others. Runs in the {@link FormationActor}.
+ */
+final class MemberDiscovery {
+  private final Settings settings;
+  private final FormationListener listener;
+  private final FormationPhase phase;
+  private final FormationSender sender;
+  private final TimerScheduler<Command> timers;
+  private final Askers askers;
+  private final MemberAddresses addresses;
+  private @Nullable Configuration members;
+  private @Nullable NodeId leader;
+
+  MemberDiscovery(
+      Settings settings,
+      FormationListener listener,
+      FormationPhase phase,
+      FormationSender sender,
+      TimerScheduler<Command> timers) {
+    this.settings = settings;
+    this.listener = listener;
+    this.phase = phase;
+    this.sender = sender;
+    this.timers = timers;
+    this.askers = new Askers(settings.former());
+    this.addresses =
+        new MemberAddresses(settings.identity().node(), settings.list(), settings.book());
+  }
+
+  /** The members according to this node's log; null until it has been read. */
+  @Nullable Configuration members() {
+    return members;
+  }
+
+  boolean isAdmitted() {
+    Identity self = settings.identity();
+    return members != null && members.has(self.node(), self.incarnation());
+  }
+
+  // --- asking in rounds
+
+  void startAsking() {
+    timers.startTimerWithFixedDelay(
+        Internal.ASK, Internal.ASK, Duration.ZERO, settings.askAgainAfter());
+  }
+
+  void stopAsking() {
+    timers.cancel(Internal.ASK);
+  }
+
+  /** Takes the next round of questions, or ends the rounds if none is needed any more. */
+  void onRoundDue(FormationState state) {
+    if (hasRounds(state)) {
+      takeRound(state);
+    } else {
+      stopAsking();
+    }
+  }
+
+  private boolean mustAsk(FormationState state) {
+    NodeId heardLeader = leader;
+    return !phase.isRefused()
+        && (settings.isToJoin(state)
+            || state.step().isJoining()
+            || heardLeader == null
+            || (!heardLeader.equals(settings.identity().node())
+                && settings.book().address(heardLeader) == null));
+  }
+
+  /** Whether there is something to ask or to tell again and again. */
+  private boolean hasRounds(FormationState state) {
+    return mustAsk(state)
+        || (!phase.isRefused()
+            && (addresses.hasDoubts() || neverStands() || soleFounder(state) != null));
+  }
+
+  private void keepRounds(FormationState state) {
+    if (!phase.isDeciding() && !timers.isTimerActive(Internal.ASK) && hasRounds(state)) {
+      startAsking();
+    }
+  }
+
+  private void takeRound(FormationState state) {
+    if (mustAsk(state)) {
+      sender.askForMembers(state);
+    } else if (neverStands()) {
+      sender.askForMembers(state, addressesOfMembers());
+    }
+    sender.askForMembers(state, addresses.nextRound());
+    NodeId founder = soleFounder(state);
+    String address = founder == null ? null : settings.book().address(founder);
+    if (founder != null && address != null) {
+      tellMembers(state, founder, address);
+    }
+  }
+
+  /** A learner or a witness asks for no election, so nothing says when it has lost its leader. */
+  private boolean neverStands() {
+    NodeId self = settings.identity().node();
+    return members != null && isAdmitted() && (!members.isVoter(self) || members.isWitness(self));
+  }
+
+  private List<String> addressesOfMembers() {
+    return Stream.ofNullable(members)
+        .flatMap(present -> present.members().stream())
+        .flatMap(member -> Stream.ofNullable(settings.book().address(member.id())))
+        .toList();
+  }
+
+  /**
+   * The other member that formed the group alone; null if there is none. Its settings may list
+   * nobody else, so it has nobody to ask when it loses its disk, and is told of the group unasked.
+   */
+  private @Nullable NodeId soleFounder(FormationState state) {
+    Proposal proposal = state.proposal();
+    if (proposal == null || members == null || proposal.configuration().members().size() > 1) {
+      return null;
+    }
+    NodeId founder = proposal.configuration().members().get(0).id();
+    boolean isOther = !founder.equals(settings.identity().node());
+    return isOther && members.member(founder) != null && isAdmitted() ? founder : null;
+  }
+
+  // --- what this node's own member reports
+
+  void onMembersChanged(FormationState state, Configuration now) {
+    addresses.logged(settings.identity().node(), now);
+    boolean isFirst = members == null;
+    members = now;
+    if (isFirst && settings.wasStarted()) {
+      sender.askForMembers(state, addressesOfMembers()); // for LaterDirectory
+    }
+    if (addresses.hasDoubts() || neverStands() || soleFounder(state) != null) {
+      keepRounds(state);
+    }
+    askers.membersAre(now);
+  }
+
+  void onHears(FormationState state, Hears now) {
+    leader = now.leader();
+    if (leader != null) {
+      addresses.forgetOtherLogs();
+    }
+    if (!phase.isDeciding() && mustAsk(state)) {
+      startAsking();
+    }
+  }
+
+  void onHeardOther(FormationState state, HeardOther other) {
+    String address = settings.book().address(other.member());
+    Proposal proposal = state.proposal();
+    Configuration present = members;
+    if (address != null
+        && proposal != null
+        && present != null
+        && other.group().isReplacedBy(proposal.group())) {
+      sender.tell(address, new MembersReply(settings.identity(), proposal, present, false));
+    }
+  }
+
+  void onAnswer(Answer answer) {
+    Member newcomer = answer.newcomer();
+    sender.tell(
+        newcomer.address(),
+        new JoinAnswer(
+            settings.identity(), newcomer.incarnation(), answer.text(), answer.isFinal()));
+  }
+
+  // --- what other nodes say
+
+  /** Another node tries to form the group, which exists already. */
+  void onLateFounder(Identity asker) {
+    Configuration present = members;
+    if (present != null) {
+      askers.looksForGroup(asker, present);
+    }
+  }
+
+  void onMembersRequest(FormationState state, MembersRequest request) {
+    Identity self = settings.identity();
+    Identity asker = request.asker();
+    Configuration present = members;
+    if (asker.sameGroup(self)) {
+      addresses.heard(asker, request.address(), request.joins());
+      keepRounds(state);
+    }
+    if (present != null && !phase.isLeftBehind() && isAdmitted() && asker.sameGroup(self)) {
+      tellMembers(state, asker.node(), request.address());
+      if (request.joins()) {
+        askers.asksToJoin(request, present);
+        listener.asksToJoin(
+            new Member(asker.node(), asker.incarnation(), request.address(), request.witness()),
+            request.learns(),
+            request.returns());
+      }
+    }
+  }
+
+  private void tellMembers(FormationState state, NodeId to, String address) {
+    Proposal proposal = state.proposal();
+    Configuration present = members;
+    if (proposal != null && present != null) {
+      sender.tell(
+          address,
+          new MembersReply(settings.identity(), proposal, present, askers.isAwaited(to, present)));
+    }
+  }
+
+  /** Takes the addresses from a member's list of members. */
+  void learnAddresses(MembersReply reply) {
+    addresses.logged(reply.teller().node(), reply.members());
+  }
+
+  /** A member of this node's group has answered from the address that it is known to have. */
+  void onReply(FormationState state, MembersReply reply) {
+    learnAddresses(reply);
+    String address = settings.book().address(reply.teller().node());
+    if (address != null) {
+      addresses.heard(reply.teller(), address, false);
+    }
+    keepRounds(state);
+  }
+
+  /** A member of this node's group has answered from another address. */
+  void onReplyFrom(FormationState state, Identity teller, String process) {
+    addresses.heard(teller, process, false);
+    keepRounds(state);
+  }
+}

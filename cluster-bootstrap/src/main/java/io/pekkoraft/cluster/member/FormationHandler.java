@@ -1,0 +1,274 @@
+package io.pekkoraft.cluster.member;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.directory.GroupDirectory;
+import io.pekkoraft.cluster.formation.Formation;
+import io.pekkoraft.cluster.formation.FormationListener;
+import io.pekkoraft.cluster.formation.Identity;
+import io.pekkoraft.cluster.formation.Proposal;
+import io.pekkoraft.cluster.member.MemberState.Suspended;
+import io.pekkoraft.host.HostedMember;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.time.TimeAndChance;
+import java.util.List;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Acts on what the formation finds out: starts a run when the group exists, says what the member is
+ * waiting for until then, and ends the run when the member turns out not to belong to the group.
+ */
+final class FormationHandler implements FormationListener {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
+
+  private static final String FORMATION_ENDED =
+      "this member could not store a step of the group's formation, so it neither admits new"
+          + " members nor finds members that have moved. Check its disk, then restart the group or"
+          + " the process";
+
+  /** Starts the member's actors. */
+  interface Runs {
+    HostedMember start(Proposal proposal, boolean mayFound);
+  }
+
+  private final ProcessContext here;
+  private final MemberLifecycle lifecycle;
+  private final LocalMembership membership;
+  private final Formation formation;
+  private final Rejoin rejoin;
+  private final Runs runs;
+  private final Newcomers newcomers;
+  private final SecondGroup secondGroup;
+
+  /** Waiting is normal at first, and worth a warning later. */
+  private volatile Level levelOfWaiting = Level.INFO;
+
+  FormationHandler(
+      ProcessContext here,
+      MemberLifecycle lifecycle,
+      LocalMembership membership,
+      Formation formation,
+      Rejoin rejoin,
+      Runs runs) {
+    this.here = here;
+    this.lifecycle = lifecycle;
+    this.membership = membership;
+    this.formation = formation;
+    this.rejoin = rejoin;
+    this.runs = runs;
+    NodeSettings protocol = here.configuration().protocol();
+    this.newcomers =
+        new Newcomers(
+            protocol.autopilot(),
+            protocol.electionTimeout(),
+            membership.former(),
+            formation::answer);
+    this.secondGroup =
+        new SecondGroup(
+            TimeAndChance.of(here.system())::monotonicNanos, here.configuration().askAgainAfter());
+  }
+
+  private String group() {
+    return membership.identity().group();
+  }
+
+  private boolean comesBack() {
+    return membership.directory().isLater();
+  }
+
+  // --- until the group is found
+
+  @Override
+  public void waitingFor(List<String> obstacles) {
+    if (comesBack()) {
+      lookingForGroup(obstacles); // most likely there is one
+      return;
+    }
+    waits(
+        "the group '"
+            + group()
+            + "' is not formed yet (its first start needs all members): "
+            + String.join("; ", obstacles)
+            + here.unknownAddresses());
+  }
+
+  @Override
+  public void lookingForGroup(List<String> obstacles) {
+    waits(
+        (comesBack()
+                ? "this member is to come back to the group '" + group() + "'"
+                : "this process is to join the group '"
+                    + group()
+                    + (here.joins() ? "' (pekko-raft.node.join)" : "'"))
+            + ", and has not found it: "
+            + String.join("; ", obstacles)
+            + here.unknownAddresses()
+            + (comesBack() ? "; if all members go on saying so: bin/raft recover" : ""));
+  }
+
+  private void waits(String reason) {
+    lifecycle.stillForming(reason);
+    LOG.atLevel(levelOfWaiting).log("{}", reason);
+  }
+
+  /** All processes should have started by now. */
+  void warnIfWaiting() {
+    levelOfWaiting = Level.WARN;
+    MemberState state = lifecycle.state();
+    if (!state.isRunning() && !state.isOver() && !lifecycle.isStopping()) {
+      LOG.warn("{}", state.reason());
+    }
+  }
+
+  @Override
+  public void formed(Proposal proposal, boolean mayFound) {
+    try {
+      HostedMember run = lifecycle.startRun(() -> runs.start(proposal, mayFound));
+      if (run == null) {
+        return;
+      }
+      LOG.info(
+          "the group {} is formed of {}",
+          proposal.group(),
+          proposal.configuration().members().stream().map(Member::id).toList());
+      GroupDirectory directory = membership.directory();
+      FoundedLog.await(
+          here.system(),
+          run,
+          () -> lifecycle.isStopping() || lifecycle.state().run() != run,
+          () -> founded(directory),
+          why -> lifecycle.report(OperatorException.failed(MemberLifecycle.TAKES_NO_PART + why)));
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e); // the state machine is asked for its version here
+      LOG.debug("cannot start the group's member", e);
+      failed(
+          e instanceof RuntimeException && e.getMessage() != null ? e.getMessage() : e.toString());
+    }
+  }
+
+  private void founded(GroupDirectory directory) {
+    formation.recordStarted();
+    lifecycle.unlessStopped(() -> LocalMembership.markStarted(directory));
+  }
+
+  // --- joining
+
+  @Override
+  public void asksToJoin(Member newcomer, boolean learns, boolean returns) {
+    RaftGroup run = lifecycle.state().run();
+    if (run != null && !lifecycle.isStopping()) {
+      newcomers.admit(run, newcomer, learns, returns);
+    }
+  }
+
+  @Override
+  public void isJoining() {
+    if (comesBack() && membership.whyNotVoting().isEmpty()) {
+      membership.whyNotVoting("this member comes back as a new one, and does not vote yet");
+    }
+  }
+
+  @Override
+  public void isMember() {
+    rejoin.succeeded();
+    if (!membership.whyNotVoting().isEmpty()) {
+      membership.whyNotVoting("");
+      LOG.info("{}: this member is whole", group());
+    }
+  }
+
+  @Override
+  public void joinAnswered(String answer, boolean isFinal) {
+    if (isFinal) {
+      lifecycle.endRunAndFail(answer);
+    } else {
+      membership.whyNotVoting(
+          (comesBack() ? "this member comes back as a new one, and" : "this member")
+              + " does not vote yet: "
+              + answer);
+    }
+  }
+
+  // --- the member cannot go on as it is
+
+  @Override
+  public void refused(String reason) {
+    lifecycle.fail(reason);
+  }
+
+  @Override
+  public void failed(String reason) {
+    lifecycle.fail("the node cannot start: " + reason);
+  }
+
+  @Override
+  public void ended() {
+    lifecycle.degrade(FORMATION_ENDED);
+  }
+
+  @Override
+  public void replaced(String reason) {
+    lifecycle.endRunAndFail(reason);
+  }
+
+  @Override
+  public void lost(Identity member, String reason) {
+    if (member.equals(membership.identity())) {
+      rejoin.afterLoss(reason);
+    }
+  }
+
+  // --- a second group of the same name
+
+  @Override
+  public void memberOfOther(
+      NodeId teller, GroupIdentity other, Configuration members, boolean formedByThisProcess) {
+    secondGroup.count(teller, other, members);
+    RaftGroup run = lifecycle.state().run();
+    if (run != null) {
+      var unused =
+          run.status().thenAccept(own -> decide(run, own, teller, other, formedByThisProcess));
+    }
+  }
+
+  private void decide(
+      RaftGroup run, RaftStatus own, NodeId teller, GroupIdentity other, boolean isNew) {
+    Predicate<MemberState> isSameRun = state -> state.run() == run;
+    if (!isSameRun.test(lifecycle.state())
+        || own.role() == Role.RECOVERING
+        || own.role() == Role.FAILED) {
+      return; // the other group is heard again
+    }
+    if (SecondGroup.isOwn(own, isNew)) {
+      Suspended waits = new Suspended(SecondGroup.whyItWaits(own, teller, other));
+      LOG.warn("{}", waits.reason());
+      Runnable giveWay =
+          () -> {
+            membership.knowsOfOtherVoters();
+            rejoin.begin(
+                MemberLifecycle.is(waits),
+                SecondGroup.whyItEnds(own, teller, other),
+                Rejoin.REMOVE_AND_JOIN);
+          };
+      lifecycle.endRun(
+          isSameRun, waits, Runnable::run, () -> secondGroup.whenSafe(own, other, giveWay));
+    } else {
+      secondGroup.heard(teller, other);
+    }
+  }
+
+  /** For the status; empty if no other group of this name is heard. */
+  String secondGroupWarning() {
+    return secondGroup.warning();
+  }
+}

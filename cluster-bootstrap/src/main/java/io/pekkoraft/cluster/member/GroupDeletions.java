@@ -1,0 +1,188 @@
+package io.pekkoraft.cluster.member;
+
+import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.DeletionFile;
+import io.pekkoraft.cluster.formation.FormationActor;
+import io.pekkoraft.cluster.formation.Identity;
+import io.pekkoraft.cluster.remote.RemoteAdmin;
+import io.pekkoraft.cluster.remote.RemoteAnswer;
+import io.pekkoraft.cluster.remote.RemoteQuestion;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.persistence.JournalEraser;
+import io.pekkoraft.persistence.JournalSettings;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes this process's data of stopped groups, one group at a time. A deletion first checks that
+ * no other process runs the group with this member, then marks the group as deleted in the data
+ * directory, removes its files, and erases its logs from the journal. Every step after the mark can
+ * be repeated, and is after a crash. Safe to use from any thread.
+ */
+public final class GroupDeletions {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupDeletions.class);
+
+  /** A process that is up answers within a second, even if its member is too busy to. */
+  private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
+
+  private final ProcessContext here;
+  private final DataDirectory data;
+
+  /** The newest work on the disk; the next waits for it, however it ends. */
+  private CompletionStage<?> last = CompletableFuture.completedFuture(Done.done());
+
+  public GroupDeletions(ProcessContext here, DataDirectory data) {
+    this.here = here;
+    this.data = data;
+  }
+
+  /** Finishes, in the background, what an earlier process has left unfinished. */
+  public void resume() {
+    for (String group : data.unfinishedDeletions().keySet()) {
+      var unused =
+          inTurn(() -> finish(group))
+              .exceptionally(
+                  failure -> {
+                    LOG.warn(
+                        "{}: the rest of the deleted group could not be removed; the next start of"
+                            + " the process tries again: {}",
+                        group,
+                        failure.toString());
+                    return Done.done();
+                  });
+    }
+  }
+
+  /**
+   * Deletes a group of which nothing runs or is started here until the result is complete.
+   *
+   * @param marked run, by a thread that may block, when the group counts as deleted
+   */
+  public CompletionStage<Done> delete(String group, Runnable marked) {
+    return requireNotInUse(data.identity(group))
+        .thenCompose(
+            unused ->
+                inTurn(
+                    () -> {
+                      data.markDeleted(group);
+                      marked.run();
+                      return finish(group).thenCompose(done -> prepareSuccessor(group));
+                    }));
+  }
+
+  // --- the other processes
+
+  /** A process that does not answer is taken to be down: it may be gone for good. */
+  private CompletionStage<?> requireNotInUse(Identity member) {
+    RemoteAdmin admin = RemoteAdmin.of(here.system());
+    RemoteQuestion question = new RemoteQuestion.Status(member.group());
+    List<CompletableFuture<?>> checks = new ArrayList<>();
+    for (String process : new TreeSet<>(here.book().addresses().values())) {
+      if (!process.equals(here.address())) {
+        checks.add(
+            admin
+                .ask(process, question, ANSWERS_WITHIN)
+                .handle((answer, silent) -> requireNotCountedOn(member, answer))
+                .toCompletableFuture());
+      }
+    }
+    return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new));
+  }
+
+  private static Done requireNotCountedOn(Identity member, @Nullable RemoteAnswer answer) {
+    if (answer instanceof RemoteAnswer.Status other
+        && other.status().role() != Role.FAILED // as a stopped member is
+        && !other.status().removed()
+        && other.status().configuration().has(member.node(), member.incarnation())) {
+      throw new IllegalStateException(
+          ("the group '%s' is not deleted: it still runs on '%s', which has '%s' as a member. Stop"
+                  + " the group on all members first, or remove this member from it")
+              .formatted(member.group(), other.status().node(), member.node()));
+    }
+    return Done.done();
+  }
+
+  // --- the disk
+
+  private interface DiskWork {
+    CompletionStage<Done> begin() throws IOException;
+  }
+
+  private synchronized CompletionStage<Done> inTurn(DiskWork work) {
+    CompletionStage<Done> next = after(last.handle((done, failure) -> Done.done()), work);
+    last = next;
+    return next;
+  }
+
+  private CompletionStage<Done> after(CompletionStage<?> before, DiskWork work) {
+    return before.thenComposeAsync(
+        done -> {
+          try {
+            return work.begin();
+          } catch (IOException failed) {
+            return CompletableFuture.failedFuture(failed);
+          }
+        },
+        here.mayBlock());
+  }
+
+  private CompletionStage<Done> finish(String group) throws IOException {
+    data.removeDeletedFiles(group);
+    DeletionFile deletion = Objects.requireNonNull(data.unfinishedDeletions().get(group));
+    return after(
+        erase(persistenceIds(data.identity(group), deletion.logsLeft())),
+        () -> {
+          data.logsErased(group, deletion);
+          LOG.info("{}: this process's data of the group is deleted", group);
+          return CompletableFuture.completedFuture(Done.done());
+        });
+  }
+
+  /** All that the deleted members may have used. The successor uses none of them. */
+  private static Set<String> persistenceIds(Identity node, List<Long> incarnations) {
+    String founder =
+        JournalSettings.persistenceId(
+            new GroupIdentity(node.cluster(), node.group(), 0), node.node());
+    Set<String> ids = new LinkedHashSet<>();
+    for (long incarnation : incarnations) {
+      String later = founder + JournalSettings.suffix(incarnation);
+      ids.add(founder);
+      ids.add(later);
+      ids.addAll(FormationActor.persistenceIdsBeside(later));
+    }
+    return ids;
+  }
+
+  private CompletionStage<Done> erase(Set<String> ids) {
+    ExtendedActorSystem system = (ExtendedActorSystem) Adapter.toClassic(here.system());
+    String journal = here.configuration().journalPlugin();
+    String snapshots = here.configuration().snapshotPlugin();
+    CompletionStage<Done> erased = CompletableFuture.completedFuture(Done.done());
+    for (String id : ids) {
+      erased = erased.thenCompose(done -> JournalEraser.erase(system, journal, snapshots, id));
+    }
+    return erased;
+  }
+
+  /** Not repeated after a crash, because the successor may have used its ids by then. */
+  private CompletionStage<Done> prepareSuccessor(String group) {
+    String journal = here.configuration().journalPlugin();
+    return RejoinPreparation.declareUnused(here.system(), journal, data.identity(group))
+        .thenApply(unused -> Done.done());
+  }
+}

@@ -1,0 +1,153 @@
+package io.pekkoraft.cluster.member;
+
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.cluster.NodeConfiguration;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.GroupDirectory;
+import io.pekkoraft.cluster.directory.GrowthMark;
+import io.pekkoraft.cluster.formation.Formation;
+import io.pekkoraft.cluster.formation.FormerMembers;
+import io.pekkoraft.cluster.formation.Identity;
+import io.pekkoraft.cluster.formation.Proposal;
+import io.pekkoraft.host.RaftNodeSettings;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.time.TimeAndChance;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a process knows about its own place in one group, from its settings, its data directory and
+ * the log. The settings of the formation and of each run follow from that. Safe to use from any
+ * thread.
+ */
+final class LocalMembership {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
+
+  private final ProcessContext here;
+  private final GrowthMark growth;
+  private final FormerMembers former = new FormerMembers();
+
+  /** Replaced when the member rejoins as a new one. */
+  private volatile GroupDirectory directory;
+
+  private volatile boolean isAlone;
+
+  /** Empty until the log is read. */
+  private volatile List<Member> loggedMembers = List.of();
+
+  private volatile String whyNotVoting = "";
+
+  /** Blocks. */
+  LocalMembership(ProcessContext here, DataDirectory data, String group) {
+    this.here = here;
+    this.directory = data.group(group);
+    this.growth = new GrowthMark(data.files(), group);
+    this.isAlone = listsOnlyItself() && !directory.isLater() && !growth.isSet();
+  }
+
+  Identity identity() {
+    return directory.identity();
+  }
+
+  GroupDirectory directory() {
+    return directory;
+  }
+
+  /** The member is a new one from now on. */
+  void replaceDirectory(GroupDirectory ofNewMember) {
+    directory = ofNewMember;
+  }
+
+  FormerMembers former() {
+    return former;
+  }
+
+  boolean listsOnlyItself() {
+    return here.list().ids().size() == 1 && !here.joins();
+  }
+
+  /** Whether no other member votes: by the log, or by the settings until the log is read. */
+  boolean isAlone() {
+    return isAlone;
+  }
+
+  /** The group that this node really belongs to has other voters, whatever its log says. */
+  void knowsOfOtherVoters() {
+    isAlone = false;
+  }
+
+  void membersLogged(Configuration members) {
+    loggedMembers = members.members();
+    NodeId self = identity().node();
+    isAlone = members.has(self, identity().incarnation()) && members.isMajority(self::equals);
+  }
+
+  /** Whether the log has a member that is known to be at this address. */
+  boolean hasMemberAt(String address) {
+    return loggedMembers.stream().anyMatch(one -> address.equals(here.book().address(one.id())));
+  }
+
+  /** Why this member does not vote yet; empty if it votes, or is not meant to. */
+  String whyNotVoting() {
+    return whyNotVoting;
+  }
+
+  void whyNotVoting(String reason) {
+    whyNotVoting = reason;
+  }
+
+  /** Stores whether the group has other voters. Blocks. */
+  void updateGrowthMark() {
+    growth.update(() -> !isAlone);
+  }
+
+  /** Stores that the log was founded: from now on an empty log is a lost one. Blocks. */
+  static void markStarted(GroupDirectory ofRun) {
+    try {
+      ofRun.markStarted();
+    } catch (IOException e) {
+      LOG.warn("the data directory cannot be marked as started: {}", e.toString());
+    }
+  }
+
+  Formation.Settings formationSettings() {
+    return new Formation.Settings(
+        identity(),
+        here.address(),
+        here.list(),
+        here.book(),
+        TimeAndChance.of(here.system()).random().nextLong(),
+        directory.wasStarted(),
+        here.configuration().journalPlugin(),
+        here.configuration().askAgainAfter(),
+        // A member that has lost its disk returns only to a place that it still has.
+        here.joins() && (directory.mayBeFirst() || !directory.isLater()),
+        here.configuration().learner(),
+        directory.isLater(),
+        directory.isLater() || directory.followsDeleted(),
+        directory.mayBeFirst() && !here.joins() && !listsOnlyItself(),
+        former);
+  }
+
+  RaftNodeSettings runSettings(Proposal proposal, boolean mayFound, StateMachine stateMachine) {
+    NodeConfiguration configuration = here.configuration();
+    return new RaftNodeSettings(
+        proposal.group(),
+        identity().node(),
+        identity().incarnation(),
+        PresentAddresses.of(proposal.configuration(), here.book()),
+        mayFound,
+        stateMachine,
+        directory.snapshots(),
+        configuration.protocol(),
+        configuration.journalPlugin(),
+        configuration.snapshotPlugin(),
+        configuration.maxRequests(),
+        here.isWitness(identity().node()),
+        directory.followsDeleted());
+  }
+}

@@ -1,0 +1,126 @@
+package io.pekkoraft.cluster.member;
+
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.member.MemberState.Rejoining;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.apache.pekko.Done;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings a member that has lost something it had promised back as a new member, with another
+ * incarnation, in the same process. Gives up if the settings forbid it, if nobody is left to
+ * readmit the member, or if it keeps happening. Safe to use from any thread.
+ */
+final class Rejoin {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
+
+  static final String REMOVE_AND_JOIN =
+      " If another process runs under this name, stop this one. Otherwise put back what is missing,"
+          + " or remove this member and let it join with an empty data directory.";
+
+  private static final String RECOVER_OR_RESTORE =
+      " No other member votes, so keep this data directory. Put back what is missing, or stop this"
+          + " process and run bin/raft recover; if too little is left for that, restore a backup.";
+
+  private static final String COMES_BACK = "this member comes back as a new one, since ";
+
+  /** In a row, without voting in between. */
+  private static final int MOST_ATTEMPTS = 3;
+
+  private final ProcessContext here;
+  private final DataDirectory data;
+  private final MemberLifecycle lifecycle;
+  private final LocalMembership membership;
+  private final FirstState firstState;
+  private final AtomicInteger attempts = new AtomicInteger();
+
+  Rejoin(
+      ProcessContext here,
+      DataDirectory data,
+      MemberLifecycle lifecycle,
+      LocalMembership membership,
+      StateMachine stateMachine) {
+    this.here = here;
+    this.data = data;
+    this.lifecycle = lifecycle;
+    this.membership = membership;
+    this.firstState = new FirstState(stateMachine);
+  }
+
+  /** To be called before each run: a new member needs the state machine's empty state. */
+  void beforeRun() {
+    if (here.configuration().readmitsItself()) {
+      firstState.keep();
+    }
+  }
+
+  /** The member has its place in the group. */
+  void succeeded() {
+    attempts.set(0);
+  }
+
+  /** The formation has found the loss. The run ends even if the member does not come back. */
+  void afterLoss(String reason) {
+    String whatHelps = membership.isAlone() ? RECOVER_OR_RESTORE : REMOVE_AND_JOIN;
+    Rejoining ending = new Rejoining(reason);
+    // The member's log may report the same damage, before or after this.
+    lifecycle.endRun(
+        state -> !state.isOver() && !(state instanceof Rejoining),
+        ending,
+        Runnable::run,
+        () -> begin(MemberLifecycle.is(ending), reason, whatHelps));
+  }
+
+  /**
+   * The member must not vote or acknowledge under its present identity any more.
+   *
+   * @param from the states in which this applies
+   * @param whatHelps told to the operator if the member does not come back by itself
+   */
+  void begin(Predicate<MemberState> from, String reason, String whatHelps) {
+    if (!here.configuration().readmitsItself()
+        || membership.isAlone()
+        || attempts.get() >= MOST_ATTEMPTS) {
+      lifecycle.fail(from, reason + whatHelps);
+      return;
+    }
+    Rejoining rejoining = new Rejoining(COMES_BACK + reason);
+    if (lifecycle.endRun(from, rejoining, here.mayBlock(), () -> prepare(rejoining, reason))) {
+      attempts.incrementAndGet();
+      LOG.warn("{}: {}", membership.identity().group(), rejoining.reason());
+    }
+  }
+
+  /** Blocks. */
+  private void prepare(Rejoining rejoining, String reason) {
+    CompletableFuture<Done> done = new CompletableFuture<>();
+    if (!lifecycle.beginPreparation(rejoining, done)) {
+      return;
+    }
+    try {
+      firstState.restore();
+      membership.whyNotVoting(rejoining.reason());
+      String journal = here.configuration().journalPlugin();
+      var unused =
+          RejoinPreparation.prepare(here.system(), journal, data, membership.identity().group())
+              .whenComplete(
+                  (prepared, failure) -> {
+                    done.complete(Done.done());
+                    if (failure == null) {
+                      membership.replaceDirectory(prepared);
+                      lifecycle.formAgain(rejoining, membership.formationSettings());
+                    } else {
+                      lifecycle.fail(reason + "; and the log cannot be used: " + failure);
+                    }
+                  });
+    } catch (IOException | RuntimeException failed) {
+      done.complete(Done.done());
+      lifecycle.fail(reason + "; and it cannot come back by itself: " + failed.getMessage());
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.pekkoraft.cluster.member;
+
+import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.formation.Formation;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Header;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.persistence.JournalRefusedException;
+import io.pekkoraft.persistence.Readmission;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.identity.DuplicateProcessException;
+import io.pekkoraft.rules.AutopilotRule;
+import io.pekkoraft.rules.IdentityRule;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hears what one run of a member decides, in the member's actor. Passes changes of members and
+ * leader on to the formation, and turns failures into a rejoin or a report to the application.
+ */
+final class RunObserver implements NodeObserver {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
+
+  /** One in so many messages of another group is answered, since an answer may be lost. */
+  private static final int ANSWERED = 20;
+
+  private final ProcessContext here;
+  private final MemberLifecycle lifecycle;
+  private final LocalMembership membership;
+  private final Formation formation;
+  private final Rejoin rejoin;
+  private final AtomicInteger ofOtherGroups = new AtomicInteger();
+
+  RunObserver(
+      ProcessContext here,
+      MemberLifecycle lifecycle,
+      LocalMembership membership,
+      Formation formation,
+      Rejoin rejoin) {
+    this.here = here;
+    this.lifecycle = lifecycle;
+    this.membership = membership;
+    this.formation = formation;
+    this.rejoin = rejoin;
+  }
+
+  @Override
+  public void membersChanged(Configuration members) {
+    here.admitted().accept(members);
+    membership.membersLogged(members);
+    formation.membersAre(members);
+    if (membership.listsOnlyItself()) {
+      here.mayBlock().execute(() -> lifecycle.unlessStopped(membership::updateGrowthMark));
+    }
+  }
+
+  @Override
+  public void membersCommitted(Configuration members) {
+    membership.former().committed(members);
+    formation.committed(
+        members,
+        AutopilotRule.standsBy(
+            here.configuration().protocol().autopilot(), members, membership.identity().node()));
+  }
+
+  @Override
+  public void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {
+    if (verdict == IdentityRule.Verdict.WRONG_GROUP
+        && ofOtherGroups.getAndIncrement() % ANSWERED == 0) {
+      formation.heardOther(header.from(), header.group());
+    }
+  }
+
+  @Override
+  public void removed() {
+    LOG.info(
+        "{}: this member was removed from the group; it can be started as a newcomer, with an"
+            + " empty data directory",
+        membership.identity().group());
+    formation.removed();
+  }
+
+  @Override
+  public void roleChanged(Role from, Role to, long term, String reason) {
+    if (to == Role.PRE_CANDIDATE) {
+      formation.hears(null);
+    }
+  }
+
+  @Override
+  public void leaderKnown(NodeId leader, long term) {
+    formation.hears(leader);
+  }
+
+  @Override
+  public void failed(String reason, Throwable cause) {
+    if (here.configuration().readmitsItself() && Readmission.isNeededAfter(cause)) {
+      rejoin.begin(MemberState::isRunning, MemberLifecycle.TAKES_NO_PART + reason, "");
+      return;
+    }
+    boolean forGood =
+        cause instanceof DuplicateProcessException
+            || (cause instanceof JournalRefusedException refused
+                && refused.reason() == JournalRefusedException.Reason.NEEDS_READMISSION);
+    String what = MemberLifecycle.TAKES_NO_PART + reason;
+    lifecycle.report(forGood ? OperatorException.refused(what) : OperatorException.failed(what));
+  }
+
+  @Override
+  public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
+    if (cause != null) {
+      lifecycle.report(OperatorException.stoppedApplying(why.toString()));
+    }
+  }
+}

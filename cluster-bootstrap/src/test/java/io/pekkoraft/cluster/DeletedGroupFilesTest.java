@@ -1,0 +1,68 @@
+package io.pekkoraft.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.cluster.recovery.Survivor;
+import io.pekkoraft.persistence.tool.LogTool;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a deletion leaves in a real data directory, and what the offline tools make of it. */
+class DeletedGroupFilesTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  @TempDir Path temp;
+
+  private static <T> T await(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+
+  private static RaftMember startAndWrite(PekkoRaft raft, String group) {
+    RaftMember member = raft.start(group, new Counter());
+    Systems.await(
+        group + " confirms a write",
+        () -> await(member.propose(new byte[1], TIMEOUT)) instanceof Outcome.Committed);
+    await(member.snapshot(TIMEOUT));
+    return member;
+  }
+
+  @Test
+  void the_tools_find_only_the_groups_that_are_left() throws IOException {
+    Path data;
+    long epoch;
+    try (Systems systems = new Systems(temp, "a")) {
+      data = systems.data("a");
+      PekkoRaft raft = PekkoRaft.get(systems.start("a", ""));
+      for (String group : List.of("gone", "again")) {
+        await(startAndWrite(raft, group).stop(TIMEOUT));
+        await(raft.delete(group, TIMEOUT));
+        assertThat(data.resolve("group-" + group)).doesNotExist();
+      }
+      epoch = startAndWrite(raft, "again").epoch();
+    }
+
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(said, true, UTF_8);
+    assertThat(LogTool.run(new String[] {"verify", data.toString()}, out, out))
+        .as(() -> said.toString(UTF_8))
+        .isZero();
+    try (Survivor survivor = Survivor.open(data, out)) {
+      assertThat(survivor.parts())
+          .singleElement()
+          .satisfies(
+              part -> {
+                assertThat(part.group().incarnation()).isEqualTo(epoch);
+                assertThat(part.whole()).isTrue();
+              });
+    }
+  }
+}

@@ -1,0 +1,378 @@
+package io.pekkoraft.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.file.DurableText;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.testkit.fullstack.Machine;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.PoisonPill;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Stopping a group, starting it again and deleting it, in processes that go on running. */
+@ExtendWith(QuietLog.class)
+class GroupLifecycleTest {
+  private static final String GROUP = "counter";
+  private static final Duration SOON = OperatedGroup.SOON;
+  private static final List<String> ALL = List.of("a", "b", "c");
+
+  private final OperatedGroup group = new OperatedGroup(4, "");
+  private int commands;
+
+  @AfterEach
+  void close() {
+    group.close();
+  }
+
+  private <T> T on(String machine, Function<PekkoRaft, T> code) {
+    return group.cluster.on(machine, system -> code.apply(PekkoRaft.get(system)));
+  }
+
+  private <T> T await(CompletionStage<T> stage) {
+    return group.cluster.await("an answer", SOON.plus(SOON), stage);
+  }
+
+  private RaftMember member(String machine) {
+    return on(machine, raft -> raft.group(GROUP).orElseThrow());
+  }
+
+  private void stop(String machine) {
+    group.ask(machine, member -> member.stop(SOON));
+  }
+
+  private void start(String machine) {
+    on(machine, raft -> raft.start(GROUP, new Counter()));
+  }
+
+  /** What the call throws or fails with; empty if it succeeds. */
+  private String refusal(String machine, Function<PekkoRaft, CompletionStage<?>> call) {
+    return await(
+        on(
+            machine,
+            raft ->
+                CompletableFuture.completedFuture(raft)
+                    .thenCompose(call::apply)
+                    .handle(
+                        (done, failure) ->
+                            failure == null ? "" : String.valueOf(failure.getCause()))));
+  }
+
+  private String refusalToDelete(String machine) {
+    return refusal(machine, raft -> raft.delete(GROUP, SOON));
+  }
+
+  private String refusalToStart(String machine, StateMachine stateMachine) {
+    return refusal(machine, raft -> raft.start(GROUP, stateMachine).status());
+  }
+
+  private void delete(String machine) {
+    assertThat(refusalToDelete(machine)).isEmpty();
+  }
+
+  /** Writes, and returns how many commands the group had before. */
+  private long count(String machine) {
+    byte[] command = ("command " + ++commands).getBytes(UTF_8);
+    long[] count = {0};
+    group.await(
+        machine + " confirms a command",
+        () -> {
+          Outcome outcome = group.ask(machine, member -> member.propose(command, SOON));
+          if (outcome instanceof Outcome.Committed committed) {
+            count[0] = ByteBuffer.wrap(committed.result()).getLong();
+          }
+          return outcome instanceof Outcome.Committed;
+        });
+    return count[0] - 1;
+  }
+
+  private long incarnation(String machine) {
+    return member(machine).identity().incarnation();
+  }
+
+  private RaftHealth health(String machine) {
+    return await(on(machine, PekkoRaft::health));
+  }
+
+  // --- stopping and starting again
+
+  @Test
+  void a_stopped_leader_starts_again_as_the_same_member_and_the_old_handle_stays_stopped() {
+    group.form("a", "b", "c");
+    group.lead("a", "a", "b", "c");
+    group.ask("a", member -> member.snapshot(SOON));
+    RaftMember old = member("a");
+
+    stop("a");
+    assertThat(count("b")).isEqualTo(1);
+    assertThat(old.whyNotStarted()).contains("stopped");
+    assertThat(health("a").alive()).isTrue();
+    assertThat(health("a").ready()).isFalse();
+    start("a");
+    group.cluster.crash("c"); // so that a's vote and disk count
+
+    assertThat(count("a")).isEqualTo(2);
+    assertThat(member("a").identity()).isEqualTo(old.identity());
+    Outcome ofOld = await(on("a", raft -> old.propose(new byte[0], SOON)));
+    assertThat(ofOld).isInstanceOf(Outcome.NoLeader.class);
+    group.await("a is ready", () -> health("a").ready());
+    assertThat(group.failures).isEmpty();
+  }
+
+  @Test
+  void all_members_stop_with_writes_on_a_slow_disk_and_start_again_at_once() {
+    group.form("a", "b", "c");
+    ALL.forEach(
+        at ->
+            group
+                .cluster
+                .machine(at)
+                .disk()
+                .setLatency(Duration.ofMillis(20), Duration.ofMillis(40)));
+    for (int round = 0; round < 3; round++) {
+      long before = count("a");
+      for (String at : ALL) {
+        RaftMember member = member(at);
+        on(at, raft -> member.propose("again".getBytes(UTF_8), SOON));
+        on(at, raft -> member.stop(Duration.ofMillis(10)));
+      }
+      for (String at : ALL) {
+        group.await(at + " starts again", () -> refusalToStart(at, new Counter()).isEmpty());
+      }
+      assertThat(count("b")).isGreaterThan(before);
+    }
+    ALL.forEach(at -> assertThat(group.status(at).role()).isNotEqualTo(Role.FAILED));
+  }
+
+  @Test
+  void a_member_that_is_stopped_before_its_group_is_formed_starts_again() {
+    group.start("a", group.listing("a", "b"));
+    group.elapse(1);
+    stop("a");
+    assertThat(group.status("a").reason()).contains("stopped before its group was formed");
+    start("a");
+    group.start("b", group.listing("a", "b"));
+    assertThat(count("a")).isZero();
+  }
+
+  @Test
+  void a_member_that_is_stopped_at_any_moment_of_a_rejoin_starts_again() {
+    group.form("a", "b", "c");
+    for (int millis : new int[] {0, 5, 20, 80, 400}) {
+      group.restartOnEmptyDisk("c");
+      group.cluster.elapse(Duration.ofMillis(millis));
+      stop("c");
+      start("c");
+      group.awaitVoter("c");
+    }
+    assertThat(count("c")).isEqualTo(1);
+  }
+
+  @Test
+  void a_group_that_was_started_again_admits_a_newcomer() {
+    group.form("a");
+    stop("a");
+    start("a");
+    group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));
+    group.awaitVoter("d");
+    assertThat(count("d")).isEqualTo(1);
+  }
+
+  @Test
+  void a_start_is_refused_until_the_member_has_stopped_and_with_a_used_state_machine() {
+    group.form("a");
+    assertThat(refusalToStart("a", new Counter()))
+        .contains("IllegalState", "Stop its member first");
+    RaftMember first = member("a");
+    assertThat(
+            refusal(
+                "a",
+                raft -> {
+                  var unused = first.stop(SOON);
+                  return raft.start(GROUP, new Counter()).status();
+                }))
+        .contains("still stopping");
+    stop("a");
+    Counter used = new Counter();
+    assertThat(refusalToStart("a", used)).isEmpty();
+    stop("a");
+    assertThat(refusalToStart("a", used)).contains("IllegalArgument", "applied twice");
+  }
+
+  @Test
+  void a_formation_actor_that_ends_is_reported_until_the_group_is_started_again() {
+    group.form("a");
+    // Pekko stops a persistent actor whose write has failed, and says nothing else.
+    group.cluster.on(
+        "a",
+        system -> {
+          Adapter.toClassic(system)
+              .actorSelection("/system/raft-formation-" + GROUP + "/*")
+              .tell(PoisonPill.getInstance(), org.apache.pekko.actor.ActorRef.noSender());
+          return true;
+        });
+    group.elapse(1);
+    assertThat(group.status("a").reason()).contains("neither admits new members");
+    assertThat(count("a")).isEqualTo(1);
+
+    stop("a");
+    start("a");
+    assertThat(count("a")).isEqualTo(2);
+    assertThat(group.status("a").reason()).isEmpty();
+  }
+
+  // --- deleting
+
+  @Test
+  void a_group_that_is_deleted_everywhere_is_formed_again_empty_and_survives_restarts() {
+    group.form("a", "b", "c");
+    for (int round = 0; round < 2; round++) {
+      group.ask("a", member -> member.snapshot(SOON));
+      long epoch = member("a").epoch();
+      long incarnation = incarnation("a");
+      ALL.forEach(this::stop);
+      ALL.forEach(this::delete);
+      Optional<RaftMember> left = on("a", raft -> raft.group(GROUP));
+      assertThat(left).isEmpty();
+
+      ALL.forEach(this::start);
+      assertThat(count("a")).isZero();
+      assertThat(member("a").epoch()).isNotEqualTo(epoch);
+      assertThat(incarnation("a")).isNotEqualTo(incarnation);
+      ALL.forEach(group::restart);
+      assertThat(count("b")).isEqualTo(1);
+    }
+    group.restartOnEmptyDisk("c");
+    group.awaitVoter("c");
+    assertThat(group.failures).isEmpty();
+  }
+
+  @Test
+  void a_deletion_is_refused_while_the_group_runs_here_or_counts_on_this_member() {
+    group.form("a", "b", "c");
+    assertThat(refusalToDelete("c")).contains("IllegalState", "Stop its member first");
+    stop("c");
+    assertThat(refusalToDelete("c"))
+        .contains("IllegalState", "still runs on", "remove this member");
+    assertThat(refusal("c", raft -> raft.delete("coordination", SOON)))
+        .contains("cannot be deleted");
+    assertThat(refusal("c", raft -> raft.delete("../journal", SOON))).contains("OperatorException");
+
+    long incarnation = incarnation("c");
+    start("c");
+    group.awaitVoter("c");
+    assertThat(incarnation("c")).isEqualTo(incarnation);
+  }
+
+  @Test
+  void a_removed_member_is_deleted_and_joins_again_as_a_new_one() {
+    group.form("a", "b");
+    group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));
+    group.awaitVoter("d");
+    group.lead("a", "a", "b", "d");
+    group.change("a", members -> members.without(NodeId.of("d")));
+    group.awaitMembers("b", "a, b");
+    long incarnation = incarnation("d");
+    stop("d");
+    delete("d");
+    start("d");
+    group.awaitVoter("d");
+    assertThat(incarnation("d")).isNotEqualTo(incarnation);
+    assertThat(count("d")).isEqualTo(1);
+  }
+
+  @Test
+  void a_member_that_was_deleted_while_cut_off_does_not_vote_as_the_old_one() {
+    group.form("a", "b", "c");
+    group.lead("a", "a", "b", "c");
+    group.cluster.isolate("b");
+    assertThat(count("a")).isEqualTo(1); // only a and c have this command
+    stop("c");
+    group.cluster.crash("a");
+    delete("c");
+    start("c");
+    group.cluster.heal();
+
+    group.elapse(10);
+    assertThat(group.status("b").leader()).as("b would lead without the command").isNull();
+    group.cluster.start("a");
+    group.awaitVoter("c");
+    assertThat(count("c")).isEqualTo(2);
+  }
+
+  @Test
+  void a_start_during_a_deletion_is_refused_and_a_deletion_outlasts_its_timeout() {
+    group.form("a", "b");
+    group.cluster.crash("b");
+    stop("a");
+    assertThat(refusal("a", raft -> raft.delete(GROUP, Duration.ZERO)))
+        .contains("Timeout", "goes on");
+    assertThat(refusalToStart("a", new Counter())).contains("being deleted");
+    group.elapse(5);
+    Optional<RaftMember> left = on("a", raft -> raft.group(GROUP));
+    assertThat(left).isEmpty();
+  }
+
+  @Test
+  void after_a_power_loss_at_any_step_of_a_deletion_the_group_is_whole_or_empty() {
+    group.form("a");
+    Machine machine = group.cluster.machine("a");
+    Set<Boolean> outcomes = new HashSet<>();
+    long next = 1;
+    for (int calls = 1; ; calls++) {
+      group.ask("a", member -> member.snapshot(SOON));
+      long incarnation = incarnation("a");
+      stop("a");
+      machine.disk().losePowerAfter(calls);
+      CompletableFuture<Done> deleted =
+          on("a", raft -> raft.delete(GROUP, SOON)).toCompletableFuture();
+      group.cluster.await("the end", SOON, () -> deleted.isDone() || !machine.isRunning());
+      boolean wasCut = !machine.isRunning();
+      machine.disk().heal();
+      group.restart("a");
+
+      long found = count("a");
+      boolean isWhole = incarnation("a") == incarnation;
+      assertThat(found).as("after %d calls", calls).isEqualTo(isWhole ? next : 0);
+      next = found + 1;
+      outcomes.add(isWhole);
+      group.elapse(1);
+      assertThat(deletionFile(machine)).doesNotContain("files =", "log =");
+      if (!wasCut) {
+        assertThat(isWhole).isFalse();
+        break;
+      }
+    }
+    assertThat(outcomes).containsExactlyInAnyOrder(true, false);
+    assertThat(group.failures).isEmpty();
+  }
+
+  private static String deletionFile(Machine machine) {
+    String name = "DELETED-" + GROUP + ".txt";
+    try (Storage files = machine.disk().durable("/data")) {
+      return files.list().contains(name) ? DurableText.read(files, name) : "";
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.MemberActors;
+import io.pekkoraft.transport.Transport;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the members of all groups in one process share: the transport, the event loop that runs it
+ * and them, the timers, and the budget for snapshots. It also hands out each member's request
+ * queue. {@link RaftNode} builds a member from these parts. There is one for each actor system, and
+ * it is safe to use from any thread.
+ */
+public final class Host implements Extension {
+  private static final Id ID = new Id();
+
+  /** Requests end at most this long after their deadline. */
+  private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(10);
+
+  private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(1);
+
+  private static final class Id extends ExtensionId<Host> {
+    @Override
+    public Host createExtension(ActorSystem<?> system) {
+      return new Host(system);
+    }
+  }
+
+  private final ActorSystem<?> system;
+  private final TimeAndChance time;
+  private @Nullable SnapshotBudget snapshotBudget;
+
+  private Host(ActorSystem<?> system) {
+    this.system = system;
+    this.time = TimeAndChance.of(system);
+  }
+
+  public static Host of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /**
+   * Begins to listen for other processes, unless it does already. Blocks.
+   *
+   * @param directory where listen addresses are remembered; null if nowhere
+   * @throws IllegalStateException if it cannot listen as it is configured; names the key
+   */
+  public void open(@Nullable Storage directory) {
+    Transport.open(system, directory);
+  }
+
+  Transport transport() {
+    return Transport.of(system);
+  }
+
+  /** Runs actors on the thread that also serves the transport's sockets. */
+  DispatcherSelector eventLoop() {
+    return DispatcherSelector.fromConfig(MemberActors.DISPATCHER);
+  }
+
+  /**
+   * Made on first use, so that a wrong setting fails the start of a member, not this extension.
+   *
+   * @throws com.typesafe.config.ConfigException naming the key that is out of range
+   */
+  synchronized SnapshotBudget snapshotBudget() {
+    if (snapshotBudget == null) {
+      snapshotBudget = SnapshotBudget.from(system.settings().config(), time.monotonicNanos());
+    }
+    return snapshotBudget;
+  }
+
+  /** The queue of one member, with the credits that {@code pekko-raft.max-requests} gives it. */
+  RequestQueue newRequestQueue(RaftNodeSettings member) {
+    RequestQueue queue =
+        new RequestQueue(
+            member.maxRequests(), time::monotonicNanos, member.protocol().heartbeatInterval());
+    queue.enterEpoch(member.group().incarnation());
+    return queue;
+  }
+
+  /** Ends a queue's overdue requests, off the event loop since that may be blocked. */
+  Cancellable expireRequestsOf(RequestQueue queue) {
+    return system
+        .scheduler()
+        .scheduleAtFixedRate(
+            EXPIRY_INTERVAL,
+            EXPIRY_INTERVAL,
+            queue::expire,
+            system.dispatchers().lookup(DispatcherSelector.fromConfig(Deadlines.DISPATCHER)));
+  }
+
+  /**
+   * Stops an actor below {@code /system}.
+   *
+   * @return completed when another actor can take its name, or the actor system has ended
+   */
+  public CompletionStage<Done> stopActor(ActorRef<?> actor) {
+    Adapter.toClassic(system).stop(Adapter.toClassic(actor));
+    CompletableFuture<Done> free = new CompletableFuture<>();
+    lookAtName(actor, free);
+    return free;
+  }
+
+  private void lookAtName(ActorRef<?> actor, CompletableFuture<Done> free) {
+    if (!hasItsName(actor)) {
+      free.complete(Done.done());
+      return;
+    }
+    try {
+      system
+          .scheduler()
+          .scheduleOnce(LOOK_AGAIN_AFTER, () -> lookAtName(actor, free), system.executionContext());
+    } catch (IllegalStateException schedulerIsShutDown) {
+      free.complete(Done.done());
+    }
+  }
+
+  /** A watcher may hear of an actor's end before the parent does, which frees the name. */
+  boolean hasItsName(ActorRef<?> actor) {
+    return Adapter.toClassic(system) instanceof ExtendedActorSystem extended
+        && extended.provider().resolveActorRef(actor.path()).equals(Adapter.toClassic(actor));
+  }
+}

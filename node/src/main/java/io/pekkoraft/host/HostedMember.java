@@ -1,0 +1,16 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.api.RaftGroup;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+
+/** A member that runs in this process, as its owner sees it. */
+public interface HostedMember extends RaftGroup {
+
+  /**
+   * Completed when the member's actors have ended and its names and files are free, so that it can
+   * be started again. Unlike the stage of {@link #stop} it has no timeout, and an actor completes
+   * it: dependent actions must not block.
+   */
+  CompletionStage<Done> ended();
+}

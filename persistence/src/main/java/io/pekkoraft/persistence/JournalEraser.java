@@ -1,0 +1,177 @@
+package io.pekkoraft.persistence;
+
+import io.pekkoraft.persistence.wal.store.EventsLostException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.persistence.AbstractPersistentActor;
+import org.apache.pekko.persistence.DeleteMessagesFailure;
+import org.apache.pekko.persistence.DeleteMessagesSuccess;
+import org.apache.pekko.persistence.DeleteSnapshotsFailure;
+import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
+import org.apache.pekko.persistence.Recovery;
+import org.apache.pekko.persistence.RecoveryCompleted;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import scala.Option;
+
+/**
+ * Deletes all events and snapshots of one persistence id, with any journal plug-in. Nothing else
+ * may use the id meanwhile. Erasing an id again, or one that was never used, does no harm.
+ *
+ * <p>A member's log keeps one event, the <em>tombstone</em>. Without it an erased log would look
+ * like one that has lost the descriptor of its snapshot. No member starts from a log that has one.
+ */
+public final class JournalEraser {
+  private static final byte[] TOMBSTONE = "pekko-raft: deleted".getBytes(StandardCharsets.UTF_8);
+
+  /** An actor that has erased another id may still have its name. */
+  private static final AtomicLong STARTED = new AtomicLong();
+
+  private JournalEraser() {}
+
+  /** Whether these are the stored bytes of a tombstone. */
+  public static boolean isTombstone(byte[] payload) {
+    return Arrays.equals(payload, TOMBSTONE);
+  }
+
+  /**
+   * Begins to erase an id. One whose events the journal has lost to damage is left as it is: the
+   * journal refuses every use of it.
+   *
+   * @param journalPlugin configuration path of the journal plug-in
+   * @param snapshotPlugin configuration path of the snapshot-store plug-in
+   * @return completed by an actor when the deletion is durable
+   */
+  public static CompletionStage<Done> erase(
+      ExtendedActorSystem system, String journalPlugin, String snapshotPlugin, String id) {
+    CompletableFuture<Done> erased = new CompletableFuture<>();
+    // Pekko asks for the plug-ins in the constructor of the superclass. What a local class captures
+    // is there before that, the fields of a class are not.
+    final class WithPlugins extends Eraser {
+      WithPlugins() {
+        super(id, erased);
+      }
+
+      @Override
+      public String journalPluginId() {
+        return journalPlugin;
+      }
+
+      @Override
+      public String snapshotPluginId() {
+        return snapshotPlugin;
+      }
+    }
+    Props props =
+        Props.create(
+            Eraser.class,
+            () -> {
+              try {
+                return new WithPlugins();
+              } catch (RuntimeException noPlugin) {
+                erased.completeExceptionally(noPlugin);
+                throw noPlugin;
+              }
+            });
+    system.systemActorOf(props, "pekko-raft.eraser-" + STARTED.incrementAndGet());
+    return erased;
+  }
+
+  /** Writes the tombstone, then deletes the snapshots, then the events. */
+  private abstract static class Eraser extends AbstractPersistentActor {
+    private final String id;
+    private final CompletableFuture<Done> erased;
+
+    /** The last event that is to be deleted; 0 if there is none. */
+    private long highest;
+
+    Eraser(String id, CompletableFuture<Done> erased) {
+      this.id = id;
+      this.erased = erased;
+    }
+
+    @Override
+    public String persistenceId() {
+      return id;
+    }
+
+    /** Only the highest sequence number is read. */
+    @Override
+    public Recovery recovery() {
+      return Recovery.create(SnapshotSelectionCriteria.none(), Long.MAX_VALUE, 0);
+    }
+
+    @Override
+    public Receive createReceiveRecover() {
+      return receiveBuilder().match(RecoveryCompleted.class, done -> begin()).build();
+    }
+
+    private void begin() {
+      highest = lastSequenceNr();
+      if (highest > 0 && JournalSettings.isPersistenceId(id)) {
+        persist(TOMBSTONE.clone(), written -> deleteSnapshots(SnapshotSelectionCriteria.latest()));
+      } else {
+        deleteSnapshots(SnapshotSelectionCriteria.latest());
+      }
+    }
+
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder()
+          .match(DeleteSnapshotsSuccess.class, done -> deleteEvents())
+          .match(DeleteMessagesSuccess.class, done -> succeed())
+          .match(DeleteSnapshotsFailure.class, failure -> fail(failure.cause()))
+          .match(DeleteMessagesFailure.class, failure -> fail(failure.cause()))
+          .build();
+    }
+
+    private void deleteEvents() {
+      if (highest > 0) {
+        deleteMessages(highest);
+      } else {
+        succeed();
+      }
+    }
+
+    @Override
+    public void onRecoveryFailure(Throwable cause, Option<Object> event) {
+      if (cause instanceof EventsLostException) {
+        succeed();
+      } else {
+        fail(cause);
+      }
+    }
+
+    @Override
+    public void onPersistFailure(Throwable cause, Object event, long sequenceNr) {
+      fail(cause);
+    }
+
+    @Override
+    public void onPersistRejected(Throwable cause, Object event, long sequenceNr) {
+      fail(cause);
+    }
+
+    private void succeed() {
+      erased.complete(Done.done());
+      getContext().stop(getSelf());
+    }
+
+    private void fail(Throwable cause) {
+      erased.completeExceptionally(cause);
+      getContext().stop(getSelf());
+    }
+
+    @Override
+    public void postStop() throws Exception {
+      erased.completeExceptionally(new IllegalStateException("the actor system is ending"));
+      super.postStop();
+    }
+  }
+}
