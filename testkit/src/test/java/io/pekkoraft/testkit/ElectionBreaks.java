@@ -14,12 +14,13 @@ import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.testkit.engine.SimulatedMember;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Terms, votes, leaders, lives and leaderships, broken one by one. */
+/** Terms, votes, leaders, boot ids and leaderships, broken one by one. */
 final class ElectionBreaks {
   private ElectionBreaks() {}
 
@@ -36,7 +37,7 @@ final class ElectionBreaks {
   }
 
   /** What is handled changes the term, whatever it was. */
-  private static void handleAndAdvance(BrokenGroup g, SimulatedNode node, Envelope envelope) {
+  private static void handleAndAdvance(BrokenGroup g, SimulatedMember node, Envelope envelope) {
     g.invariants.arrives(node, envelope);
     g.advance(node);
     g.invariants.handled(node, envelope);
@@ -144,7 +145,7 @@ final class ElectionBreaks {
     breaks.put(
         "I29 what is meant for another life changes nothing",
         g -> {
-          Header toAnother = g.header(g.other, g.leader, g.other.running().life(), 2);
+          Header toAnother = g.header(g.other, g.leader, g.other.running().bootId(), 2);
           AppendReply reply = new AppendReply(g.term, 0, true, 0, 1, 0);
           handleAndAdvance(g, g.leader, new Envelope(toAnother, reply));
         });
@@ -169,7 +170,7 @@ final class ElectionBreaks {
     return leadership;
   }
 
-  private static void publish(BrokenGroup g, SimulatedNode node, long term, long quorumSent) {
+  private static void publish(BrokenGroup g, SimulatedMember node, long term, long quorumSent) {
     long elected = published(g).electedNanos();
     g.invariants
         .leaderships()

@@ -1,7 +1,11 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.testkit.engine.EventQueue;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+
 /** The machine of a member: the session lives and dies with the member's process. */
-record MemberMachine(Simulation simulation, SimulatedNode node) implements SessionMachine {
+record MemberMachine(Simulator simulation, SimulatedMember node) implements SessionMachine {
 
   @Override
   public String name() {
@@ -20,7 +24,7 @@ record MemberMachine(Simulation simulation, SimulatedNode node) implements Sessi
 
   @Override
   public long life() {
-    return node.running().life();
+    return node.running().bootId();
   }
 
   @Override
@@ -52,6 +56,6 @@ record MemberMachine(Simulation simulation, SimulatedNode node) implements Sessi
 
   @Override
   public void arrives(long atNanos, Runnable what) {
-    simulation.scheduleAt(atNanos, node, EventQueue.ANY_LIFE, what);
+    simulation.scheduleAt(atNanos, node, EventQueue.ANY_BOOT, what);
   }
 }

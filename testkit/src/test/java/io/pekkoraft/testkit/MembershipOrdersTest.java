@@ -61,7 +61,7 @@ class MembershipOrdersTest {
       cluster.awaitChanged(cluster.changeMembers(LEADER, OLD, NEW));
       cluster.awaitConverged();
       index = cluster.appliedIndex(LEADER) + (step == Step.JOINT ? 2 : 3); // after the trial write
-      cluster.simulation().network().hold(this::holdsTheEntry);
+      cluster.simulator().network().hold(this::holdsTheEntry);
       cluster.changeMembers(LEADER, NEW, List.of());
       cluster.await("the entry is on its way", Duration.ofSeconds(3), () -> isOnItsWay(step));
     }
@@ -90,7 +90,7 @@ class MembershipOrdersTest {
     }
 
     boolean isCommitted() {
-      return cluster.node(LEADER).state().commitIndex() >= index;
+      return cluster.member(LEADER).state().commitIndex() >= index;
     }
 
     /** Who the members are once somebody else leads. */
@@ -110,9 +110,9 @@ class MembershipOrdersTest {
               rest.stream()
                   .anyMatch(
                       name ->
-                          cluster.node(name).isLeader()
+                          cluster.member(name).isLeader()
                               && !cluster.configuration().isJoint()
-                              && cluster.node(name).state().isConfigurationCommitted()));
+                              && cluster.member(name).state().isConfigurationCommitted()));
       cluster.commit(cluster.awaitLeaderAmong(rest));
       return cluster.configuration();
     }
@@ -162,8 +162,8 @@ class MembershipOrdersTest {
   private record Ask(String from, String voter) {}
 
   /**
-   * Who wins: voters give their only vote to the first. Whoever knows of the new members alone
-   * needs two of them; with the joint configuration it takes two of the old ones as well, and
+   * Who wins: voters give their only vote to the first. A member that knows of the new members
+   * alone needs two of them; with the joint configuration it takes two of the old ones as well, and
    * before it two of the old ones alone.
    */
   private static String winner(Step step, List<Ask> order) {
@@ -227,7 +227,7 @@ class MembershipOrdersTest {
     }
     String winner = winner(step, asked);
     for (String candidate : List.of("b", "d")) {
-      assertThat(cluster.node(candidate).isLeader())
+      assertThat(cluster.member(candidate).isLeader())
           .as("%s leads, after %s %s", candidate, step, asked)
           .isEqualTo(candidate.equals(winner));
     }

@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.fault;
 
 import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.testkit.engine.Weather;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -290,7 +291,7 @@ final class NetworkFaults {
 
   /**
    * A leader, with fewer than a majority, is cut off and gets many commands: a tail that nobody
-   * else has. When it comes back, whoever leads by then is gone.
+   * else has. When it comes back, the member that leads by then is gone.
    */
   static String strand(World world, SplittableRandom random) {
     int leader = world.victim(random);

@@ -2,7 +2,7 @@ package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.testkit.Wires;
+import io.pekkoraft.testkit.engine.Wires;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,7 @@ public final class Flight {
     return to;
   }
 
-  /** As it was sent; what arrives is made anew, from bytes. */
+  /** As it was sent; what arrives is created again, from bytes. */
   public Object message() {
     return message;
   }

@@ -26,6 +26,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * cluster.awaitLeader();
  * }</pre>
  */
+@InternalApi
 public final class FullStackCluster {
   /** Within which a leader must be there once nothing is wrong: four times the longest timeout. */
   public static final Duration ELECTION_LIMIT = Cluster.ELECTION_LIMIT;
@@ -65,11 +67,10 @@ public final class FullStackCluster {
           machine, new Member(NodeId.of(machine.name()), i + 1, machine.address().toString()));
     }
     this.history = new ClientHistory(world);
-    LogMatching matching = new LogMatching(world);
-    MessageChecks messages = new MessageChecks(world, matching);
+
     this.disks =
-        new DiskChecks(
-            world, List.copyOf(voters.keySet()), FullStackMember::durable, matching, history);
+        new DiskChecks(world, List.copyOf(voters.keySet()), FullStackMember::durable, history);
+    MessageChecks messages = new MessageChecks(world, disks.safety());
     this.checks = new ProtocolChecks(world, disks, messages);
     FullStackMember.Group group =
         new FullStackMember.Group(
@@ -328,7 +329,7 @@ public final class FullStackCluster {
   }
 
   /**
-   * Proposes a command at whoever leads, and waits until it is committed.
+   * Proposes a command at the leader, and waits until it is committed.
    *
    * @throws AssertionError if it is not within {@code timeout}
    */

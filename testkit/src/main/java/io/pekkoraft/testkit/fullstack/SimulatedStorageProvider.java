@@ -5,13 +5,15 @@ import io.pekkoraft.persistence.file.StorageProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Opens directories on the disk of the simulated machine whose code asks for them. */
+@InternalApi
 public final class SimulatedStorageProvider implements StorageProvider {
   @Override
   public Storage open(Path directory) throws IOException {
-    MachineBoot life = MachineBoot.current();
-    return life.machine().disk().open(directory.toString(), life);
+    MachineBoot boot = MachineBoot.current();
+    return boot.machine().disk().open(directory.toString(), boot);
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadFactory;
 import org.apache.pekko.actor.AbstractScheduler;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.event.LoggingAdapter;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
@@ -16,10 +17,11 @@ import scala.concurrent.duration.FiniteDuration;
  * Pekko's scheduler on the clock of a simulated machine. Made by Pekko, from {@code
  * pekko.scheduler.implementation}.
  */
+@InternalApi
 public final class VirtualScheduler extends AbstractScheduler implements Closeable {
   private static final double MAX_FREQUENCY = 1e9;
 
-  private final MachineBoot life = MachineBoot.current();
+  private final MachineBoot boot = MachineBoot.current();
   private final Set<Timer> runAtTheEnd = new LinkedHashSet<>();
   private boolean closed;
 
@@ -80,7 +82,7 @@ public final class VirtualScheduler extends AbstractScheduler implements Closeab
      * @param ownNanos by the machine's clock
      */
     void arm(long ownNanos) {
-      life.after(life.machine().virtualDuration(ownNanos), this::fire);
+      boot.after(boot.machine().virtualDuration(ownNanos), this::fire);
     }
 
     void fire() {

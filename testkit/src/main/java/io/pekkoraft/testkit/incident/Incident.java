@@ -234,13 +234,13 @@ public final class Incident {
   }
 
   private Recording.Message message(Event event, Message message, long atNanos) {
-    int kind = HeaderWords.kind(message);
+    MessageWords.Words words = MessageWords.of(message);
     return recording.sent(
         atNanos,
-        kind,
+        words.kind(),
         members.indexOf(Event.from(event, message)),
         members.indexOf(Event.to(event, message)),
-        HeaderWords.values(MessageWords.KINDS.get(kind), message));
+        words.values());
   }
 
   private void sent(Event event, Message message) {
@@ -251,7 +251,7 @@ public final class Incident {
     }
   }
 
-  /** Whoever should have heard it has a record of that time and of later. */
+  /** The member that should have heard it has a record of that time and of later. */
   private boolean isKnownLost(Event event, Message message) {
     int to = members.indexOf(message.peer());
     if (to >= records.size() || lanes.get(to).isEmpty()) {
