@@ -250,7 +250,7 @@ public final class DuplicateProcesses {
 
   private static final String WHAT_TO_DO =
       "Stop the one that should not run, and delete its data directory or rename it, so that it"
-          + " does not start again. Whoever moves a member does so before the moved one starts";
+          + " does not start again. When you move a member, do so before the moved one starts";
 
   /** To be called often: looks once in an election timeout whether a doubt has ended. */
   public void look() {

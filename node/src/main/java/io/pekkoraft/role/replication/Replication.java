@@ -23,7 +23,6 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.request.Placements;
 import io.pekkoraft.role.snapshot.LogCompaction;
-import io.pekkoraft.role.snapshot.Retention;
 import io.pekkoraft.role.snapshot.StallDetector;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftLog;
@@ -51,6 +50,7 @@ public final class Replication {
   private final long electedNanos;
   private final long neverNanos;
   private final LeaderClock clock;
+  private final SnapshotSender snapshots;
 
   /** What was just sent to a follower, and may go to the next one too. */
   private final List<EntrySlice> runs = new ArrayList<>();
@@ -74,6 +74,7 @@ public final class Replication {
     this.compaction = compaction;
     this.stalls = stalls;
     this.clock = clock;
+    this.snapshots = new SnapshotSender(node, compaction, clock, this);
     this.electedNanos = node.monotonicNanos();
     this.neverNanos = electedNanos - 2 * node.settings().electionTimeoutNanos();
     follow(nextIndex);
@@ -292,7 +293,7 @@ public final class Replication {
   private void sendFromDisk(Progress progress, long previous) {
     long from = position(progress, previous) == null ? previous : previous + 1;
     if (!compaction.retention().hasLogFrom(from)) {
-      startSnapshot(progress);
+      snapshots.startSnapshot(progress);
     } else if (previous >= mayHave(progress)) {
       return; // a witness that may have no more yet: each read would only lead to the next one
     } else if (progress.readFrom() != from && hasRoomForARead(progress)) {
@@ -486,7 +487,7 @@ public final class Replication {
           }
           send(progress);
           if (reply.awaitsStateAt() > 0 && progress.delivery() == null) {
-            sendState(progress, reply.awaitsStateAt());
+            snapshots.sendState(progress, reply.awaitsStateAt());
           }
         });
   }
@@ -545,74 +546,9 @@ public final class Replication {
 
   // --- snapshots
 
-  private void startSnapshot(Progress progress) {
-    SnapshotDescriptor newest = node.state().snapshot();
-    SnapshotDescriptor had = compaction.retention().of(progress.follower);
-    SnapshotDescriptor begun =
-        had != null && had.hasState() && had.index() >= progress.nextIndex() ? had : null;
-    SnapshotDelivery delivery =
-        progress.isWitness() && newest != null
-            ? send(progress, newest.withoutState())
-            : fetches(progress)
-                ? new FetchOrder(node, compaction.retention(), this, progress.follower)
-                : send(progress, begun == null ? compaction.withState() : begun);
-    if (delivery != null) {
-      progress.startSnapshot(delivery);
-      delivery.proceed();
-    }
-  }
-
-  /** Whether it fetches a snapshot by itself. */
-  private boolean fetches(Progress progress) {
-    return node.isUnderstoodBy(progress.follower, Feature.FETCHED_SNAPSHOTS);
-  }
-
-  private @Nullable SnapshotDelivery send(
-      Progress progress, @Nullable SnapshotDescriptor snapshot) {
-    return snapshot == null
-        ? null
-        : new SnapshotTransfer(node, compaction, clock, progress.follower, snapshot);
-  }
-
-  /** The follower has the log, and needs another state: entries go on being sent meanwhile. */
-  private void sendState(Progress progress, long index) {
-    SnapshotDelivery delivery =
-        fetches(progress)
-            ? FetchOrder.ofState(node, compaction.retention(), this, progress.follower, index)
-            : send(progress, compaction.reaching(index));
-    if (delivery != null) {
-      progress.startState(delivery);
-      delivery.proceed();
-    }
-  }
-
-  /**
-   * Looks who needs more of the log than the next snapshot would leave. For one that was sent a
-   * snapshot it stays on disk; for others that answer the next snapshot waits. Their share of the
-   * log is reckoned from the number of entries.
-   */
+  /** {@link SnapshotSender#lookWhoCatchesUp}. */
   public void lookWhoCatchesUp() {
-    RaftLog log = node.state().log();
-    Retention retention = compaction.retention();
-    long nowNanos = node.monotonicNanos();
-    double entries = Math.max(1, log.lastIndex() - log.base().index());
-    double most = node.settings().retainedLogBytes() / 2.0;
-    boolean catchesUp = false;
-    for (Progress progress : followers) {
-      boolean answers =
-          nowNanos - progress.ackedSentNanos() < node.settings().electionTimeoutNanos();
-      double lacks =
-          (log.retainedBytes() + log.unloadedBytes())
-              / entries
-              * (log.lastIndex() - progress.matchIndex());
-      if (progress.delivery() == null && progress.hasCaughtUp(log.lastIndex())) {
-        retention.caughtUp(progress.follower);
-      } else if (answers) {
-        retention.heard(progress.follower);
-      }
-      catchesUp |= answers && lacks > most && retention.of(progress.follower) == null;
-    }
-    compaction.followerCatchesUp(catchesUp);
+    snapshots.lookWhoCatchesUp();
   }
 
   public void onPartRead(SnapshotPartRead read) {

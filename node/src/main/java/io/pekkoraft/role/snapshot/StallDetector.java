@@ -13,6 +13,13 @@ public final class StallDetector {
 
   private static final long NANOS_PER_MS = 1_000_000;
 
+  private enum Trouble {
+    NONE,
+    DISK,
+    STATE_MACHINE,
+    BEHIND
+  }
+
   private final NodeContext node;
   private final Applying applying;
   private final LogCompaction compaction;
@@ -25,7 +32,7 @@ public final class StallDetector {
 
   private long appliedIndex;
   private long dueIndex;
-  private String told = "";
+  private Trouble told = Trouble.NONE;
 
   /** What the state machine has yet to do fills the log; until half of the log is free again. */
   private boolean behind;
@@ -90,12 +97,21 @@ public final class StallDetector {
         applying.stopped() == null
             && applied < node.state().commitIndex()
             && !(behind ? compaction.budget().isHalfEmpty() : compaction.budget().isLeft());
-    String trouble =
-        diskHangs() ? "disk" : stateMachineHangs() ? "state machine" : behind ? "behind" : "";
-    if (!trouble.equals(told)) {
+    Trouble trouble = present();
+    if (trouble != told) {
       told = trouble;
       node.observer().hindered(trouble());
     }
+  }
+
+  private Trouble present() {
+    if (diskHangs()) {
+      return Trouble.DISK;
+    }
+    if (stateMachineHangs()) {
+      return Trouble.STATE_MACHINE;
+    }
+    return behind ? Trouble.BEHIND : Trouble.NONE;
   }
 
   /** What keeps this member from doing its work; empty if nothing does. */
