@@ -8,29 +8,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Proposals;
+import io.pekkoraft.message.OutcomeEncoding;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.replication.ReplicationTest;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What a client is told: "not done" is certain, and a result is that of its own entry. */
 public class OutcomeTest {
 
-  public static final class Request implements ClientRequest {
+  public static class Request implements ClientRequest {
     final byte[] command;
     public final List<Outcome> outcomes = new ArrayList<>();
     private final LogEntry.Kind kind;
     private final long onlyInTerm;
-    private @Nullable ReadConsistency consistency;
+
     boolean mayTakeEffect;
 
     public Request(int bytes) {
@@ -48,14 +50,7 @@ public class OutcomeTest {
     }
 
     public static Request read(int bytes, ReadConsistency consistency) {
-      Request read = new Request(bytes);
-      read.consistency = consistency;
-      return read;
-    }
-
-    @Override
-    public @Nullable ReadConsistency consistency() {
-      return consistency;
+      return new Read(bytes, consistency);
     }
 
     @Override
@@ -87,6 +82,31 @@ public class OutcomeTest {
     @Override
     public void complete(Outcome outcome) {
       outcomes.add(outcome);
+    }
+  }
+
+  /** It has the type of a member's own reads, so the roles pass on this very object. */
+  private static final class Read extends Request implements ReadRequest {
+    private final ReadConsistency consistency;
+
+    Read(int bytes, ReadConsistency consistency) {
+      super(bytes);
+      this.consistency = consistency;
+    }
+
+    @Override
+    public ReadConsistency consistency() {
+      return consistency;
+    }
+
+    @Override
+    public boolean isBarrier() {
+      return false;
+    }
+
+    @Override
+    public void complete(ReadOutcome outcome) {
+      complete(OutcomeEncoding.encode(outcome));
     }
   }
 
