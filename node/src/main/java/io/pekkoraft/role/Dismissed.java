@@ -11,11 +11,11 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Has learnt that it lost what it had acknowledged, or that another process of its name stays.
- * Hears and promises nothing any more, and waits until its disk says so too: from then on no
- * restart lets it take part.
+ * A member that has lost what it had acknowledged, or that has to stop because a duplicate process
+ * stays. It handles no more messages of peers, and waits until this fact is on its disk: from then
+ * on no restart lets it take part.
  *
- * <p>From {@link Follower}. Next: {@link Failed}.
+ * <p>From {@link Follower}, or from any role beside a duplicate process. Next: {@link Failed}.
  */
 @InternalApi
 public final class Dismissed extends Role {

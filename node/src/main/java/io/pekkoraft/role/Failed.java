@@ -11,8 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
  * Takes no part: no acknowledgement, no vote, no leadership. Its storage failed, or its process is
  * about to end, or it saw what must not be.
  *
- * <p>From any role. The last one of this life: only a restart, which reads and verifies the journal
- * anew, leads out.
+ * <p>From any role. It is left only by a restart, which reads and verifies the journal again.
  */
 @InternalApi
 public final class Failed extends Role {

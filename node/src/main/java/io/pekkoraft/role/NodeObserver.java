@@ -37,7 +37,7 @@ public interface NodeObserver {
   /** Other members are committed. Of changes that are committed together, the last is told. */
   default void membersCommitted(Configuration members) {}
 
-  /** This node was a member, and is none any more; called once in a life. */
+  /** This node was a member, and is none any more; called once in a run. */
   default void removed() {}
 
   default void voteDecided(NodeId candidate, boolean preVote, VoteVerdict verdict) {}
@@ -61,8 +61,8 @@ public interface NodeObserver {
   default void commandTimed(CommandTimes times) {}
 
   /**
-   * How long a client of this process has waited for a command that was committed, whoever leads:
-   * one at a time. Called by any thread.
+   * How long a client of this process has waited for a command that was committed, whichever member
+   * leads: one at a time. Called by any thread.
    */
   default void commandAnswered(long nanos) {}
 

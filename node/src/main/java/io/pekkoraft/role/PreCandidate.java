@@ -93,7 +93,7 @@ public final class PreCandidate extends Role {
     return promoteIfWon();
   }
 
-  /** The hold-off rule once more, on a clock read now: it binds a node's own vote too. */
+  /** Leader stickiness once more, on a clock read now: it binds a node's own vote too. */
   private Role promoteIfWon() {
     granted.removeIf(subsystems.duplicates::doubts);
     boolean won = state().configuration().isMajority(granted::contains);

@@ -9,7 +9,7 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Waits for the journal; takes no part before it knows what it has promised.
  *
- * <p>The first role of every life. Next: {@link Follower}, or {@link Failed} if the journal cannot
+ * <p>The first role of every run. Next: {@link Follower}, or {@link Failed} if the journal cannot
  * be read.
  */
 @InternalApi

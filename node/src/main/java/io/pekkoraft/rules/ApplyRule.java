@@ -14,13 +14,13 @@ public final class ApplyRule {
   private ApplyRule() {}
 
   /**
-   * @param anew true if the state holds, or may hold a part of, a command that is skipped now: it
-   *     is to be made anew from the newest snapshot
+   * @param restores true if the state holds, or may hold a part of, a command that is skipped now:
+   *     it is to be restored from the newest snapshot
    * @param through the last entry that may be applied then
    * @param awaits the entry at which another member's state is needed, since the newest snapshot
    *     here holds what is skipped; 0 if none is
    */
-  public record Verdict(boolean anew, long through, long awaits) {}
+  public record Verdict(boolean restores, long through, long awaits) {}
 
   /**
    * @param skips the log's entries that have a command skipped, in order
@@ -44,11 +44,12 @@ public final class ApplyRule {
       }
     }
     through = notBetween(skips, through, tried);
-    boolean anew = false;
+    boolean restores = false;
     for (LogEntry skip : skips) {
-      anew |= isNews(skip, handed, through) && named(skip) > snapshotIndex && named(skip) <= tried;
+      restores |=
+          isNews(skip, handed, through) && named(skip) > snapshotIndex && named(skip) <= tried;
     }
-    return new Verdict(anew, through, awaits);
+    return new Verdict(restores, through, awaits);
   }
 
   private static boolean isNews(LogEntry skip, long handed, long through) {

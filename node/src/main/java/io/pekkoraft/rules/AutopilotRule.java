@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * What a leader does with the members by itself, one thing at a time: first a member that is gone
  * is replaced or removed, then a preferred member leads.
  *
- * <p>Who is replaced becomes a learner: if it comes back, it is the next standby.
+ * <p>A replaced voter becomes a learner: if it comes back, it is the next standby.
  */
 @InternalApi
 public final class AutopilotRule {
@@ -30,8 +30,8 @@ public final class AutopilotRule {
    * @param steadyNanos for how long it has answered without a break, with the log; 0 if it does not
    * @param handedOver how often the leadership was handed to it, because it is preferred, by the
    *     one that leads again now
-   * @param gaveAway whether it has handed the leadership to the present leader, and has not started
-   *     anew since
+   * @param gaveAway whether it has handed the leadership to the present leader, and has not
+   *     restarted since
    */
   public record Seen(long silentNanos, long steadyNanos, int handedOver, boolean gaveAway) {
     boolean answers() {

@@ -8,8 +8,8 @@ import io.pekkoraft.message.PeerMessage.AboutNamesakes;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Whether a message is from a member of this group and meant for this very start of this very node.
- * Asked before all else.
+ * Whether a message is from a member of this group, and is addressed to this node with its present
+ * boot id. It is the first check of every message.
  */
 @InternalApi
 public final class IdentityRule {
@@ -37,8 +37,8 @@ public final class IdentityRule {
 
   /**
    * @param header of the message
-   * @param message an answer must name the life that asked
-   * @param own header of a message of this node to itself: its names, incarnation and life
+   * @param message an answer must name the boot id of the process that asked
+   * @param own header of a message of this node to itself: its names, incarnation and boot id
    * @param introduced whether the sender is a member by a configuration that is not older than this
    *     one: it is believed to lead and to ask, but its answers are not counted
    * @param doubted whether two processes are known to have the sender's name

@@ -4,7 +4,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * For how long a leader may act on its own after a majority acknowledged it (thesis 6.4.1), counted
- * from when it *sent* what they acknowledged. Within it no other leader can have committed
+ * from the send time of the acknowledged message. Within it no other leader can have committed
  * anything, if all clocks run within the drift bound.
  */
 @InternalApi
@@ -12,8 +12,8 @@ public final class LeaderLease {
   private LeaderLease() {}
 
   /** H (1 - d) / (1 + d): the voter's clock may be fast and the leader's slow. */
-  public static long durationNanos(long holdOffNanos, double driftBound) {
-    return ClockDrift.atLeastNanos(holdOffNanos, driftBound);
+  public static long durationNanos(long stickyNanos, double driftBound) {
+    return ClockDrift.atLeastNanos(stickyNanos, driftBound);
   }
 
   /**

@@ -12,12 +12,13 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Whether a disk is older than what its member has promised, as with an old copy of the data
- * directory. Both are a term and an index: in one term nobody but its leader changes a member's
- * log, and never what the member has acknowledged; a later term may have cut it.
+ * directory. Disk and promise are each described by a term and an index. Within one term only its
+ * leader changes a member's log, and it never removes what the member has acknowledged; the leader
+ * of a later term may have done so.
  */
 @InternalApi
 public final class LossRule {
-  private static final int LIFE_BITS = 20;
+  private static final int BOOT_ID_BITS = 20;
 
   private LossRule() {}
 
@@ -51,15 +52,16 @@ public final class LossRule {
    * The number of the start that follows one. On copies of one disk two starts follow the same: the
    * lower bits tell them apart.
    *
-   * @param life of the start
+   * @param bootId of the start
    */
-  public static long nextStart(long before, long life) {
-    return (((before >>> LIFE_BITS) + 1) << LIFE_BITS) | (life & ((1L << LIFE_BITS) - 1));
+  public static long nextStart(long before, long bootId) {
+    return (((before >>> BOOT_ID_BITS) + 1) << BOOT_ID_BITS)
+        | (bootId & ((1L << BOOT_ID_BITS) - 1));
   }
 
   /** Of two starts that follow the same one, as of two processes of one name, neither is later. */
   public static boolean isLater(long start, long other) {
-    return (start >>> LIFE_BITS) > (other >>> LIFE_BITS);
+    return (start >>> BOOT_ID_BITS) > (other >>> BOOT_ID_BITS);
   }
 
   /**

@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  * <p>A newcomer may have the name of a member whose data directory was lost. That member is removed
  * first, like any other, unless it still runs.
  *
- * <p>Asked again for the same, from whatever step, it goes on there.
+ * <p>A repeated request for the same change continues at the step that was reached.
  */
 @InternalApi
 public final class MembershipRule {
   private MembershipRule() {}
 
-  /** Whether a member runs whose name a newcomer has too. */
-  public enum Namesake {
+  /** Whether a member still runs that a newcomer of the same name is to replace. */
+  public enum ReplacedMember {
     /** It has answered since the newcomer came. */
     RUNS,
-    /** It has not, for as long as no member that runs is silent. */
+    /** It has been silent for longer than a running member would be. */
     GONE,
     NOT_KNOWN_YET
   }
@@ -86,7 +86,7 @@ public final class MembershipRule {
    * @param expected the members from which the change is to start
    * @param caughtUp whether this member answers, and its log is as good as complete
    * @param answers whether this member answers, and stores the entries that it is sent
-   * @param namesake asked about a member that is to be replaced by another one of its name
+   * @param replacedMember asked about a member that is to be replaced by another one of its name
    */
   public static Verdict decide(
       NodeState leader,
@@ -94,7 +94,7 @@ public final class MembershipRule {
       Configuration wanted,
       Predicate<NodeId> caughtUp,
       Predicate<NodeId> answers,
-      Function<NodeId, Namesake> namesake) {
+      Function<NodeId, ReplacedMember> replacedMember) {
     Configuration present = leader.configuration();
     Configuration room = expected.makingRoomFor(wanted);
     boolean makesRoom = !room.isSameAs(expected) && present.settled().isSameAs(room);
@@ -123,7 +123,7 @@ public final class MembershipRule {
       return new Wait(
           Refusal.CHANGE_UNDER_WAY, "these members are not agreed on yet: " + present.describe());
     }
-    return isAimedAt ? new Changed() : next(present, wanted, caughtUp, answers, namesake);
+    return isAimedAt ? new Changed() : next(present, wanted, caughtUp, answers, replacedMember);
   }
 
   private static Verdict next(
@@ -131,10 +131,10 @@ public final class MembershipRule {
       Configuration wanted,
       Predicate<NodeId> caughtUp,
       Predicate<NodeId> answers,
-      Function<NodeId, Namesake> namesake) {
+      Function<NodeId, ReplacedMember> replacedMember) {
     List<NodeId> replaced = present.replacedBy(wanted);
     for (NodeId member : replaced) {
-      switch (namesake.apply(member)) {
+      switch (replacedMember.apply(member)) {
         case RUNS -> {
           return new Refuse(
               Refusal.STILL_RUNS,

@@ -5,11 +5,12 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No node grants a vote or a pre-vote, its own included, before the time is over for which it
- * promised a leader to hold off: an election timeout at least after each word of it (thesis 4.2.3
- * and 6.4.1, and ours: a restarted voter forgot whom it heard, and holds off after its start).
- * Leases rest on it. A change of term does not reset it; the leader that was heard is itself
- * exempt, but not from what was promised to others.
+ * Leader stickiness (thesis 4.2.3 and 6.4.1): after each message of a leader, a node grants no vote
+ * or pre-vote, its own included, for at least an election timeout. The same holds after a start,
+ * because a restarted node has forgotten which leader it heard. Leases rest on this rule.
+ *
+ * <p>A change of term does not end the wait. The leader that was heard last may get a vote, unless
+ * the node is still bound to an earlier leader.
  */
 @InternalApi
 public final class StickinessRule {
@@ -19,7 +20,7 @@ public final class StickinessRule {
    * @param asker who wants the vote
    * @param heardLeader the leader heard last, or null
    * @param untilNanos the end of what was promised to that leader
-   * @param othersUntilNanos the end of what was promised to leaders before it, in this life or an
+   * @param othersUntilNanos the end of what was promised to leaders before it, in this run or an
    *     earlier one
    * @param nowNanos the same clock, read just now
    */
@@ -41,7 +42,7 @@ public final class StickinessRule {
    * @param transferId named by the candidate; 0: none
    * @param heardTransferId named by the newest message of the leader heard last; 0: none
    * @param heardTerm that leader's term
-   * @param formerLivesUntilNanos the end of what earlier lives may have promised
+   * @param earlierRunsUntilNanos the end of what earlier runs may have promised
    * @param nowNanos the same clock, read just now
    */
   public static boolean isLifted(
@@ -49,11 +50,11 @@ public final class StickinessRule {
       long askedTerm,
       long heardTransferId,
       long heardTerm,
-      long formerLivesUntilNanos,
+      long earlierRunsUntilNanos,
       long nowNanos) {
     return transferId != 0
         && transferId == heardTransferId
         && askedTerm == heardTerm + 1
-        && nowNanos - formerLivesUntilNanos >= 0;
+        && nowNanos - earlierRunsUntilNanos >= 0;
   }
 }

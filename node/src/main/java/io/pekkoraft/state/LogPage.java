@@ -83,7 +83,7 @@ final class LogPage {
     }
   }
 
-  /** Made anew on each call once they are packed. */
+  /** Built again on each call once they are packed. */
   LogEntry entry(int place) {
     return packed == null ? present(entries[place]) : packed.entry(place);
   }

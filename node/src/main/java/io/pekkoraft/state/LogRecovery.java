@@ -50,7 +50,7 @@ public final class LogRecovery {
       state.apply(new RaftEvent.VoteCast(hardState.term(), votedFor));
     }
     if (hardState.holdOffNanos() > 0) {
-      state.apply(new RaftEvent.HoldOffPromised(hardState.holdOffNanos()));
+      state.apply(new RaftEvent.StickinessPromised(hardState.holdOffNanos()));
     }
     if (hardState.needsReadmission()) {
       state.apply(new RaftEvent.ReadmissionNeeded());

@@ -66,8 +66,8 @@ public final class NodeState {
   }
 
   /**
-   * The newest entry that is known to be committed, whether or not this log has it; volatile.
-   * Whoever lacks it can win no election (Raft 5.4.3), unless a voter has lost what it had.
+   * The newest entry that is known to be committed, whether or not this log has it; volatile. A
+   * member that lacks it can win no election (Raft 5.4.3), unless a voter has lost what it had.
    */
   public LogPosition heardCommitted() {
     return heardCommitted;
@@ -166,7 +166,7 @@ public final class NodeState {
       onTermAdvanced(advanced);
     } else if (event instanceof RaftEvent.VoteCast cast) {
       onVoteCast(cast);
-    } else if (event instanceof RaftEvent.HoldOffPromised promised) {
+    } else if (event instanceof RaftEvent.StickinessPromised promised) {
       hardState = hardState.holdingOffFor(promised.nanos());
     } else if (event instanceof RaftEvent.ReadmissionNeeded) {
       hardState = hardState.inNeedOfReadmission();

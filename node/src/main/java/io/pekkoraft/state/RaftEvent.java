@@ -21,12 +21,12 @@ public sealed interface RaftEvent {
    * For so long, at the longest, this member may have promised to vote for nobody else after it
    * heard a leader.
    */
-  record HoldOffPromised(long nanos) implements RaftEvent {}
+  record StickinessPromised(long nanos) implements RaftEvent {}
 
   /** This member has learnt that it lost what it had acknowledged. */
   record ReadmissionNeeded() implements RaftEvent {}
 
-  /** A member, this one or another, has started anew. */
+  /** A member, this one or another, has restarted. */
   record StartKnown(MemberStart start) implements RaftEvent {}
 
   /** Entries were appended at the end of the log. */

@@ -87,7 +87,7 @@ public final class RaftLog {
   }
 
   /**
-   * The entry, made anew if it is an old one.
+   * The entry, unpacked if it is an old one.
    *
    * @throws IndexOutOfBoundsException if the entry is not retained
    */

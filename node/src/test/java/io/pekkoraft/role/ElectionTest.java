@@ -70,7 +70,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_leader_that_closed_its_connection_is_waited_for_no_longer_than_the_hold_off() {
+  void a_leader_that_closed_its_connection_is_waited_for_no_longer_than_leader_stickiness() {
     RoleUnderTest node = follower(C);
     node.deliver(new ConnectionClosed(C));
     node.elapse(1_049);
@@ -127,7 +127,7 @@ class ElectionTest {
   void asking_for_a_pre_vote_changes_nothing_durable() {
     RoleUnderTest node = preCandidate();
     assertThat(node.state().hardState())
-        .isEqualTo(new HardState(5, null).holdingOffFor(RoleUnderTest.HOLD_OFF_NANOS));
+        .isEqualTo(new HardState(5, null).holdingOffFor(RoleUnderTest.STICKY_NANOS));
     assertThat(node.ports.writes).isEmpty();
     assertThat(node.sentOf(PreVoteRequest.class)).hasSize(2);
   }
@@ -178,9 +178,9 @@ class ElectionTest {
   }
 
   @Test
-  void the_hold_off_binds_the_own_vote_too() {
+  void leader_stickiness_binds_the_own_vote_too() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
-    node.elapse(500); // a hint might start a round early; this life is not old enough
+    node.elapse(500); // a hint might start a round early; this run is not old enough
     node.runtime.contact().heard(B, 5, node.ports.now, 1, 0, 0);
     PreCandidate early = new PreCandidate(node.subsystems);
     early.enter();
@@ -200,7 +200,7 @@ class ElectionTest {
 
     node.persist();
     assertThat(node.runtime.durableHardState())
-        .isEqualTo(new HardState(6, A).holdingOffFor(RoleUnderTest.HOLD_OFF_NANOS));
+        .isEqualTo(new HardState(6, A).holdingOffFor(RoleUnderTest.STICKY_NANOS));
     assertThat(node.kind()).isEqualTo(Role.LEADER);
   }
 
@@ -258,7 +258,7 @@ class ElectionTest {
     assertThat(node.lastTo(C, VoteReply.class)).isEqualTo(new VoteReply(7, VoteVerdict.GRANT));
     assertThat(node.runtime.durableHardState())
         .extracting(HardState::term, HardState::votedFor, HardState::holdOffNanos)
-        .containsExactly(7L, C, RoleUnderTest.HOLD_OFF_NANOS);
+        .containsExactly(7L, C, RoleUnderTest.STICKY_NANOS);
   }
 
   @Test
@@ -278,7 +278,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_restarted_voter_holds_off_for_whoever_it_forgot() {
+  void a_restarted_voter_sticks_to_the_leader_that_it_forgot() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.elapse(999);
     node.from(B, new PreVoteRequest(6, 1, AHEAD));

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 class FeatureTest {
   private final RoleUnderTest leader = RoleUnderTest.leader(1);
 
-  /** A member of this life, which understands so much, has another result of the first command. */
-  private List<Integer> resultsToldTo(long life, long features) {
-    Header header = new Header(GROUP, B, 1, life, A, 1, RoleUnderTest.OWN_LIFE, features);
+  /** A member of this run, which understands so much, has another result of the first command. */
+  private List<Integer> resultsToldTo(long bootId, long features) {
+    Header header = new Header(GROUP, B, 1, bootId, A, 1, RoleUnderTest.OWN_LIFE, features);
     leader.deliver(
         new Envelope(
             header,
@@ -32,7 +32,7 @@ class FeatureTest {
   }
 
   @Test
-  void results_are_told_to_whoever_understands_them() {
+  void results_are_told_to_a_member_that_understands_them() {
     leader.deliver(new NodeCommand.Applied(1, 0, 0, 0, 1, new int[] {7}));
 
     assertThat(resultsToldTo(100, Feature.ALL)).hasSize(1);

@@ -77,7 +77,7 @@ class ForwardingTest {
   }
 
   @Test
-  void a_new_life_of_the_client_begins_to_count_anew() {
+  void a_new_run_of_the_client_begins_to_count_again() {
     RoleUnderTest node = RoleUnderTest.leader(1);
     long before = node.state().log().lastIndex();
     node.from(B, FORWARD);

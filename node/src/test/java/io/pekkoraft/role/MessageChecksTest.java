@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The one order of checks: identity, then the hold-off, then the term. */
+/** The one order of checks: identity, then leader stickiness, then the term. */
 class MessageChecksTest {
   private static final LogEntry[] LOG = terms(1, 1);
   private static final long NEWER = 105;
@@ -113,7 +113,7 @@ class MessageChecksTest {
 
   @ParameterizedTest
   @MethodSource("everyMessage")
-  void an_answer_to_an_unknown_life_or_of_a_stranger_does_not_count(PeerMessage message) {
+  void an_answer_to_an_unknown_boot_id_or_of_a_stranger_does_not_count(PeerMessage message) {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     if (message.answers()) {
       node.deliver(new Envelope(new Header(GROUP, B, 1, 100, A, 1, 0), message));
@@ -165,10 +165,10 @@ class MessageChecksTest {
     assertThat(failed.ports.writes).isEmpty();
   }
 
-  // --- hold-off before term
+  // --- stickiness before term
 
   @Test
-  void a_vote_that_the_hold_off_refuses_changes_no_term() {
+  void a_vote_that_leader_stickiness_refuses_changes_no_term() {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     node.greeted();
     node.elapse(999);
@@ -184,7 +184,7 @@ class MessageChecksTest {
   }
 
   @Test
-  void a_change_of_term_does_not_end_the_hold_off() {
+  void a_change_of_term_does_not_end_leader_stickiness() {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     node.greeted();
     node.elapse(5_000);
@@ -200,7 +200,7 @@ class MessageChecksTest {
   }
 
   @Test
-  void a_leader_holds_off_until_it_gives_up() {
+  void a_leader_refuses_votes_until_it_gives_up() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.greeted();
     leader.elapse(3_000); // it stood still: the answers of its quorum may wait behind the request
@@ -216,7 +216,7 @@ class MessageChecksTest {
   }
 
   @Test
-  void a_deposed_leader_holds_off_for_its_own_last_words() {
+  void a_deposed_leader_sticks_to_its_own_last_messages() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.elapse(500);
     leader.from(C, new AppendReply(7, 0, false, 0, 0, 0));

@@ -57,12 +57,12 @@ public final class RoleUnderTest {
   public static final NodeSettings SETTINGS = settings(16, 1 << 20);
 
   /** What members with these settings promise a leader. */
-  public static final long HOLD_OFF_NANOS = SETTINGS.electionTimeoutNanos();
+  public static final long STICKY_NANOS = SETTINGS.electionTimeoutNanos();
 
   public final RecordingPorts ports;
   public final Subsystems subsystems;
   public final NodeContext runtime;
-  private final Map<NodeId, Long> lives = new HashMap<>();
+  private final Map<NodeId, Long> bootIds = new HashMap<>();
 
   /** What the others understand. */
   public long features = Feature.ALL;
@@ -84,13 +84,13 @@ public final class RoleUnderTest {
     role = new Recovering(subsystems);
   }
 
-  /** A follower with this term and log, its life just begun. */
+  /** A follower with this term and log, its run just begun. */
   public static RoleUnderTest follower(long term, LogEntry... log) {
     return recovered(new RoleUnderTest(SETTINGS, 0, "a", "b", "c"), term, log);
   }
 
   public static RoleUnderTest recovered(RoleUnderTest node, long term, LogEntry... log) {
-    HardState hardState = new HardState(term, null).holdingOffFor(HOLD_OFF_NANOS);
+    HardState hardState = new HardState(term, null).holdingOffFor(STICKY_NANOS);
     LogBatch batch = new LogBatch(hardState, null, 0, List.of(log));
     return node.recover(List.of(batch));
   }
@@ -158,11 +158,11 @@ public final class RoleUnderTest {
   }
 
   public Header headerFrom(NodeId peer) {
-    return new Header(GROUP, peer, 1, lives.getOrDefault(peer, 100L), A, 1, OWN_LIFE, features);
+    return new Header(GROUP, peer, 1, bootIds.getOrDefault(peer, 100L), A, 1, OWN_LIFE, features);
   }
 
-  public void restart(NodeId peer, long life) {
-    lives.put(peer, life);
+  public void restart(NodeId peer, long bootId) {
+    bootIds.put(peer, bootId);
   }
 
   public void elapse(long millis) {

@@ -21,7 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A state that holds a command which is skipped later is made anew, without it. */
+/** A state that holds a command which is skipped later is made again, without it. */
 class SkippedCommandTest {
 
   private static void skip(RoleUnderTest leader, long index) {

@@ -10,8 +10,8 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.rules.MembershipRule.Append;
 import io.pekkoraft.rules.MembershipRule.Changed;
-import io.pekkoraft.rules.MembershipRule.Namesake;
 import io.pekkoraft.rules.MembershipRule.Refuse;
+import io.pekkoraft.rules.MembershipRule.ReplacedMember;
 import io.pekkoraft.rules.MembershipRule.Verdict;
 import io.pekkoraft.rules.MembershipRule.Wait;
 import io.pekkoraft.state.NodeState;
@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /** The steps of a change (Raft 6), and what is refused. */
 class MembershipRuleTest {
-  private static Namesake gone(NodeId id) {
-    return Namesake.GONE;
+  private static ReplacedMember gone(NodeId id) {
+    return ReplacedMember.GONE;
   }
 
   private static boolean all(NodeId id) {
@@ -245,7 +245,8 @@ class MembershipRuleTest {
 
   private static final Member NEW_C = new Member(NodeId.of("c"), 2, "pekko://c");
 
-  private static Verdict replaceC(NodeState leader, Predicate<NodeId> answers, Namesake known) {
+  private static Verdict replaceC(
+      NodeState leader, Predicate<NodeId> answers, ReplacedMember known) {
     Configuration present = leader.configuration();
     return MembershipRule.decide(
         leader,
@@ -253,7 +254,7 @@ class MembershipRuleTest {
         present.withVoter(NEW_C),
         MembershipRuleTest::all,
         answers,
-        id -> id.equals(NEW_C.id()) ? known : Namesake.RUNS);
+        id -> id.equals(NEW_C.id()) ? known : ReplacedMember.RUNS);
   }
 
   @Test
@@ -280,20 +281,20 @@ class MembershipRuleTest {
   @Test
   void a_member_that_runs_stays() {
     NodeState leader = leader(voters("abc"));
-    refuses(Refusal.STILL_RUNS, replaceC(leader, MembershipRuleTest::all, Namesake.RUNS));
+    refuses(Refusal.STILL_RUNS, replaceC(leader, MembershipRuleTest::all, ReplacedMember.RUNS));
     waits(
         Refusal.CHANGE_UNDER_WAY,
-        replaceC(leader, MembershipRuleTest::all, Namesake.NOT_KNOWN_YET));
+        replaceC(leader, MembershipRuleTest::all, ReplacedMember.NOT_KNOWN_YET));
   }
 
   @Test
   void nobody_is_replaced_where_no_majority_is_left() {
     waits(
         Refusal.NO_LIVE_MAJORITY,
-        replaceC(leader(voters("abc")), id -> "a".contains(id.value()), Namesake.GONE));
+        replaceC(leader(voters("abc")), id -> "a".contains(id.value()), ReplacedMember.GONE));
     waits(
         Refusal.NO_LIVE_MAJORITY,
-        replaceC(leader(voters("ac")), id -> "a".contains(id.value()), Namesake.GONE));
+        replaceC(leader(voters("ac")), id -> "a".contains(id.value()), ReplacedMember.GONE));
   }
 
   @Test

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The hold-off and the lease that rests on it, wherever the clock's zero is. */
+/** The stickiness and the lease that rests on it, wherever the clock's zero is. */
 class TimeRulesTest {
   private static final NodeId A = NodeId.of("a");
   private static final NodeId B = NodeId.of("b");
@@ -50,7 +50,7 @@ class TimeRulesTest {
   void the_bound_of_both_clocks_is_in_the_lease() {
     long lease = LeaderLease.durationNanos(1_000_000, 0.1);
     double leaseInTrueTime = lease / 0.9;
-    double holdOffInTrueTime = 1_000_000 / 1.1;
-    assertThat(leaseInTrueTime).isLessThanOrEqualTo(holdOffInTrueTime);
+    double stickinessInTrueTime = 1_000_000 / 1.1;
+    assertThat(leaseInTrueTime).isLessThanOrEqualTo(stickinessInTrueTime);
   }
 }

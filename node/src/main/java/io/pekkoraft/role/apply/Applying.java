@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hands what is committed to the state machine, as {@link ApplyRule} says, and knows where that has
  * stopped. A state machine that threw may have applied a half of the command: it goes on only after
- * its state was made anew. Belongs to the node's actor.
+ * its state was restored. Belongs to the node's actor.
  */
 public final class Applying {
 
@@ -386,7 +386,7 @@ public final class Applying {
       return;
     }
     ApplyRule.Verdict verdict = decide(state);
-    if (verdict.anew()) {
+    if (verdict.restores()) {
       if (stopped == null && answered < handed) {
         return; // what it still says would be taken for the new state's
       }

@@ -44,7 +44,7 @@ final class EventBatchBuilder {
         || event instanceof RaftEvent.LogTruncated
         || event instanceof RaftEvent.TermAdvanced
         || event instanceof RaftEvent.VoteCast
-        || event instanceof RaftEvent.HoldOffPromised
+        || event instanceof RaftEvent.StickinessPromised
         || event instanceof RaftEvent.ReadmissionNeeded
         || event instanceof RaftEvent.StartKnown;
   }

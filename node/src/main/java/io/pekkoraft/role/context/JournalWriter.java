@@ -24,7 +24,7 @@ final class JournalWriter {
     this.ports = ports;
   }
 
-  /** The journal holds this, from an earlier life. */
+  /** The journal holds this, from an earlier run. */
   void recovered(HardState hardState, long lastIndex) {
     durableHardState = hardState;
     durableIndex = lastIndex;

@@ -6,12 +6,12 @@ import io.pekkoraft.rules.StickinessRule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a leader was last heard, over all roles and terms of this life; before that, when this life
- * began. And until when votes are promised away because of that.
+ * When a leader was last heard, in any role and term since this process started, and until when
+ * this member therefore refuses votes. The start itself counts as the first contact.
  */
 public final class LeaderContact {
-  private final long lifeStartNanos;
-  private long formerLivesUntilNanos;
+  private final long startNanos;
+  private long earlierRunsUntilNanos;
   private long othersUntilNanos;
   private long untilNanos;
   private @Nullable NodeId leader;
@@ -21,17 +21,17 @@ public final class LeaderContact {
   private long newestSentNanos;
   private long transferId = PeerMessage.NO_TRANSFER;
 
-  LeaderContact(long lifeStartNanos, long electionTimeoutNanos) {
-    this.lifeStartNanos = lifeStartNanos;
-    this.atNanos = lifeStartNanos;
+  LeaderContact(long startNanos, long electionTimeoutNanos) {
+    this.startNanos = startNanos;
+    this.atNanos = startNanos;
     owes(electionTimeoutNanos);
   }
 
-  /** Whom the lives before this one have heard is forgotten, but not for how long they promised. */
-  public void owes(long holdOffNanos) {
-    formerLivesUntilNanos = lifeStartNanos + holdOffNanos;
-    othersUntilNanos = formerLivesUntilNanos;
-    untilNanos = formerLivesUntilNanos;
+  /** A restart forgets which leader was heard, but not for how long votes were promised to it. */
+  public void owes(long stickyNanos) {
+    earlierRunsUntilNanos = startNanos + stickyNanos;
+    othersUntilNanos = earlierRunsUntilNanos;
+    untilNanos = earlierRunsUntilNanos;
   }
 
   /**
@@ -39,11 +39,11 @@ public final class LeaderContact {
    *
    * @param sentNanos the leader's clock when it was sent
    * @param named the transfer that it names, or none
-   * @param holdOffNanos for how long nobody else gets a vote now
+   * @param stickyNanos for how long nobody else gets a vote now
    */
   public void heard(
-      NodeId from, long inTerm, long nowNanos, long sentNanos, long named, long holdOffNanos) {
-    holdsOffFor(from, nowNanos + holdOffNanos);
+      NodeId from, long inTerm, long nowNanos, long sentNanos, long named, long stickyNanos) {
+    sticksTo(from, nowNanos + stickyNanos);
     boolean first = inTerm != term;
     if (first) {
       matchedIndex = 0;
@@ -54,7 +54,7 @@ public final class LeaderContact {
     noteTransfer(first, sentNanos, named);
   }
 
-  private void holdsOffFor(NodeId from, long endNanos) {
+  private void sticksTo(NodeId from, long endNanos) {
     if (!from.equals(leader)) {
       othersUntilNanos = later(othersUntilNanos, untilNanos);
       untilNanos = endNanos;
@@ -86,11 +86,11 @@ public final class LeaderContact {
    *
    * @param quorumHeardNanos when it was sent what a majority acknowledged last
    * @param handedOver the transfer under way, or none
-   * @param holdOffNanos for how long from then nobody else gets a vote
+   * @param stickyNanos for how long from then nobody else gets a vote
    */
   public void led(
-      NodeId self, long ownTerm, long quorumHeardNanos, long handedOver, long holdOffNanos) {
-    holdsOffFor(self, quorumHeardNanos + holdOffNanos);
+      NodeId self, long ownTerm, long quorumHeardNanos, long handedOver, long stickyNanos) {
+    sticksTo(self, quorumHeardNanos + stickyNanos);
     matchedIndex = ownTerm == term ? matchedIndex : 0;
     leader = self;
     term = ownTerm;
@@ -129,6 +129,6 @@ public final class LeaderContact {
   /** {@link StickinessRule#isLifted}, with this contact. */
   public boolean isLiftedFor(long transfer, long askedTerm, long nowNanos) {
     return StickinessRule.isLifted(
-        transfer, askedTerm, transferId, term, formerLivesUntilNanos, nowNanos);
+        transfer, askedTerm, transferId, term, earlierRunsUntilNanos, nowNanos);
   }
 }

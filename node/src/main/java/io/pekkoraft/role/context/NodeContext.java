@@ -47,10 +47,10 @@ public final class NodeContext {
             identity.group(),
             identity.self(),
             identity.incarnation(),
-            identity.life(),
+            identity.bootId(),
             identity.self(),
             identity.incarnation(),
-            identity.life(),
+            identity.bootId(),
             ports.features());
     this.state = new NodeState(identity.configuration());
     this.journal = new JournalWriter(ports);

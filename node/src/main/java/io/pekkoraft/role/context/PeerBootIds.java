@@ -9,13 +9,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which start of each peer was heard last: messages to it are addressed to that one.
+ * The boot id that each peer gave last; messages to the peer are addressed to it. A boot id is a
+ * random number that names one run of a process, from its start to its end.
  *
- * <p>Lives have no order, so a late message of an earlier life looks like a newer one. It is
- * believed: its term, round and promises are judged as ever, and the next message of the present
- * life puts the address right. To call a life over for good would be a guess, and a wrong one would
- * silence the peer until its next restart. Whether two lives go on side by side, {@code
- * DuplicateProcesses} finds out.
+ * <p>Boot ids have no order, so a late message of an earlier run looks like a restart. It is
+ * accepted: its term, round and promises are checked as usual, and the next message of the present
+ * run corrects the address. To reject a boot id for good would be a guess, and a wrong guess would
+ * silence the peer until its next restart. {@code DuplicateProcesses} detects two processes that
+ * run at the same time.
  */
 public final class PeerBootIds {
   /** More than a group has members; strangers push each other out. */
@@ -26,13 +27,13 @@ public final class PeerBootIds {
 
   private static final class Peer {
     private long incarnation;
-    private long life;
+    private long bootId;
     private long features;
     private long heardNanos;
-    private long formerLife;
+    private long formerBootId;
     private long formerHeardNanos;
-    private boolean startedAnew;
-    private long numberedLife;
+    private boolean hasRestarted;
+    private long numberedBootId;
     private long introducedIncarnation;
     private @Nullable LogPosition introducedBy;
     private final Map<Long, LogPosition> promised = LeastRecentlyUsed.map(STARTS_REMEMBERED);
@@ -43,30 +44,30 @@ public final class PeerBootIds {
 
   /**
    * @param features {@link Header#features}
-   * @return true if the peer was known by another life until now
+   * @return true if the peer was known by another run until now
    */
-  public boolean heard(NodeId id, long incarnation, long life, long features, long nowNanos) {
+  public boolean heard(NodeId id, long incarnation, long bootId, long features, long nowNanos) {
     Peer peer = peers.computeIfAbsent(id, unknown -> new Peer());
     if (peer.incarnation != incarnation) {
       peer.incarnation = incarnation;
       peer.promised.clear();
-      peer.startedAnew = false;
-      peer.life = Header.UNKNOWN_LIFE;
+      peer.hasRestarted = false;
+      peer.bootId = Header.UNKNOWN_LIFE;
     }
-    boolean other = peer.life != life;
-    boolean restarted = other && peer.life != Header.UNKNOWN_LIFE;
-    peer.startedAnew |= restarted;
+    boolean other = peer.bootId != bootId;
+    boolean restarted = other && peer.bootId != Header.UNKNOWN_LIFE;
+    peer.hasRestarted |= restarted;
     if (other) {
-      peer.formerLife = peer.life;
+      peer.formerBootId = peer.bootId;
       peer.formerHeardNanos = peer.heardNanos;
-      peer.life = life;
+      peer.bootId = bootId;
     }
     peer.features = features;
     peer.heardNanos = nowNanos;
     return restarted;
   }
 
-  /** This peer's message is being handled, or answered. */
+  /** This peer's message is being handled. */
   public void spoke(NodeId id) {
     spokeLast = id;
   }
@@ -75,7 +76,7 @@ public final class PeerBootIds {
     return id.equals(spokeLast);
   }
 
-  /** What the life that was heard last understands; nothing beside what all do if none was. */
+  /** The features of the run that was heard last; none if the peer was not heard. */
   long featuresOf(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null ? 0 : peer.features;
@@ -84,44 +85,44 @@ public final class PeerBootIds {
   /** {@link Header#UNKNOWN_LIFE} if it was not heard. */
   public long of(NodeId id) {
     Peer peer = peers.get(id);
-    return peer == null ? Header.UNKNOWN_LIFE : peer.life;
+    return peer == null ? Header.UNKNOWN_LIFE : peer.bootId;
   }
 
-  /** Of the data directory of that life, or as it was introduced; 0 if nobody knows. */
+  /** Of the data directory of that run, or as it was introduced; 0 if nobody knows. */
   public long incarnationOf(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null ? 0 : peer.incarnation == 0 ? peer.introducedIncarnation : peer.incarnation;
   }
 
-  /** The present life has said which number its start has. */
+  /** The present run has said which number its start has. */
   public void numbered(NodeId id) {
     Peer peer = peers.get(id);
     if (peer != null) {
-      peer.numberedLife = peer.life;
+      peer.numberedBootId = peer.bootId;
     }
   }
 
-  /** False if a peer has started anew, and has not said which number that start has. */
+  /** False if a peer has restarted, and has not said which number that start has. */
   public boolean isNumbered(NodeId id) {
     Peer peer = peers.get(id);
-    return peer == null || !peer.startedAnew || peer.numberedLife == peer.life;
+    return peer == null || !peer.hasRestarted || peer.numberedBootId == peer.bootId;
   }
 
-  /** The present life has this on disk; see {@link LossRule}. */
+  /** The present run has this on disk; see {@link LossRule}. */
   public void promised(NodeId id, LogPosition promised) {
     Peer peer = peers.get(id);
     if (peer != null) {
-      peer.promised.merge(peer.life, promised, PeerBootIds::newer);
+      peer.promised.merge(peer.bootId, promised, PeerBootIds::newer);
     }
   }
 
-  /** The newest that lives before the present one had on disk. */
+  /** The newest position that earlier runs had on disk. */
   public LogPosition promisedBefore(NodeId id) {
     Peer peer = peers.get(id);
     LogPosition newest = LogPosition.ZERO;
     if (peer != null) {
       for (Map.Entry<Long, LogPosition> start : peer.promised.entrySet()) {
-        newest = start.getKey() == peer.life ? newest : newer(newest, start.getValue());
+        newest = start.getKey() == peer.bootId ? newest : newer(newest, start.getValue());
       }
     }
     return newest;
@@ -155,16 +156,16 @@ public final class PeerBootIds {
         && peer.introducedBy.compareTo(members) >= 0;
   }
 
-  /** When the present life was heard last; 0 if it was not heard. */
+  /** When the present run was heard last; 0 if it was not heard. */
   public long heardNanos(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null ? 0 : peer.heardNanos;
   }
 
-  /** The life before the present one; {@link Header#UNKNOWN_LIFE} if none was heard. */
+  /** The run before the present one; {@link Header#UNKNOWN_LIFE} if none was heard. */
   public long formerOf(NodeId id) {
     Peer peer = peers.get(id);
-    return peer == null ? Header.UNKNOWN_LIFE : peer.formerLife;
+    return peer == null ? Header.UNKNOWN_LIFE : peer.formerBootId;
   }
 
   /** When {@link #formerOf} was heard last. */

@@ -16,20 +16,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out that a member's id is two processes, as when its data directory was copied and both
- * copies run. What the two promise may contradict each other, so neither is counted.
+ * Detects that two processes use one member's id, as when its data directory was copied and both
+ * copies run. Their promises may contradict each other, so neither is counted.
  *
- * <p>A late message of an earlier life looks the same as a second process. So whoever hears a new
- * life of a peer that was heard just before says so to all, and all pass it on to that peer, each
- * to the process that it reaches itself. A process answers that it runs beside the others it was
- * told of. If two say so of each other, they run at one time: no order of messages brings that
- * about.
+ * <p>A late message of an earlier run looks the same as a second process. So a member that hears a
+ * new boot id of a peer just after another one tells all members, and each passes that on to the
+ * process of that peer that it reaches. A process answers that it is running after the other boot
+ * ids have begun. If two processes say so of each other, they run at the same time: no reordering
+ * of messages can cause that.
  *
- * <p>The doubt ends when so many members have heard one process alone for some time that no
- * majority could be formed with another. Silence on one side of a split network proves nothing.
+ * <p>The doubt ends when so many members have heard only one process for some time that the other
+ * could not form a majority. Silence on one side of a partition proves nothing.
  */
 public final class DuplicateProcesses {
-  /** A life that was silent for so many election timeouts has stopped. */
+  /** A process that was silent for so many election timeouts has stopped. */
   private static final int SILENT_TIMEOUTS = 10;
 
   /**
@@ -38,11 +38,11 @@ public final class DuplicateProcesses {
    */
   private static final long LATEST_NANOS = 30_000_000_000L;
 
-  /** Whoever runs asks for an election within two, if nobody leads it. */
+  /** A running process without a leader asks for an election within two election timeouts. */
   private static final int ALIVE_TIMEOUTS = 3;
 
   private final NodeContext node;
-  private final PeerBootIds lives;
+  private final PeerBootIds bootIds;
   private final Consumer<NodeId> onOutlived;
   private final long electionTimeoutNanos;
   private final Map<NodeId, KnownBootIds> names = new TreeMap<>();
@@ -61,9 +61,9 @@ public final class DuplicateProcesses {
    * @param onOutlived called with a peer that counts this process again after a duplicate has
    *     stopped
    */
-  DuplicateProcesses(NodeContext node, PeerBootIds lives, Consumer<NodeId> onOutlived) {
+  DuplicateProcesses(NodeContext node, PeerBootIds bootIds, Consumer<NodeId> onOutlived) {
     this.node = node;
-    this.lives = lives;
+    this.bootIds = bootIds;
     this.onOutlived = onOutlived;
     this.electionTimeoutNanos = node.settings().electionTimeoutNanos();
     this.lookedNanos = node.monotonicNanos();
@@ -85,11 +85,11 @@ public final class DuplicateProcesses {
     return shared;
   }
 
-  /** True if the life before the present one may go on beside it. */
+  /** True if the run before the present one may go on beside it. */
   boolean mayHaveTwo(NodeId peer) {
     return doubts(peer)
-        || (lives.formerOf(peer) != Header.UNKNOWN_LIFE
-            && node.monotonicNanos() - lives.formerHeardNanos(peer)
+        || (bootIds.formerOf(peer) != Header.UNKNOWN_LIFE
+            && node.monotonicNanos() - bootIds.formerHeardNanos(peer)
                 < ALIVE_TIMEOUTS * electionTimeoutNanos);
   }
 
@@ -98,23 +98,23 @@ public final class DuplicateProcesses {
   /**
    * A peer has spoken.
    *
-   * @param changed whether it was another life that spoke before
+   * @param changed whether it was another run that spoke before
    */
-  void heard(NodeId peer, long life, boolean changed, long nowNanos) {
+  void heard(NodeId peer, long bootId, boolean changed, long nowNanos) {
     KnownBootIds known = names.get(peer);
     if (known == null) {
       if (!changed || !mayHaveTwo(peer)) {
         return;
       }
       known = known(peer);
-      known.heard(lives.formerOf(peer), lives.formerHeardNanos(peer), silentNanos());
+      known.heard(bootIds.formerOf(peer), bootIds.formerHeardNanos(peer), silentNanos());
     }
-    boolean isBack = changed && known.lately(nowNanos, silentNanos()).contains(life);
-    known.heard(life, nowNanos, silentNanos());
+    boolean isBack = changed && known.lately(nowNanos, silentNanos()).contains(bootId);
+    known.heard(bootId, nowNanos, silentNanos());
     if (changed && !known.isDoubted()) {
-      if (known.isTwoProcesses(life, nowNanos, silentNanos(), LATEST_NANOS)) {
+      if (known.isTwoProcesses(bootId, nowNanos, silentNanos(), LATEST_NANOS)) {
         doubt(peer, known);
-      } else if (isBack && known.isTimeToAsk(life, nowNanos, electionTimeoutNanos / 2)) {
+      } else if (isBack && known.isTimeToAsk(bootId, nowNanos, electionTimeoutNanos / 2)) {
         toAllOthers(
             word(peer, known)); // what was said while the other one spoke may have missed it
       } else {
@@ -130,19 +130,19 @@ public final class DuplicateProcesses {
    *
    * @return what to tell that process; null: nothing
    */
-  @Nullable LivesHeard heardElsewhere(NodeId peer, long life) {
-    long present = lives.of(peer);
-    if (present == Header.UNKNOWN_LIFE || present == life) {
+  @Nullable LivesHeard heardElsewhere(NodeId peer, long bootId) {
+    long present = bootIds.of(peer);
+    if (present == Header.UNKNOWN_LIFE || present == bootId) {
       return null;
     }
     KnownBootIds known = known(peer);
-    known.heard(life, node.monotonicNanos(), silentNanos());
+    known.heard(bootId, node.monotonicNanos(), silentNanos());
     boolean decides = leads || peer.equals(node.contact().leaderOf(node.state().term()));
-    if (decides && known.hasRunBeside(present, life)) {
-      return new LivesHeard(node.state().term(), peer, List.of(present, life), true, life);
+    if (decides && known.hasRunBeside(present, bootId)) {
+      return new LivesHeard(node.state().term(), peer, List.of(present, bootId), true, bootId);
     }
     LivesHeard question =
-        new LivesHeard(node.state().term(), peer, List.of(present, life), known.isDoubted());
+        new LivesHeard(node.state().term(), peer, List.of(present, bootId), known.isDoubted());
     if (known.isNews(question, node.monotonicNanos(), electionTimeoutNanos / 2)) {
       node.sendToAnyProcess(peer, question);
     }
@@ -154,11 +154,11 @@ public final class DuplicateProcesses {
         peer,
         unknown -> {
           KnownBootIds known = new KnownBootIds();
-          if (lives.formerOf(peer) != Header.UNKNOWN_LIFE) {
-            known.heard(lives.formerOf(peer), lives.formerHeardNanos(peer), silentNanos());
+          if (bootIds.formerOf(peer) != Header.UNKNOWN_LIFE) {
+            known.heard(bootIds.formerOf(peer), bootIds.formerHeardNanos(peer), silentNanos());
           }
-          if (lives.of(peer) != Header.UNKNOWN_LIFE) {
-            known.heard(lives.of(peer), lives.heardNanos(peer), silentNanos());
+          if (bootIds.of(peer) != Header.UNKNOWN_LIFE) {
+            known.heard(bootIds.of(peer), bootIds.heardNanos(peer), silentNanos());
           }
           return known;
         });
@@ -201,10 +201,10 @@ public final class DuplicateProcesses {
 
   private void onStillHere(NodeId peer, StillHere here) {
     KnownBootIds known = known(peer);
-    long life = lives.of(peer);
-    known.ranBeside(life, here.others());
+    long bootId = bootIds.of(peer);
+    known.ranBeside(bootId, here.others());
     if (!known.isDoubted()
-        && known.isTwoProcesses(life, node.monotonicNanos(), silentNanos(), LATEST_NANOS)) {
+        && known.isTwoProcesses(bootId, node.monotonicNanos(), silentNanos(), LATEST_NANOS)) {
       doubt(peer, known);
     }
   }
@@ -235,7 +235,7 @@ public final class DuplicateProcesses {
 
   private void doubt(NodeId peer, KnownBootIds known) {
     known.doubt();
-    lives.forgetPromises(peer);
+    bootIds.forgetPromises(peer);
     node.observer()
         .alarm(
             "two processes call themselves "
@@ -316,14 +316,14 @@ public final class DuplicateProcesses {
 
   private void onToldOfItself(NodeId from, LivesHeard heard) {
     long now = node.monotonicNanos();
-    long own = node.identity().life();
+    long own = node.identity().bootId();
     if (heard.ending() == own) {
       mustStop = true;
       shared = false;
       return;
     }
     stays |= heard.ending() != Header.UNKNOWN_LIFE && heard.lives().contains(own);
-    List<Long> others = heard.lives().stream().filter(life -> life != own).toList();
+    List<Long> others = heard.lives().stream().filter(bootId -> bootId != own).toList();
     if (heard.doubted()) {
       toldNanos = now;
       if (!shared) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class KnownBootIds {
 
   /** One start of the member. */
-  private static final class Life {
+  private static final class Run {
     private final long sinceNanos;
     private long heardNanos;
     private @Nullable Long askedNanos;
@@ -27,15 +27,15 @@ final class KnownBootIds {
     /** Starts that had begun when this one was still running. */
     private final Set<Long> beside = new HashSet<>();
 
-    private Life(long sinceNanos) {
+    private Run(long sinceNanos) {
       this.sinceNanos = sinceNanos;
     }
   }
 
   /** What another member has heard itself. */
-  private record Testimony(List<Long> lives, long atNanos) {}
+  private record Testimony(List<Long> bootIds, long atNanos) {}
 
-  private final Map<Long, Life> lives = LeastRecentlyUsed.map(AboutNamesakes.MAX_LIVES);
+  private final Map<Long, Run> bootIds = LeastRecentlyUsed.map(AboutNamesakes.MAX_LIVES);
   private final Map<NodeId, Testimony> testimonies = new HashMap<>();
   private boolean doubted;
   private long ending = Header.UNKNOWN_LIFE;
@@ -43,20 +43,20 @@ final class KnownBootIds {
   private long toldNanos;
 
   /**
-   * @param silentNanos a life that was not heard for so long is heard anew
+   * @param silentNanos a boot id that was not heard for so long counts as new
    */
-  void heard(long life, long nowNanos, long silentNanos) {
-    Life known = lives.get(life);
+  void heard(long bootId, long nowNanos, long silentNanos) {
+    Run known = bootIds.get(bootId);
     if (known == null || (nowNanos - known.heardNanos >= silentNanos && known.beside.isEmpty())) {
-      known = new Life(nowNanos);
-      lives.put(life, known);
+      known = new Run(nowNanos);
+      bootIds.put(bootId, known);
     }
     known.heardNanos = nowNanos;
   }
 
   /** This start was running after those others had begun. */
-  void ranBeside(long life, Collection<Long> others) {
-    Life speaker = lives.get(life);
+  void ranBeside(long bootId, Collection<Long> others) {
+    Run speaker = bootIds.get(bootId);
     if (speaker != null && speaker.beside.size() + others.size() <= AboutNamesakes.MAX_LIVES) {
       speaker.beside.addAll(others);
     }
@@ -67,26 +67,26 @@ final class KnownBootIds {
    * other had begun, which one process after another cannot bring about; or each was heard so long
    * after the other had begun that no message is as late.
    */
-  boolean isTwoProcesses(long life, long nowNanos, long withinNanos, long latestNanos) {
-    Life one = lives.get(life);
+  boolean isTwoProcesses(long bootId, long nowNanos, long withinNanos, long latestNanos) {
+    Run one = bootIds.get(bootId);
     if (one == null) {
       return false;
     }
     for (long other : lately(nowNanos, withinNanos)) {
-      if (other != life && areTwoProcesses(life, other, latestNanos)) {
+      if (other != bootId && areTwoProcesses(bootId, other, latestNanos)) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean areTwoProcesses(long life, long other, long latestNanos) {
-    Life one = lives.get(life);
-    Life second = lives.get(other);
+  private boolean areTwoProcesses(long bootId, long other, long latestNanos) {
+    Run one = bootIds.get(bootId);
+    Run second = bootIds.get(other);
     if (one == null || second == null) {
       return false;
     }
-    boolean proven = one.beside.contains(other) && second.beside.contains(life);
+    boolean proven = one.beside.contains(other) && second.beside.contains(bootId);
     boolean inTurns =
         one.heardNanos - second.sinceNanos >= latestNanos
             && second.heardNanos - one.sinceNanos >= latestNanos;
@@ -99,9 +99,9 @@ final class KnownBootIds {
    */
   long laterOfTwo(long nowNanos, long withinNanos, long latestNanos) {
     List<Long> inOrder =
-        lives.entrySet().stream()
-            .filter(life -> nowNanos - life.getValue().heardNanos < withinNanos)
-            .sorted(Comparator.comparingLong(life -> life.getValue().sinceNanos - nowNanos))
+        bootIds.entrySet().stream()
+            .filter(bootId -> nowNanos - bootId.getValue().heardNanos < withinNanos)
+            .sorted(Comparator.comparingLong(bootId -> bootId.getValue().sinceNanos - nowNanos))
             .map(Map.Entry::getKey)
             .toList();
     for (int later = 1; later < inOrder.size(); later++) {
@@ -115,19 +115,19 @@ final class KnownBootIds {
   }
 
   /** Whether this start has said that it was running after that other one had begun. */
-  boolean hasRunBeside(long life, long other) {
-    Life known = lives.get(life);
+  boolean hasRunBeside(long bootId, long other) {
+    Run known = bootIds.get(bootId);
     return known != null && known.beside.contains(other);
   }
 
   boolean hasProof() {
-    return lives.values().stream().anyMatch(life -> !life.beside.isEmpty());
+    return bootIds.values().stream().anyMatch(bootId -> !bootId.beside.isEmpty());
   }
 
   /** The starts heard here within so much time, in an order that does not depend on it. */
   List<Long> lately(long nowNanos, long withinNanos) {
-    return lives.entrySet().stream()
-        .filter(life -> nowNanos - life.getValue().heardNanos < withinNanos)
+    return bootIds.entrySet().stream()
+        .filter(bootId -> nowNanos - bootId.getValue().heardNanos < withinNanos)
         .map(Map.Entry::getKey)
         .sorted()
         .toList();
@@ -149,9 +149,9 @@ final class KnownBootIds {
   }
 
   /** The first word counts, so that not both are stopped. */
-  void end(long life) {
+  void end(long bootId) {
     if (ending == Header.UNKNOWN_LIFE) {
-      ending = life;
+      ending = bootId;
     }
   }
 
@@ -180,7 +180,7 @@ final class KnownBootIds {
     testimonies.forEach(
         (witness, testimony) -> {
           if (nowNanos - testimony.atNanos() < freshNanos) {
-            heard.addAll(testimony.lives());
+            heard.addAll(testimony.bootIds());
             agreeing.add(witness);
           }
         });
@@ -190,8 +190,8 @@ final class KnownBootIds {
   // --- what was said of it
 
   /** True at most once in {@code pauseNanos} for each start. */
-  boolean isTimeToAsk(long life, long nowNanos, long pauseNanos) {
-    Life known = lives.get(life);
+  boolean isTimeToAsk(long bootId, long nowNanos, long pauseNanos) {
+    Run known = bootIds.get(bootId);
     if (known == null || (known.askedNanos != null && nowNanos - known.askedNanos < pauseNanos)) {
       return false;
     }

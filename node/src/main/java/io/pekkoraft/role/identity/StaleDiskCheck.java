@@ -14,16 +14,16 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Whether the disk on which this member has started is its newest, as far as the others know. Each
- * member that is greeted answers what it knows of earlier starts of the greeter: a disk that is
- * behind that is an older copy.
+ * Detects that this member has started on an old copy of its disk. After a start it greets the
+ * others, and each answers with what it knows of the member's earlier starts. A disk that is behind
+ * those answers is an old copy.
  *
- * <p>Starts are numbered. A number is written down here once another member has found nothing
- * wrong, and then by the others: so an older copy is known also after all have been restarted.
+ * <p>Starts are numbered. A member records its number once another member has found nothing wrong,
+ * and then the others record it. So an old copy is detected even after all members have restarted.
  *
- * <p>On an older copy this member hears nobody, but for those who find out whether two processes
- * have its name: the other one may have promised what is missing. If that is not so after a while,
- * the disk is given up.
+ * <p>On an old copy this member handles only the messages that detect duplicate processes, because
+ * a duplicate may have made the promises that are missing here. If none is found after a while, the
+ * disk is given up.
  */
 public final class StaleDiskCheck {
   /** By then two processes of one name are known to all. */
@@ -59,7 +59,7 @@ public final class StaleDiskCheck {
     fresh = isFresh;
     recovered = new LogPosition(node.state().term(), node.state().log().lastIndex());
     recoveredStart = startOnDisk();
-    start = LossRule.nextStart(recoveredStart, node.identity().life());
+    start = LossRule.nextStart(recoveredStart, node.identity().bootId());
   }
 
   private long startOnDisk() {
@@ -173,7 +173,7 @@ public final class StaleDiskCheck {
 
   private void claim(NodeId from, long known) {
     if (known > startOnDisk() || startOnDisk() == 0) {
-      start = LossRule.nextStart(known, node.identity().life());
+      start = LossRule.nextStart(known, node.identity().bootId());
       announced = false;
       node.record(
           new RaftEvent.StartKnown(

@@ -8,12 +8,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * For how long this member holds off after it heard a leader: for its own election timeout, or the
- * leader's if that is longer. So a group whose members differ, as in a rolling change of the
- * setting, goes by the leader's until another one leads.
+ * How long this member refuses votes after it has heard a leader: for its own election timeout, or
+ * the leader's if that is longer. So while the members' settings differ, as in a rolling change,
+ * the leader's setting counts until another member leads.
  *
- * <p>Leases rest on what is promised, and a restart must not forget it: only what is on disk is
- * promised. A shorter time is recorded only when all that was promised before is over.
+ * <p>Leases rest on this promise, so it must survive a restart: only a time that is on disk is
+ * promised. A shorter time is recorded only when all longer promises have expired.
  */
 public final class LeaderStickiness {
   /**
@@ -65,7 +65,7 @@ public final class LeaderStickiness {
     node.contact().owes(Math.max(ownNanos, recordedNanos()));
   }
 
-  /** This member leads, and holds off because of itself. */
+  /** This member leads, and sticks to itself. */
   public void leads() {
     lasts(ownNanos);
   }
@@ -79,21 +79,21 @@ public final class LeaderStickiness {
     long recorded = recordedNanos();
     boolean longerOnesAreOver = now - sinceNanos >= recorded;
     if (nanos > recorded || (nanos < recorded && longerOnesAreOver)) {
-      node.record(new RaftEvent.HoldOffPromised(nanos));
+      node.record(new RaftEvent.StickinessPromised(nanos));
     }
   }
 
-  /** After a word of the leader heard last. */
+  /** How long this member sticks to the leader after its last message. */
   public long nanos() {
     return presentNanos;
   }
 
-  /** What this or an earlier life may have promised, as far as this node knows. */
+  /** What this or an earlier run may have promised, as far as this node knows. */
   private long recordedNanos() {
     return node.state().hardState().holdOffNanos();
   }
 
-  /** What may be said now. */
+  /** What may be promised in an answer that leaves now. */
   public long promisedNanos() {
     return Math.min(presentNanos, node.durableHardState().holdOffNanos());
   }

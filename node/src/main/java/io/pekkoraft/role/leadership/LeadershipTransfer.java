@@ -31,7 +31,7 @@ public final class LeadershipTransfer {
   private final PublishedLeadership leadership;
   private final Consumer<List<ClientRequest>> goOn;
   private final Successors successors;
-  private final StalledLeader givingWay;
+  private final StalledLeader stalled;
   private @Nullable TransferAttempt transfer;
   private boolean targetAsked;
 
@@ -56,7 +56,7 @@ public final class LeadershipTransfer {
     this.leadership = leadership;
     this.goOn = goOn;
     this.successors = new Successors(node, replication);
-    this.givingWay = new StalledLeader(node, applying, stalls, successors, this);
+    this.stalled = new StalledLeader(node, applying, stalls, successors, this);
   }
 
   /** This leader is new; what waited for one goes on here. */
@@ -87,7 +87,7 @@ public final class LeadershipTransfer {
 
   /** {@link StalledLeader#mustStepDown}. */
   public boolean mustStepDown() {
-    return givingWay.mustStepDown();
+    return stalled.mustStepDown();
   }
 
   /** Whether this is the candidate, in the term, that the transfer under way has made. */
@@ -130,7 +130,7 @@ public final class LeadershipTransfer {
   }
 
   /**
-   * Hands over to whoever is best prepared, for this leader has to go.
+   * This leader has to go, and hands over to the best prepared voter.
    *
    * @param among only these
    * @return false if none of them can take it

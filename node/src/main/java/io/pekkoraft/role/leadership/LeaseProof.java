@@ -8,7 +8,7 @@ import io.pekkoraft.rules.LeaderLease;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What voters have promised a leader: no other one is elected while a majority holds off. */
+/** What voters have promised a leader: no other one is elected while a majority sticks to it. */
 final class LeaseProof {
   private final NodeContext node;
   private final PeerCheck peers;
@@ -29,19 +29,19 @@ final class LeaseProof {
    * A voter has promised to stick to this leader.
    *
    * @param sentNanos when that was sent which it answers; of an earlier term it says nothing
-   * @param holdOffNanos for how long from when it heard that
+   * @param stickyNanos for how long from when it heard that
    */
-  void promised(NodeId from, long sentNanos, long holdOffNanos) {
+  void promised(NodeId from, long sentNanos, long stickyNanos) {
     if (sentNanos - electedNanos >= 0) {
       provenNanos.merge(
-          from, proven(sentNanos, holdOffNanos), (before, now) -> now - before > 0 ? now : before);
+          from, proven(sentNanos, stickyNanos), (before, now) -> now - before > 0 ? now : before);
     }
   }
 
-  private long proven(long sentNanos, long holdOffNanos) {
+  private long proven(long sentNanos, long stickyNanos) {
     NodeSettings settings = node.settings();
     return LeaderLease.provenNanos(
-        sentNanos, holdOffNanos, settings.electionTimeoutNanos(), settings.driftBound());
+        sentNanos, stickyNanos, settings.electionTimeoutNanos(), settings.driftBound());
   }
 
   /** {@link LeaderLease#provenNanos} of the least promise in the best majority. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lease of a leader that others in its process may see: there once an entry of its term is
- * applied, and as long as nobody else may be elected; not while the state is made anew.
+ * applied, and as long as nobody else may be elected; not while the state is being restored.
  */
 @SuppressWarnings("deprecation") // only this class may prolong and end a Leadership
 public final class PublishedLeadership {
@@ -54,14 +54,14 @@ public final class PublishedLeadership {
   }
 
   /** {@link LeaseProof#promised}. */
-  public void promised(NodeId from, long sentNanos, long holdOffNanos) {
-    proof.promised(from, sentNanos, holdOffNanos);
+  public void promised(NodeId from, long sentNanos, long stickyNanos) {
+    proof.promised(from, sentNanos, stickyNanos);
   }
 
   /**
    * Every answer may prove the leadership a little longer. It is published only when a majority has
-   * answered something newer than any message that named a transfer: whoever has not may still help
-   * that transfer's target into office.
+   * answered something newer than any message that named a transfer: a voter that has not may still
+   * help that transfer's target into office.
    */
   public void prove() {
     long provenNanos = proof.quorumProvenNanos();

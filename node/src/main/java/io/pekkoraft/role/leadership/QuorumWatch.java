@@ -11,7 +11,7 @@ import java.util.Map;
  * still first reads what waits for it, and heartbeats that are a little late all the time do not
  * keep a leader in office that is cut off.
  *
- * <p>No lease rests on this: those go by when that was sent which is answered.
+ * <p>No lease rests on this: leases use the send times of the acknowledged messages.
  */
 public final class QuorumWatch {
   private final NodeContext node;

@@ -70,12 +70,12 @@ public final class Autopilot {
    * @param handOver false if this member cannot lead now
    */
   public void beat(
-      PeerLiveness attendance, Predicate<Configuration> change, Predicate<NodeId> handOver) {
+      PeerLiveness liveness, Predicate<Configuration> change, Predicate<NodeId> handOver) {
     AutopilotSettings settings = node.settings().autopilot();
     if (settings.equals(AutopilotSettings.OFF)) {
       return;
     }
-    Decision decision = decide(settings, attendance);
+    Decision decision = decide(settings, liveness);
     if (decision instanceof Change wanted && change.test(wanted.wanted())) {
       did(decision);
     } else if (decision instanceof HandOver next && handOver.test(next.to())) {
@@ -89,27 +89,27 @@ public final class Autopilot {
   }
 
   /** A member that is gone comes first, then the number of voters, then the preferred leader. */
-  private Decision decide(AutopilotSettings settings, PeerLiveness attendance) {
+  private Decision decide(AutopilotSettings settings, PeerLiveness liveness) {
     Configuration members = node.state().configuration();
     if (members.voterCount() != voters) {
       voters = members.voterCount();
-      votersSinceNanos = attendance.ranNanos();
+      votersSinceNanos = liveness.ranNanos();
     }
-    Function<NodeId, Seen> seen = id -> seen(attendance, id);
+    Function<NodeId, Seen> seen = id -> seen(liveness, id);
     Decision decision = AutopilotRule.decide(settings, node.self(), members, seen);
     if (decision instanceof Change) {
       return decision;
     }
     Decision count =
         VoterCountRule.decide(
-            settings, node.self(), members, seen, attendance.ranNanos() - votersSinceNanos);
+            settings, node.self(), members, seen, liveness.ranNanos() - votersSinceNanos);
     return count instanceof Change || decision.reason().isEmpty() ? count : decision;
   }
 
-  private Seen seen(PeerLiveness attendance, NodeId member) {
+  private Seen seen(PeerLiveness liveness, NodeId member) {
     return new Seen(
-        attendance.silentNanos(member),
-        attendance.steadyNanos(member),
+        liveness.silentNanos(member),
+        liveness.steadyNanos(member),
         timesHandedOver(member),
         member.equals(gaveAway));
   }

@@ -23,7 +23,7 @@ public final class EpochNaming {
   private final NodeContext node;
   private final Applying applying;
   private final Replication replication;
-  private final PeerLiveness attendance;
+  private final PeerLiveness liveness;
   private final long electedNanos;
 
   /** Effects before this entry may have been carried out, so they keep the ids that they have. */
@@ -37,11 +37,11 @@ public final class EpochNaming {
   private @Nullable InternalRequest asked;
 
   public EpochNaming(
-      NodeContext node, Applying applying, Replication replication, PeerLiveness attendance) {
+      NodeContext node, Applying applying, Replication replication, PeerLiveness liveness) {
     this.node = node;
     this.applying = applying;
     this.replication = replication;
-    this.attendance = attendance;
+    this.liveness = liveness;
     this.electedNanos = node.monotonicNanos();
     this.fromIndex = node.state().log().lastIndex() + 1;
   }
@@ -95,7 +95,7 @@ public final class EpochNaming {
 
   /** A member that is silent now may come back with an earlier version. */
   private boolean runs(NodeId member) {
-    return attendance.answers(member) && replication.version(member) != 0;
+    return liveness.answers(member) && replication.version(member) != 0;
   }
 
   /** A member that has not answered this leader yet is given an election timeout to do so. */

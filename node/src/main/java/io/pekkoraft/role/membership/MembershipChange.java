@@ -18,7 +18,7 @@ import io.pekkoraft.role.replication.Progress;
 import io.pekkoraft.role.replication.Replication;
 import io.pekkoraft.role.replication.SnapshotDelivery;
 import io.pekkoraft.rules.MembershipRule;
-import io.pekkoraft.rules.MembershipRule.Namesake;
+import io.pekkoraft.rules.MembershipRule.ReplacedMember;
 import io.pekkoraft.state.NodeState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,15 +26,17 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A leader's side of changing the members, one step after the other, as {@link MembershipRule}
- * says. A joint configuration is left also when nobody asks: the leader that began it may be gone.
+ * A leader's side of changing the members, step by step as {@link MembershipRule} decides. A joint
+ * configuration is finished even if no client asks for it, because the leader that began it may be
+ * gone.
  *
- * <p>Several changes may be asked for at once: whichever can take its next step takes it, and
- * {@link MembershipRule} refuses those that started from what is no longer so. So nobody waits for
- * a newcomer that catches up, but who wants it to vote.
+ * <p>Several changes may be requested at once. Each takes its next step when it can, and {@link
+ * MembershipRule} refuses those that started from an outdated configuration. So a newcomer that is
+ * catching up delays only the change that makes it a voter.
  *
- * <p>A leader that will be no voter gives its leadership to one that stays, which then is asked in
- * its place. If none can take it, it does the change itself, and gives it away, or up, at the end.
+ * <p>A leader that is to lose its vote first hands its leadership to a voter that stays, which then
+ * gets the request. If no voter can take over, it makes the change itself, and hands over or steps
+ * down at the end.
  */
 public final class MembershipChange {
 
@@ -78,7 +80,7 @@ public final class MembershipChange {
 
   private final NodeContext node;
   private final Replication replication;
-  private final PeerLiveness attendance;
+  private final PeerLiveness liveness;
   private final LeadershipTransfer transfer;
   private final VersionUpgrade version;
   private final TrialWrite trial;
@@ -98,13 +100,13 @@ public final class MembershipChange {
   public MembershipChange(
       NodeContext node,
       Replication replication,
-      PeerLiveness attendance,
+      PeerLiveness liveness,
       LeadershipTransfer transfer,
       VersionUpgrade version,
       TrialWrite trial,
       Consumer<Configuration> append) {
     this.node = node;
-    this.attendance = attendance;
+    this.liveness = liveness;
     this.replication = replication;
     this.transfer = transfer;
     this.version = version;
@@ -119,7 +121,7 @@ public final class MembershipChange {
       request.complete(new Outcome.NotLeader(node.self()));
       return;
     }
-    Asked next = new Asked(request, node.monotonicNanos(), attendance.ranNanos());
+    Asked next = new Asked(request, node.monotonicNanos(), liveness.ranNanos());
     for (Asked other : asked) {
       if (!other.request.isDone() && other.isForTheSame(next.members)) {
         other.request.complete(new MembershipOutcome.Unknown("the change is still under way"));
@@ -191,7 +193,7 @@ public final class MembershipChange {
             wanted,
             this::isCaughtUp,
             this::stores,
-            member -> Namesake.RUNS);
+            member -> ReplacedMember.RUNS);
     if (verdict instanceof MembershipRule.Append step && trial.permits(step.next())) {
       put(step.next());
       return true;
@@ -216,7 +218,7 @@ public final class MembershipChange {
             members.wanted(),
             this::isCaughtUp,
             this::stores,
-            member -> namesake(present, member));
+            member -> replacedMember(present, member));
     if (!(verdict instanceof MembershipRule.Wait wait && wait.why() == Refusal.NO_LIVE_MAJORITY)) {
       present.majorityNanos = node.monotonicNanos();
     }
@@ -282,7 +284,10 @@ public final class MembershipChange {
     beginRound();
   }
 
-  /** Whoever is out gets no more of the log, and so would not know. Who does not hear it asks. */
+  /**
+   * A removed member gets no more of the log, so it is told. If it misses that, it is told when it
+   * asks for a pre-vote.
+   */
   private void tellLeaving() {
     if (!leaving.isEmpty() && node.state().isConfigurationCommitted()) {
       for (NodeId member : leaving) {
@@ -320,7 +325,7 @@ public final class MembershipChange {
         && version.canApply(member)
         && progress.matchIndex() >= roundIndex()
         && answers(newcomer)
-        && attendance.steadyNanos(newcomer) >= node.settings().autopilot().promoteAfter().toNanos();
+        && liveness.steadyNanos(newcomer) >= node.settings().autopilot().promoteAfter().toNanos();
   }
 
   public List<MemberProgress> progress() {
@@ -338,7 +343,7 @@ public final class MembershipChange {
               snapshot == null ? 0 : snapshot.leftBytes(),
               replication.version(id),
               progress == null ? 0 : progress.differsAt(),
-              Duration.ofNanos(attendance.silentNanos(id))));
+              Duration.ofNanos(liveness.silentNanos(id))));
     }
     return all;
   }
@@ -349,20 +354,20 @@ public final class MembershipChange {
   }
 
   private boolean answers(NodeId member) {
-    return attendance.answers(member);
+    return liveness.answers(member);
   }
 
-  /** Whoever answers what was sent after a newcomer came is not what the newcomer was before. */
-  private Namesake namesake(Asked present, NodeId member) {
+  /** A member that answers a message sent after its replacement arrived is still running. */
+  private ReplacedMember replacedMember(Asked present, NodeId member) {
     Progress progress = replication.progress(member);
     long beatNanos = node.settings().heartbeatInterval().toNanos(); // stamps may run a little ahead
     if (member.equals(node.self())
         || (progress != null && progress.ackedSentNanos() - present.sinceNanos - beatNanos > 0)) {
-      return Namesake.RUNS;
+      return ReplacedMember.RUNS;
     }
-    return attendance.ranNanos() - present.sinceRanNanos < node.settings().electionTimeoutNanos()
-        ? Namesake.NOT_KNOWN_YET
-        : Namesake.GONE;
+    return liveness.ranNanos() - present.sinceRanNanos < node.settings().electionTimeoutNanos()
+        ? ReplacedMember.NOT_KNOWN_YET
+        : ReplacedMember.GONE;
   }
 
   // --- a leader that is to go

@@ -11,9 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For how long each member has answered this leader, with the log, or has not: of the time in which
- * the leader could hear, since it was elected. So nobody is gone because the leader itself was cut
- * off, stood still, or is new.
+ * For how long each member has answered this leader and kept up with the log, or has been silent.
+ * Only the time since the election in which the leader could hear counts. So no member seems gone
+ * because the leader itself was cut off, was paused, or is new.
  */
 public final class PeerLiveness {
 
@@ -78,7 +78,7 @@ public final class PeerLiveness {
     return replication.progress(known.progress.follower) == known.progress;
   }
 
-  /** Its new life has yet to show how steady it is. */
+  /** Its new run has yet to show how steady it is. */
   public void restarted(NodeId member) {
     Seen known = seen.get(member);
     if (known != null) {

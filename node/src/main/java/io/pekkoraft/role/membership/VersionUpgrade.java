@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class VersionUpgrade {
   private final NodeContext node;
   private final Replication replication;
-  private final PeerLiveness attendance;
+  private final PeerLiveness liveness;
   private @Nullable InternalRequest asked;
 
   /** 0 until all that earlier leaders have left is applied here. */
@@ -29,10 +29,10 @@ public final class VersionUpgrade {
   /** The log has named an epoch, which a member must understand to apply it. */
   private boolean hasEpoch;
 
-  public VersionUpgrade(NodeContext node, Replication replication, PeerLiveness attendance) {
+  public VersionUpgrade(NodeContext node, Replication replication, PeerLiveness liveness) {
     this.node = node;
     this.replication = replication;
-    this.attendance = attendance;
+    this.liveness = liveness;
   }
 
   public void applied(NodeCommand.Applied applied) {
@@ -98,7 +98,7 @@ public final class VersionUpgrade {
     }
     for (Member member : node.state().configuration().members()) {
       if (!member.witness()
-          && (replication.version(member.id()) < version || !attendance.answers(member.id()))) {
+          && (replication.version(member.id()) < version || !liveness.answers(member.id()))) {
         return false;
       }
     }

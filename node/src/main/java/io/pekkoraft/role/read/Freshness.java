@@ -7,14 +7,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How old the state of this member is at most, in time. A leader proves it: what it had committed
- * when a majority last said that it leads is all that had been answered until then. Members that
- * follow know when that was by their own clock, since the leader repeats the newest time that it
- * has heard of them: what it says was sent later.
+ * An upper bound on the age of this member's state. The leader proves it: its commit index at the
+ * time when a majority last confirmed its leadership covers all that had been answered until then.
+ * A follower knows that time on its own clock, because the leader echoes the follower's latest
+ * clock reading, which was taken before the leader's message was sent.
  */
 final class Freshness {
 
-  /** Whoever has {@code index} has all that was answered up to then, by the own clock. */
+  /** A state with {@code index} has all that was answered up to then, by this member's clock. */
   private record Proof(long index, long atNanos) {}
 
   /** In place of an index. */

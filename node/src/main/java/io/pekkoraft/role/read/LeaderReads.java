@@ -17,10 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A leader's side of reads that cost no entry (thesis 6.4). What is committed when a read comes is
- * what it has to see, if this member still leads then: a majority has to answer something that was
- * sent afterwards. And a new leader does not know what is committed before an entry of its own term
- * is.
+ * A leader's side of reads that add no entry to the log (ReadIndex, thesis 6.4). A read has to see
+ * the commit index of the time when it arrives, provided that this member still led then. So a
+ * majority has to answer a message that was sent after the read arrived. A new leader waits until
+ * an entry of its own term is committed, because it does not know the commit index before.
  */
 public final class LeaderReads {
   private static final byte[] NOTHING = {};
@@ -49,9 +49,9 @@ public final class LeaderReads {
   /**
    * Another member, for its clients.
    *
-   * @param life of the member that asked: a later one has other reads
+   * @param bootId of the member that asked; after a restart it has other reads
    */
-  private record Member(NodeContext node, NodeId id, long life, long round, RequestTrace trace)
+  private record Member(NodeContext node, NodeId id, long bootId, long round, RequestTrace trace)
       implements Asker {
     @Override
     public void told(long index) {
@@ -63,7 +63,7 @@ public final class LeaderReads {
 
     @Override
     public boolean isDone() {
-      return node.bootIdOf(id) != life;
+      return node.bootIdOf(id) != bootId;
     }
   }
 

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 
 /**
  * Reads that wait to be told up to where the state has to be applied. One round of asking is under
- * way at a time; whoever comes meanwhile joins the next one, never one whose question has left: its
- * answer may be older than the read.
+ * way at a time; a read that arrives meanwhile joins the next one. It never joins a round whose
+ * question has been sent, because that answer may be older than the read.
  */
 final class ReadRounds<T> {
   private List<T> joining = new ArrayList<>();

@@ -16,10 +16,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A follower fetches a snapshot by itself: its leader says how new that has to be, and who has one.
+ * Tells a follower to fetch a snapshot by itself: how new it has to be, and which members have one.
  *
- * <p>Who has such a snapshot is asked first, other followers before this leader: they have time,
- * and whoever leads may change. Nobody writes one for this while somebody has one.
+ * <p>Members that have such a snapshot are asked first, and other followers before this leader:
+ * they have more time, and the leader may change. No snapshot is written for this while a member
+ * has one.
  */
 final class FetchOrder implements SnapshotDelivery {
   private static final long UNKNOWN = Long.MAX_VALUE;

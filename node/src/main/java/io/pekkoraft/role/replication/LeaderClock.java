@@ -4,8 +4,9 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * What a leader's messages show of the time, and the leadership transfer that they name. Followers
- * put messages in order by it, and answers tell by it what they answer.
+ * The timestamps in a leader's messages, and the leadership transfer that they name. Followers
+ * order the messages by the timestamp, and echo it so that the leader knows which message is
+ * answered.
  */
 public final class LeaderClock {
   private final NodeContext node;
@@ -66,7 +67,7 @@ public final class LeaderClock {
 
   /**
    * When the newest message was sent that named a transfer; before the election if there was none.
-   * Whoever acknowledged nothing newer may still take part in that transfer.
+   * A voter that has acknowledged nothing newer may still take part in that transfer.
    */
   public long namedNanos() {
     return namedNanos;

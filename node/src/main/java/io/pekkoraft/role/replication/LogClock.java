@@ -54,7 +54,9 @@ public final class LogClock {
     return atElectionNanos + (monotonicNanos.getAsLong() - knownSinceNanos);
   }
 
-  /** Refuses what cannot be appended before log time is known: whoever asks by session goes on. */
+  /**
+   * Refuses what cannot be appended before log time is known: a client with a session tries again.
+   */
   public boolean admits(ClientRequest request) {
     if (known
         || request.kind() != LogEntry.Kind.SESSION

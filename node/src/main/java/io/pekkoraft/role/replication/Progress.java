@@ -108,8 +108,8 @@ public final class Progress {
   }
 
   /**
-   * What counts for a commit: of a follower that has started anew nothing, until it has confirmed
-   * what it had acknowledged before.
+   * What counts for a commit: nothing of a restarted follower, until it has confirmed what it had
+   * acknowledged before.
    */
   long countedIndex() {
     return restarted ? 0 : matchIndex;
@@ -124,7 +124,7 @@ public final class Progress {
     return appendSentNanos;
   }
 
-  /** When the newest message was sent that this follower acknowledged. */
+  /** Send time of the latest message that this follower acknowledged. */
   public long ackedSentNanos() {
     return ackedSentNanos;
   }
@@ -199,7 +199,7 @@ public final class Progress {
     appliedIndex = index;
   }
 
-  /** The newest version that its state machine knows; 0 while its present life has not said so. */
+  /** The newest version that its state machine knows; 0 while its present run has not said so. */
   int version() {
     return version;
   }
@@ -233,7 +233,7 @@ public final class Progress {
     differsAt = index;
   }
 
-  /** The newest that the follower's present life has said of its clock; null if nothing. */
+  /** The newest that the follower's present run has said of its clock; null if nothing. */
   @Nullable Long clockNanos() {
     return clockNanos;
   }
@@ -274,7 +274,7 @@ public final class Progress {
         && previousIndex == matchIndex;
   }
 
-  /** The follower has begun a new life, which has confirmed nothing yet. */
+  /** The follower has restarted, and has confirmed nothing yet. */
   void restarted() {
     restarted = true;
     contradicted = false;
@@ -284,7 +284,7 @@ public final class Progress {
   }
 
   /**
-   * @return true if this life was not yet found to contradict what it had acknowledged
+   * @return true if this run was not yet found to contradict what it had acknowledged
    */
   boolean contradicted() {
     boolean first = !contradicted;

@@ -137,7 +137,7 @@ public final class Replication {
     return member.equals(node.self()) ? node.version() : progress == null ? 0 : progress.version();
   }
 
-  /** When that was sent which a majority, this leader included, has acknowledged. */
+  /** Send time of the latest message that a majority, this leader included, has acknowledged. */
   public long quorumSentNanos(long nowNanos) {
     return node.state().configuration().reachedByMajority(voter -> ackedNanos(voter, nowNanos));
   }
@@ -150,8 +150,9 @@ public final class Replication {
   }
 
   /**
-   * Until when this member certainly led: then that was sent which a majority has answered, of
-   * those that count for a commit. Nobody else had committed anything before.
+   * Until when this member certainly led: the send time of the latest message that a majority has
+   * answered, among the voters that count for a commit. No newer leader had committed anything
+   * before that.
    */
   public long ledUntilNanos() {
     long now = node.monotonicNanos();
@@ -533,7 +534,7 @@ public final class Replication {
         });
   }
 
-  /** What was under way to a life that is over will not arrive. */
+  /** What was under way to the follower's old process will not arrive. */
   public void onRestarted(NodeId follower) {
     Progress progress = progress(follower);
     if (progress != null) {

@@ -33,7 +33,7 @@ public final class LogCompaction implements Applying.Listener {
    */
   private static final int PAUSE_ELECTION_TIMEOUTS = 10;
 
-  /** While only a snapshot makes room for commands: they wait for whoever mends the disk. */
+  /** After a failure while the log is full: commands resume soon after the disk is fixed. */
   private static final int PAUSE_WITHOUT_ROOM_ELECTION_TIMEOUTS = 1;
 
   private final NodeContext node;
@@ -54,7 +54,7 @@ public final class LogCompaction implements Applying.Listener {
   private final LogBudget budget;
   private final Retention retention;
   private final StateExport export;
-  private final ApplyStall standstill;
+  private final ApplyStall applyStall;
 
   /** Somebody needs the state of this entry, or of a later one. */
   private long askedFor;
@@ -74,7 +74,7 @@ public final class LogCompaction implements Applying.Listener {
     this.retention = new Retention(node, () -> budget().diskBytes());
     this.budget = new LogBudget(node, ports, applying, retention);
     this.export = new StateExport(node, retention);
-    this.standstill = new ApplyStall(node);
+    this.applyStall = new ApplyStall(node);
     this.takenNanos = ports.monotonicNanos();
   }
 
@@ -236,7 +236,7 @@ public final class LogCompaction implements Applying.Listener {
         return true;
       }
     }
-    return budget.isHalfUsed() || standstill.lasts(applying.appliedIndex());
+    return budget.isHalfUsed() || applyStall.lasts(applying.appliedIndex());
   }
 
   private void takeIfWanted() {

@@ -74,7 +74,7 @@ final class PartRequests {
   }
 
   /**
-   * Whether nothing has come for so long, and for as long as parts came: then to begin anew takes
+   * Whether nothing has come for so long, and for as long as parts came: then to begin again takes
    * about as long as to wait. Only if it was asked for again: this process may have stood still.
    */
   boolean isSilentFor(long atLeastNanos) {

@@ -35,7 +35,7 @@ public final class Retention {
   /** So much the log has lost by all cuts. */
   private long droppedBytes;
 
-  /** A member had to begin anew; until a cut finds that nobody catches up. */
+  /** A member had to begin again; until a cut finds that nobody catches up. */
   private boolean wasTooLittle;
 
   /**

@@ -16,18 +16,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshot that this member fetches from another one, since its leader's log no longer has what
- * it lacks (Raft 7).
+ * The snapshot that this member fetches from another one, because the leader's log no longer has
+ * the entries that it needs (Raft 7).
  *
- * <p>It goes on whoever leads, and whatever becomes of the role of either member. What is stored
- * counts by its content alone: a member that starts anew goes on with it.
+ * <p>The fetch continues when the leader or the role of either member changes. Stored parts are
+ * identified by their content alone, so the fetch also continues after a restart.
  */
 public final class SnapshotFetch {
 
   /** So long a member may say nothing. */
   private static final int SILENT_ELECTION_TIMEOUTS = 2;
 
-  /** And so long at least once it has begun to give one: it may start anew. */
+  /** It may be silent at least so long once it has begun to give one, because it may restart. */
   private static final int BREAK_ELECTION_TIMEOUTS = 4;
 
   /** So long it may say that it has no snapshot yet. */
@@ -252,7 +252,7 @@ public final class SnapshotFetch {
             || (!sourceWrites && hasWaited(sinceNanos, WITHOUT_ELECTION_TIMEOUTS)));
   }
 
-  /** Whoever leads next has to have the log above it. */
+  /** The next leader has to have the log above it. */
   private void askToKeep(SnapshotDescriptor present) {
     LogPosition committed = node.state().heardCommitted();
     if (source == null && node.state().log().lastIndex() >= committed.index()) {

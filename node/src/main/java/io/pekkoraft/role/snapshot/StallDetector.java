@@ -8,7 +8,7 @@ import io.pekkoraft.role.context.NodeContext;
  * nobody else would notice.
  */
 public final class StallDetector {
-  /** Whoever has owed an answer for so long is thought to hang. */
+  /** A disk or state machine that has not answered for so long is thought to hang. */
   private static final int PATIENCE_ELECTION_TIMEOUTS = 10;
 
   private static final long NANOS_PER_MS = 1_000_000;

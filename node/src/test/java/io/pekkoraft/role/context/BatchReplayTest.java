@@ -87,7 +87,7 @@ class BatchReplayTest {
           runtime.record(
               random.nextInt(20) == 0
                   ? new RaftEvent.ReadmissionNeeded()
-                  : new RaftEvent.HoldOffPromised(random.nextInt(5)));
+                  : new RaftEvent.StickinessPromised(random.nextInt(5)));
       default -> append(random, state);
     }
   }

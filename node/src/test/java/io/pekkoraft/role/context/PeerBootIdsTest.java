@@ -19,7 +19,7 @@ class PeerBootIdsTest {
   private final RoleUnderTest node = RoleUnderTest.follower(1, terms(1));
 
   @Test
-  void a_late_message_of_an_earlier_life_does_not_silence_the_present_one() {
+  void a_late_message_of_an_earlier_run_does_not_silence_the_present_one() {
     node.restart(B, 200);
     node.from(B, new Heartbeat(1, 0, 1, 0));
     node.restart(B, 100); // sent before the restart, and never heard of until now
@@ -33,8 +33,8 @@ class PeerBootIdsTest {
     assertThat(node.sentOf(HeartbeatReply.class).get(0).header().toLife()).isEqualTo(200);
   }
 
-  private void hear(long life) {
-    node.restart(B, life);
+  private void hear(long bootId) {
+    node.restart(B, bootId);
     node.from(B, new Heartbeat(1, 0, 0, 0));
   }
 
@@ -57,7 +57,7 @@ class PeerBootIdsTest {
   }
 
   @Test
-  void a_message_to_an_earlier_life_of_this_node_is_answered_with_the_present_one() {
+  void a_message_to_an_earlier_run_of_this_node_is_answered_with_the_present_one() {
     Header header = node.headerFrom(B);
     node.deliver(
         new Envelope(
@@ -95,11 +95,11 @@ class PeerBootIdsTest {
 
   @Test
   void strangers_cannot_fill_the_memory() {
-    PeerBootIds lives = new PeerBootIds();
+    PeerBootIds bootIds = new PeerBootIds();
     for (int i = 0; i < 10_000; i++) {
-      lives.heard(io.pekkoraft.log.NodeId.of("stranger-" + i), 1, i + 1, 0, 0);
+      bootIds.heard(io.pekkoraft.log.NodeId.of("stranger-" + i), 1, i + 1, 0, 0);
     }
 
-    assertThat(lives.size()).isLessThanOrEqualTo(64);
+    assertThat(bootIds.size()).isLessThanOrEqualTo(64);
   }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Members whose election timeouts differ; the one here has a second. */
 class LeaderStickinessTest {
-  private static final long SHORT = RoleUnderTest.HOLD_OFF_NANOS;
+  private static final long SHORT = RoleUnderTest.STICKY_NANOS;
   private static final long LONG = 3 * SHORT;
 
   private static RoleUnderTest restarted(long recordedNanos) {
@@ -75,7 +75,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void after_a_restart_the_longest_promise_of_earlier_lives_is_kept() {
+  void after_a_restart_the_longest_promise_of_earlier_runs_is_kept() {
     RoleUnderTest node = restarted(LONG);
     node.elapse(2_999);
     assertThat(votesFor(node)).isFalse();

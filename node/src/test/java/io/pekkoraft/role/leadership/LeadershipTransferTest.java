@@ -85,7 +85,7 @@ public class LeadershipTransferTest {
     acknowledge(leader, B);
     LogPosition last = leader.state().log().last();
     assertThat(timeoutsNow(leader))
-        .containsExactly(new TimeoutNow(2, named(leader, B), last, RoleUnderTest.HOLD_OFF_NANOS));
+        .containsExactly(new TimeoutNow(2, named(leader, B), last, RoleUnderTest.STICKY_NANOS));
     assertThat(leader.sentTo(C, TimeoutNow.class)).isEmpty();
   }
 
@@ -215,7 +215,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void whoever_does_not_lead_names_who_does() {
+  void a_member_that_does_not_lead_names_who_does() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.from(B, new Heartbeat(5, 0, 0, 0));
     assertThat(transfer(node, C, 500)).containsExactly(new TransferOutcome.NotLeader(B));
@@ -310,7 +310,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void a_voter_lifts_its_hold_off_only_for_the_transfer_that_it_heard_of_last() {
+  void a_voter_lifts_leader_stickiness_only_for_the_transfer_that_it_heard_of_last() {
     assertThat(vote(target(), new VoteRequest(6, LAST, 0))).isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(vote(target(), new VoteRequest(6, LAST, ID + 1))).isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(vote(target(), new VoteRequest(7, LAST, ID))).isEqualTo(VoteVerdict.HOLD_OFF);
@@ -322,7 +322,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void a_pre_vote_is_held_off_during_a_transfer_too() {
+  void a_pre_vote_is_refused_by_stickiness_during_a_transfer_too() {
     RoleUnderTest node = target();
     node.from(C, new PreVoteRequest(6, 1, LAST));
     assertThat(node.lastTo(C, PreVoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);

@@ -91,7 +91,7 @@ class ReadsTest {
   }
 
   @Test
-  void whoever_comes_while_a_round_is_under_way_joins_the_next() {
+  void a_read_that_comes_while_a_round_is_under_way_joins_the_next() {
     RoleUnderTest leader = leader();
     Request first = read(leader);
     Heartbeat asked = leader.lastTo(B, Heartbeat.class);
@@ -150,7 +150,7 @@ class ReadsTest {
   }
 
   @Test
-  void whoever_leads_no_more_refuses_the_reads_that_wait() {
+  void a_member_that_leads_no_more_refuses_the_reads_that_wait() {
     RoleUnderTest leader = leader();
     Request read = read(leader);
     leader.from(B, new Heartbeat(3, 0, 0, 0));
@@ -308,7 +308,7 @@ class ReadsTest {
   }
 
   @Test
-  void whoever_is_asked_and_does_not_lead_says_so() {
+  void a_member_that_is_asked_and_does_not_lead_says_so() {
     RoleUnderTest asked = follower();
     asked.from(C, new ReadIndexRequest(2, 7, false));
     assertThat(asked.lastTo(C, ReadIndexReply.class)).isEqualTo(new ReadIndexReply(2, 7, 0));
@@ -330,7 +330,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_member_that_has_restarted_is_not_told_what_its_last_life_has_asked() {
+  void a_member_that_has_restarted_is_not_told_what_its_last_run_has_asked() {
     RoleUnderTest leader = leader();
     leader.from(C, new ReadIndexRequest(2, 7, false));
     leader.restart(C, 101);

@@ -3,8 +3,8 @@ package io.pekkoraft.role.replication;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
-import static io.pekkoraft.role.RoleUnderTest.HOLD_OFF_NANOS;
 import static io.pekkoraft.role.RoleUnderTest.MILLI;
+import static io.pekkoraft.role.RoleUnderTest.STICKY_NANOS;
 import static io.pekkoraft.role.RoleUnderTest.slice;
 import static io.pekkoraft.role.RoleUnderTest.terms;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -234,7 +234,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void a_restart_is_noticed_though_the_first_word_of_the_new_life_is_refused() {
+  void a_restart_is_noticed_though_the_first_word_of_the_new_run_is_refused() {
     RoleUnderTest leader = caughtUp();
     leader.restart(B, 999);
     leader.forgetSent();
@@ -269,7 +269,7 @@ public class ReplicationTest {
   }
 
   public static HeartbeatReply heartbeatReply(long term, long sentNanos, long match, long known) {
-    return new HeartbeatReply(term, sentNanos, match, known, HOLD_OFF_NANOS, 0, 0, 0, 0, 1, 0, 0);
+    return new HeartbeatReply(term, sentNanos, match, known, STICKY_NANOS, 0, 0, 0, 0, 1, 0, 0);
   }
 
   static io.pekkoraft.message.Bytes bytes(int value) {
@@ -287,7 +287,7 @@ public class ReplicationTest {
             append.slice().previous().index(),
             append.slice().lastIndex(),
             0,
-            HOLD_OFF_NANOS));
+            STICKY_NANOS));
   }
 
   /** Leader {@code a} of term 2, whose followers have all of its log: one entry, and its own. */

@@ -204,7 +204,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void whoever_says_nothing_is_given_up_for_the_next() {
+  void a_member_that_says_nothing_is_given_up_for_the_next() {
     order(C, 2);
     assertThat(askedOf(B)).containsExactly(0L);
     for (int i = 0; i < 5; i++) {
@@ -286,7 +286,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void whoever_dies_in_the_midst_is_given_up_though_it_is_asked_again_and_again() {
+  void a_member_that_dies_in_the_midst_is_given_up_though_it_is_asked_again_and_again() {
     order(C, 2);
     fetch(2, 12);
     List<Long> askedOfC = new ArrayList<>();
@@ -349,7 +349,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void whoever_has_none_that_is_new_enough_says_so_and_writes_one() {
+  void a_member_that_has_none_that_is_new_enough_says_so_and_writes_one() {
     RoleUnderTest giver = withSnapshot();
     giver.from(B, new SnapshotWanted(2, 5, null, 0, PART));
     assertThat(giver.lastTo(B, SnapshotPart.class)).isEqualTo(SnapshotPart.none(2));
