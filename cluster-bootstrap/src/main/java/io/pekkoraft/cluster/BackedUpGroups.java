@@ -43,9 +43,9 @@ import java.util.stream.Collectors;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Begins groups anew with the states that backups have of them ({@link
+ * Restores groups from the states that backups have of them ({@link
  * io.pekkoraft.api.RaftGroup#backup}), with one process as their only member, as groups of another
- * identity. So whoever was a member before is none any more, and can never be counted again.
+ * identity. So earlier members are no members any more, and can never be counted again.
  *
  * <p>Everything here blocks.
  */

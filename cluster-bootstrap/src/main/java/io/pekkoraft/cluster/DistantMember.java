@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * The members of groups in another process, for a process that need not have any: shows how they
  * are, and changes who the members are. Safe to use from any thread.
  *
- * <p>Every request ends when its timeout is over, at the latest. Whoever can speak to that process
- * over Artery may do all of this.
+ * <p>Every request ends when its timeout is over, at the latest. Any process that can speak to that
+ * process over Artery may do all of this.
  */
 @ApiMayChange
 public final class DistantMember {

@@ -26,9 +26,9 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Starts the groups of a process anew after they have lost their majority: from the newest log that
- * is left of each, with this process as the only member, as groups of another identity. So whoever
- * was a member before is none any more, and can never be counted again.
+ * Recovers the groups of a process after they have lost their majority: from the newest log that is
+ * left of each, with this process as the only member, as groups of another identity. So earlier
+ * members are no members any more, and can never be counted again.
  *
  * <p>The new data directory is written beside the old one, in which nothing changes.
  */
@@ -48,9 +48,9 @@ public final class LostMajority implements AutoCloseable {
    * Reads and verifies all that is left. Blocks.
    *
    * @param directories data directories of stopped processes, or copies: first that of the process
-   *     with which the groups start anew
+   *     with which the groups are recovered
    * @param err is told of what cannot be used
-   * @throws OperatorException if the groups cannot or need not be started anew; it says why
+   * @throws OperatorException if the groups cannot or need not be recovered; it says why
    */
   public static LostMajority of(List<Path> directories, PrintStream err) throws IOException {
     List<Survivor> survivors = new ArrayList<>();
@@ -121,7 +121,7 @@ public final class LostMajority implements AutoCloseable {
     return groups.stream().flatMap(group -> group.describe().stream()).toList();
   }
 
-  /** The process with which the groups start anew. */
+  /** The process with which the groups are recovered. */
   public String node() {
     return survivors.get(0).owner().id().value();
   }

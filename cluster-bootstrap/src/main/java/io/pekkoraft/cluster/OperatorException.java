@@ -16,7 +16,9 @@ public final class OperatorException extends RuntimeException {
   /** The node must not take part as it is: a wiped disk, a second bootstrap. */
   public static final int REFUSED = 3;
 
-  /** The node ran and failed: its storage, its state machine. A restart verifies all anew. */
+  /**
+   * The node ran and failed: its storage, its state machine. A restart verifies everything again.
+   */
   public static final int FAILED = 4;
 
   /** The exit code of the process. */

@@ -53,7 +53,7 @@ public final class RemotingLogger extends Slf4jLogger {
           + " pekko.actor.serialization-bindings binds to one, such as jackson-cbor"
           + " (docs/singleton.md).";
 
-  /** More than a group has members; whoever else knocks does not fill the memory. */
+  /** More than a group has members; other processes that connect cannot fill the memory. */
   private static final int MAX_TOLD = 100;
 
   private final Set<String> told = new HashSet<>();

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * thread.
  */
 final class LastStatus {
-  /** Whoever starts a busy process anew makes it worse; after so long only that can help. */
+  /** Restarting a busy process makes it worse, so only this long a silence counts as failure. */
   private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final LongSupplier clock;

@@ -34,7 +34,7 @@ public final class Listeners implements NodeObserver {
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
   private static final String DISPATCHER = "pekko-raft.listener-dispatcher";
 
-  /** Who is so far behind does not listen. */
+  /** A listener that is this far behind is dropped. */
   static final int MOST_WAITING = 10_000;
 
   private final Executor executor;
@@ -158,7 +158,7 @@ public final class Listeners implements NodeObserver {
     leads(null, leader.term());
   }
 
-  /** Whoever follows goes on knowing its leader only in the same term. */
+  /** A follower goes on knowing its leader only in the same term. */
   @Override
   public synchronized void roleChanged(Role from, Role to, long term, String reason) {
     if (to != Role.LEADER && (to != Role.FOLLOWER || from == Role.LEADER || term > leader.term())) {

@@ -64,7 +64,7 @@ final class LocalRaftGroup implements HostedMember {
   private final ActorSystem<?> system;
   private final TimeAndChance time;
   private final Completions completions;
-  private final RequestQueue gate;
+  private final RequestQueue requestQueue;
   private final RetryingClient retries;
   private final ActorRef<NodeCommand> node;
   private final DecisionHistory history;
@@ -82,7 +82,7 @@ final class LocalRaftGroup implements HostedMember {
    */
   LocalRaftGroup(
       ActorSystem<?> system,
-      RequestQueue gate,
+      RequestQueue requestQueue,
       ActorRef<NodeCommand> node,
       DecisionHistory history,
       FlightRecorder recorder,
@@ -100,8 +100,8 @@ final class LocalRaftGroup implements HostedMember {
     this.leadership = leadership;
     this.listeners = listeners;
     this.stop = stop;
-    this.gate = gate;
-    this.retries = new RetryingClient(ClientScheduler.of(system), gate);
+    this.requestQueue = requestQueue;
+    this.retries = new RetryingClient(ClientScheduler.of(system), requestQueue);
     this.node = node;
     this.history = history;
     this.recorder = recorder;
@@ -110,23 +110,23 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return completions.handOver(gate.submit(command, timeout));
+    return completions.handOver(requestQueue.submit(command, timeout));
   }
 
   @Override
   public CompletionStage<Outcome> proposeInTerm(long term, byte[] command, Duration timeout) {
-    return completions.handOver(gate.submit(command, timeout, term));
+    return completions.handOver(requestQueue.submit(command, timeout, term));
   }
 
   @Override
   public CompletionStage<ReadOutcome> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
-    return completions.handOver(gate.submitRead(query, consistency, timeout));
+    return completions.handOver(requestQueue.submitRead(query, consistency, timeout));
   }
 
   @Override
   public long epoch() {
-    return gate.epoch();
+    return requestQueue.epoch();
   }
 
   @Override
@@ -144,13 +144,15 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<Outcome> skip(long index, long chainHash, Duration timeout) {
-    return completions.handOver(gate.submitSkip(new SkippedEntry(index, chainHash), timeout));
+    return completions.handOver(
+        requestQueue.submitSkip(new SkippedEntry(index, chainHash), timeout));
   }
 
   @Override
   public CompletionStage<MembershipOutcome> changeMembers(
       Configuration expected, Configuration wanted, Duration timeout) {
-    return completions.handOver(gate.submitMembers(expected, book.completed(wanted), timeout));
+    return completions.handOver(
+        requestQueue.submitMembers(expected, book.completed(wanted), timeout));
   }
 
   @Override
@@ -185,7 +187,7 @@ final class LocalRaftGroup implements HostedMember {
   public CompletionStage<InputStream> backup(Duration timeout) {
     return completions.handOver(
         backups.open(
-            retries.retryIdempotent(ResultType.READ, timeout, gate::submitReadBarrier),
+            retries.retryIdempotent(ResultType.READ, timeout, requestQueue::submitReadBarrier),
             within(timeout)));
   }
 
@@ -257,7 +259,7 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<Explanation> why() {
-    List<ClientRequest> unanswered = gate.unanswered();
+    List<ClientRequest> unanswered = requestQueue.unanswered();
     List<ClientRequest> oldest = unanswered.subList(0, Math.min(REQUESTS_SHOWN, unanswered.size()));
     CompletableFuture<Explanation> answer = new CompletableFuture<>();
     node.tell(
@@ -294,7 +296,7 @@ final class LocalRaftGroup implements HostedMember {
    */
   private String waits(ClientRequest request, String awaited, @Nullable RaftStatus status) {
     String what = awaited;
-    if (awaited.isEmpty() && gate.isWaiting(request)) {
+    if (awaited.isEmpty() && requestQueue.isWaiting(request)) {
       what = "this member, which is busy";
     } else if (awaited.isEmpty() && status != null) {
       what =
@@ -315,7 +317,7 @@ final class LocalRaftGroup implements HostedMember {
       requests.add((unanswered - oldest.size()) + " more requests wait");
     }
     List<Queue> queues = new ArrayList<>(ofNode);
-    queues.add(0, new Queue("requests", unanswered, gate.limit()));
+    queues.add(0, new Queue("requests", unanswered, requestQueue.limit()));
     return new Explanation(
         status, StatusTexts.members(status), requests, queues, history.votes(), history.changes());
   }

@@ -26,9 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cares for what a member leaves behind when its actor is gone, in order or not, or could not be
- * started: nobody leads here, all that wait, and all that come later, are answered, and the
- * directory of its snapshots is free.
+ * Cleans up when a member's actor has ended, in order or not, or could not be started: ends its
+ * leadership, answers waiting and later requests, and releases its snapshot directory.
  */
 final class MemberCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(MemberCleanup.class);
@@ -39,10 +38,10 @@ final class MemberCleanup {
 
   private final ActorSystem<?> system;
   private final Host host;
-  private final RequestQueue gate;
+  private final RequestQueue requestQueue;
   private final SnapshotFiles files;
   private final AtomicReference<@Nullable Leadership> leadership = new AtomicReference<>();
-  private final AtomicBoolean buried = new AtomicBoolean();
+  private final AtomicBoolean cleanedUp = new AtomicBoolean();
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
   private volatile @Nullable Cancellable expiry;
   private volatile @Nullable ActorRef<Command> actor;
@@ -56,10 +55,10 @@ final class MemberCleanup {
   /**
    * @param files from now on in the hands of this
    */
-  MemberCleanup(ActorSystem<?> system, RequestQueue gate, SnapshotFiles files) {
+  MemberCleanup(ActorSystem<?> system, RequestQueue requestQueue, SnapshotFiles files) {
     this.system = system;
     this.host = Host.of(system);
-    this.gate = gate;
+    this.requestQueue = requestQueue;
     this.files = files;
   }
 
@@ -82,7 +81,7 @@ final class MemberCleanup {
    * @param nodeName the name that the node's actor will have
    */
   void start(String nodeName) {
-    expiry = host.expireRequestsOf(gate);
+    expiry = host.expireRequestsOf(requestQueue);
     actor =
         system.systemActorOf(
             Behaviors.withTimers(this::waiting),
@@ -97,7 +96,7 @@ final class MemberCleanup {
 
   /** There will be no node's actor: when this returns, nothing is left. */
   void startFailed() {
-    bury();
+    cleanUp();
     ActorRef<Command> started = actor;
     if (started != null) {
       Adapter.toClassic(system).stop(Adapter.toClassic(started));
@@ -126,7 +125,7 @@ final class MemberCleanup {
                 .onSignal(
                     PostStop.class,
                     stopped -> {
-                      bury();
+                      cleanUp();
                       ended.complete(Done.done());
                       return Behaviors.same();
                     })
@@ -134,8 +133,8 @@ final class MemberCleanup {
   }
 
   @SuppressWarnings("deprecation") // to users alone: here it is the member's own leadership
-  private void bury() {
-    if (!buried.compareAndSet(false, true)) {
+  private void cleanUp() {
+    if (!cleanedUp.compareAndSet(false, true)) {
       return; // the directory may have another owner by now
     }
     Leadership last = leadership.getAndSet(null);
@@ -146,7 +145,7 @@ final class MemberCleanup {
     if (begun != null) {
       begun.cancel();
     }
-    gate.close(new Outcome.NoLeader("this member has stopped"));
+    requestQueue.close(new Outcome.NoLeader("this member has stopped"));
     try {
       files.close();
     } catch (IOException e) {

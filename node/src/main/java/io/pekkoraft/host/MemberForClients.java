@@ -16,17 +16,17 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** A member that runs here, as clients in other processes see it. */
-record MemberForClients(RequestQueue gate, ActorRef<NodeCommand> node, AddressBook book)
+record MemberForClients(RequestQueue requestQueue, ActorRef<NodeCommand> node, AddressBook book)
     implements ServedMember {
 
   @Override
   public long epoch() {
-    return gate.epoch();
+    return requestQueue.epoch();
   }
 
   @Override
   public CompletionStage<Outcome> submit(ClientMessage.Request request) {
-    return gate.submit(request);
+    return requestQueue.submit(request);
   }
 
   @Override

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OrderedStop {
   private final ActorSystem<?> system;
-  private final RequestQueue gate;
+  private final RequestQueue requestQueue;
   private final Runnable stopActor;
   private final CompletableFuture<Done> ended;
   private @Nullable CompletionStage<Done> answer;
@@ -28,9 +28,12 @@ final class OrderedStop {
    * @param ended completed when they are gone, in order or not
    */
   OrderedStop(
-      ActorSystem<?> system, RequestQueue gate, Runnable stopActor, CompletableFuture<Done> ended) {
+      ActorSystem<?> system,
+      RequestQueue requestQueue,
+      Runnable stopActor,
+      CompletableFuture<Done> ended) {
     this.system = system;
-    this.gate = gate;
+    this.requestQueue = requestQueue;
     this.stopActor = stopActor;
     this.ended = ended;
   }
@@ -71,7 +74,8 @@ final class OrderedStop {
   }
 
   private CompletionStage<Done> drained(Duration atMost) {
-    CompletableFuture<Done> drained = gate.drain(new Outcome.NoLeader("this member is stopping"));
+    CompletableFuture<Done> drained =
+        requestQueue.drain(new Outcome.NoLeader("this member is stopping"));
     return Deadlines.complete(system, drained, atMost, Done::done);
   }
 }

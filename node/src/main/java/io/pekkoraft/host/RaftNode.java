@@ -148,10 +148,10 @@ public final class RaftNode {
           "versions of state machines are counted from 1; this one says that it knows "
               + settings.stateMachine().newestVersion());
     }
-    RequestQueue gate = host.newRequestQueue(settings);
-    gate.traceBy(tracer(system, settings));
+    RequestQueue requestQueue = host.newRequestQueue(settings);
+    requestQueue.traceBy(tracer(system, settings));
     if (!settings.witness() && settings.stateMachine().usesTime()) {
-      gate.sayTime();
+      requestQueue.sayTime();
     }
     SnapshotFiles files = open(system, settings.snapshotDirectory());
     DecisionHistory history = new DecisionHistory(time::monotonicNanos);
@@ -161,19 +161,19 @@ public final class RaftNode {
         NodeObservers.both(
             new LoggingObserver(settings.group(), settings.self(), history, recorder),
             NodeObservers.both(observer, listeners));
-    MemberCleanup undertaker = new MemberCleanup(system, gate, files);
+    MemberCleanup cleanup = new MemberCleanup(system, requestQueue, files);
     SenderCheck members = new SenderCheck(system, book, actorName(settings.group()));
     try {
-      undertaker.start(actorName(settings.group()));
+      cleanup.start(actorName(settings.group()));
       ActorRef<NodeCommand> node =
           host.transport()
               .start(
                   behavior(
                       settings,
                       book,
-                      gate,
+                      requestQueue,
                       files,
-                      undertaker.leadership(),
+                      cleanup.leadership(),
                       recorder,
                       NodeObservers.both(kept, all)),
                   actorName(settings.group()),
@@ -188,32 +188,32 @@ public final class RaftNode {
                   process ->
                       book.membersAt(process)
                           .forEach(peer -> node.tell(new NodeCommand.ConnectionClosed(peer))));
-      undertaker.watch(node);
-      var unused = undertaker.ended().thenRun(unwatch);
-      gate.open(() -> node.tell(new NodeCommand.Proposals(gate::draw)));
+      cleanup.watch(node);
+      var unused = cleanup.ended().thenRun(unwatch);
+      requestQueue.open(() -> node.tell(new NodeCommand.Proposals(requestQueue::draw)));
       Runnable unserve =
           Clients.of(system)
-              .serve(settings.group().group(), new MemberForClients(gate, node, book));
-      var unusedToo = undertaker.ended().thenRun(unserve);
-      var unusedEnd = undertaker.ended().thenRun(listeners::ended);
+              .serve(settings.group().group(), new MemberForClients(requestQueue, node, book));
+      var unusedToo = cleanup.ended().thenRun(unserve);
+      var unusedEnd = cleanup.ended().thenRun(listeners::ended);
       return new LocalRaftGroup(
           system,
-          gate,
+          requestQueue,
           node,
           history,
           recorder,
-          new LastStatus(notYetAsked(settings), time::monotonicNanos, undertaker.ended()::isDone),
-          undertaker.leadership(),
+          new LastStatus(notYetAsked(settings), time::monotonicNanos, cleanup.ended()::isDone),
+          cleanup.leadership(),
           listeners,
           new OrderedStop(
               system,
-              gate,
+              requestQueue,
               () -> Adapter.toClassic(system).stop(Adapter.toClassic(node)),
-              undertaker.ended()),
+              cleanup.ended()),
           book,
           new Backups(system, settings.group(), files));
     } catch (RuntimeException | Error failed) {
-      undertaker.startFailed();
+      cleanup.startFailed();
       throw failed;
     }
   }
@@ -254,7 +254,7 @@ public final class RaftNode {
   private static Behavior<NodeCommand> behavior(
       RaftNodeSettings settings,
       AddressBook book,
-      RequestQueue gate,
+      RequestQueue requestQueue,
       SnapshotFiles files,
       AtomicReference<@Nullable Leadership> leadership,
       FlightRecorder recorder,
@@ -268,7 +268,7 @@ public final class RaftNode {
                         timers,
                         settings,
                         book,
-                        gate,
+                        requestQueue,
                         files,
                         leadership,
                         recorder,
@@ -280,7 +280,7 @@ public final class RaftNode {
       TimerScheduler<NodeCommand> timers,
       RaftNodeSettings settings,
       AddressBook book,
-      RequestQueue gate,
+      RequestQueue requestQueue,
       SnapshotFiles files,
       AtomicReference<@Nullable Leadership> leadership,
       FlightRecorder recorder,
@@ -332,8 +332,8 @@ public final class RaftNode {
     failWith(context, Adapter.toTyped(journal.actor()));
     NodeObserver all =
         NodeObservers.of(context.getSystem(), settings.group(), settings.self(), observer);
-    gate.tellFailures(all::requestFailed);
-    gate.tellTimes(all::commandAnswered);
+    requestQueue.tellFailures(all::requestFailed);
+    requestQueue.tellTimes(all::commandAnswered);
     ActorPorts ports =
         new ActorPorts(
             timers,

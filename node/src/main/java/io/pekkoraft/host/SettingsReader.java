@@ -77,7 +77,7 @@ public final class SettingsReader {
     }
   }
 
-  /** Whoever has set only the other limit, and lower, has set both. */
+  /** Setting only the other limit, to a lower value, sets both. */
   private static int maxCommandBytes(Config config) {
     int bytes = bytes(config, PREFIX + "max-command-bytes");
     long uncommitted = config.getBytes(PREFIX + "max-uncommitted-bytes");

@@ -8,9 +8,8 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * What a member has decided lately, in words, for whoever asks why it is as it is. What happens
- * again and again takes one place, so that it does not drive out all else. Safe to use from any
- * thread.
+ * What a member has decided lately, in words, to explain its state. What happens again and again
+ * takes one place, so that it does not drive out all else. Safe to use from any thread.
  */
 public final class DecisionHistory {
   private static final int MOST = 100;

@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * ActorSystem.create(guardian, name, BootstrapSetup.create(config).and(new TimeAndChance(clock, random)));
  * }</pre>
  *
- * <p>Timers are Pekko's: whoever gives another clock gives a scheduler ({@code
+ * <p>Timers are Pekko's: a test that gives another clock also gives a scheduler ({@code
  * pekko.scheduler.implementation}) that keeps the same time. Safe to use from any thread, as far as
  * what it was made of is.
  */

@@ -23,7 +23,7 @@ final class ConnectionProblems {
    */
   private record Obstacle(String reason, boolean isOff, long answeredNanos, boolean isTold) {}
 
-  /** Written by the lane's thread and that of what Artery brings. */
+  /** Written by the transport's thread and that of what Artery brings. */
   private final Map<String, Obstacle> obstacles = new ConcurrentHashMap<>();
 
   private final LongSupplier clock;

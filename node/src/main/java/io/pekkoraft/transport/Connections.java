@@ -15,7 +15,7 @@ public interface Connections extends Executor {
    */
   Connection connect(String host, int port, Connection.Listener listener);
 
-  /** True on the thread on which the lane hears everything. */
+  /** True on the thread on which the transport hears everything. */
   boolean isHere();
 
   /**

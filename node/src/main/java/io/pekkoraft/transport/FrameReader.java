@@ -76,7 +76,7 @@ final class FrameReader {
     }
     int needed = filled + count;
     if (pieces.length < needed) {
-      // No more than some times what is there: whoever connects can claim any length.
+      // No more than some times what is there: a peer can claim any length.
       pieces = Arrays.copyOf(pieces, (int) Math.min(length, 4L * needed));
     }
     bytes.readBytes(pieces, filled, count);

@@ -19,7 +19,7 @@ final class Frames {
   /** The only one at present. Both sides name the newest that they speak; the older one counts. */
   static final int VERSION = 1;
 
-  /** Whoever speaks only older ones is not spoken to. */
+  /** A process that speaks only older versions is refused. */
   static final int OLDEST_VERSION = 1;
 
   /** The largest frame that is read. */

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * pekko://shop@10.0.0.2:2551 = 10.0.0.2 40002 91ab...
  * </pre>
  *
- * <p>With it a process that starts again needs no Artery to speak to the others. A help and nothing
- * more: who is not reached is asked.
+ * <p>With it a process that starts again needs no Artery to speak to the others. It is only a hint:
+ * a process that is not reached is asked.
  */
 final class ListenAddressFile {
   private static final Logger LOG = LoggerFactory.getLogger(ListenAddressFile.class);
@@ -32,7 +32,7 @@ final class ListenAddressFile {
   private static final KeyValueText LAYOUT = new KeyValueText("places");
   private static final String HERE = "here";
 
-  /** Clients come and go: whoever was learnt of first is forgotten first. */
+  /** Clients come and go: the oldest entry is forgotten first. */
   private static final int KEPT = 1000;
 
   private final @Nullable Storage directory;

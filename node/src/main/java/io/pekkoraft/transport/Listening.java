@@ -17,29 +17,30 @@ import org.jspecify.annotations.Nullable;
  * @param bindHostKey the setting that {@code bindHost} is from
  */
 record Listening(String host, int port, String bindHost, int bindPort, String bindHostKey) {
-  private static final String LANE = "pekko-raft.lane.";
+  private static final String SECTION = "pekko-raft.lane.";
 
   /**
-   * @param lane the section of that name
+   * @param section the section of that name
    * @param arteryHost where others find Artery
    * @param arteryBindHost where Artery listens
    */
-  static Listening of(Config lane, String arteryHost, String arteryBindHost) {
-    String host = lane.getString("host");
-    String bindHost = lane.getString("bind-host");
+  static Listening of(Config section, String arteryHost, String arteryBindHost) {
+    String host = section.getString("host");
+    String bindHost = section.getString("bind-host");
     boolean isOwn = !bindHost.isEmpty() || host.isEmpty();
     return new Listening(
         host.isEmpty() ? arteryHost : host,
-        lane.getInt("port"),
+        section.getInt("port"),
         !bindHost.isEmpty() ? bindHost : host.isEmpty() ? arteryBindHost : host,
-        lane.getInt("bind-port"),
-        LANE + (isOwn ? "bind-host" : "host"));
+        section.getInt("bind-port"),
+        SECTION + (isOwn ? "bind-host" : "host"));
   }
 
   /**
    * Begins to listen.
    *
-   * @param before where it listened in its last life: that port is taken again if any will do
+   * @param before where it listened before its last restart: that port is taken again if any will
+   *     do
    * @throws IllegalStateException if it cannot; the message names the key
    */
   ServerSocketChannel bind(@Nullable ListenAddress before) {
@@ -77,7 +78,7 @@ record Listening(String host, int port, String bindHost, int bindPort, String bi
     } catch (IOException again) {
       hostIsFit = false;
     }
-    String key = hostIsFit ? LANE + (bindPort == 0 ? "port" : "bind-port") : bindHostKey;
+    String key = hostIsFit ? SECTION + (bindPort == 0 ? "port" : "bind-port") : bindHostKey;
     return new IllegalStateException(
         "this process cannot listen for the others at "
             + bindHost

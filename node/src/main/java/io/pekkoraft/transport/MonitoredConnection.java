@@ -1,9 +1,9 @@
 package io.pekkoraft.transport;
 
 /**
- * A connection on which both processes may speak, and whether the other end still answers. Whoever
- * has heard something says something, or at the next tick that it has heard; silence beyond that
- * means that nothing arrives there, or that nothing comes back. Time is that of {@link
+ * A connection on which both processes may speak, and whether the other end still answers. An end
+ * that has heard something says something, or at the next tick that it has heard; silence beyond
+ * that means that nothing arrives there, or that nothing comes back. Time is that of {@link
  * TcpTransport#now}.
  */
 final class MonitoredConnection {

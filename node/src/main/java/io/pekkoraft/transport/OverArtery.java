@@ -52,7 +52,7 @@ final class OverArtery {
     public Behavior<T> aroundReceive(
         TypedActorContext<M> context, M message, ReceiveTarget<T> target) {
       Address from = Adapter.toClassic(context.asJava()).sender().path().address();
-      boolean isOurs = !from.hasGlobalScope(); // or the lane's, which has asked already
+      boolean isOurs = !from.hasGlobalScope(); // or the TCP transport's, which has asked already
       return isOurs || maySay.test(from.toString(), message)
           ? target.apply(context, message)
           : Behaviors.same();

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What there is between this process and another one for one kind of traffic: mostly one
- * connection, for both directions, whoever opened it.
+ * connection, for both directions, whichever end opened it.
  *
  * <p>Silence is not trusted: beside a connection that does not answer within an election timeout
  * another one is opened, and takes its place as soon as it answers. What the old one did not carry
@@ -21,7 +21,7 @@ final class PeerChannel {
 
   private static final int BETWEEN_ATTEMPTS = TcpTransport.PATIENCE / 2;
 
-  private final TcpTransport lane;
+  private final TcpTransport transport;
   private final String process;
   private final Traffic traffic;
   private final List<MonitoredConnection> carriers = new ArrayList<>(2);
@@ -35,8 +35,8 @@ final class PeerChannel {
   /** Attempts in a row in which a process was there, but too slow: each gets twice the time. */
   private int tooSlow;
 
-  PeerChannel(TcpTransport lane, String process, Traffic traffic) {
-    this.lane = lane;
+  PeerChannel(TcpTransport transport, String process, Traffic traffic) {
+    this.transport = transport;
     this.process = process;
     this.traffic = traffic;
   }
@@ -52,19 +52,19 @@ final class PeerChannel {
   }
 
   /** Sends a message; false if there is no connection, or none for a message so large. */
-  boolean send(OutgoingMessage letter) {
+  boolean send(OutgoingMessage outgoing) {
     MonitoredConnection carrier = current;
     if (carrier == null) {
       return false;
     }
-    if (letter.length() > Frames.MAX_BYTES) {
+    if (outgoing.length() > Frames.MAX_BYTES) {
       return false;
     }
-    if (carrier.waitingBytes() > lane.settings().maxWaitingBytes()) {
-      lane.dropped(Transport.Drop.TOO_MUCH_WAITS);
+    if (carrier.waitingBytes() > transport.settings().maxWaitingBytes()) {
+      transport.dropped(Transport.Drop.TOO_MUCH_WAITS);
       LOG.debug("too much waits for {}: a message is dropped", process);
     } else {
-      carrier.send(lane.now(), letter);
+      carrier.send(transport.now(), outgoing);
     }
     return true;
   }
@@ -77,26 +77,26 @@ final class PeerChannel {
   }
 
   private void connect() {
-    if (attempt != null || lane.now() < nextAttempt) {
+    if (attempt != null || transport.now() < nextAttempt) {
       return;
     }
-    ListenAddress place = lane.place(process);
+    ListenAddress place = transport.place(process);
     if (place == null) {
       return;
     }
-    nextAttempt = lane.now() + BETWEEN_ATTEMPTS;
+    nextAttempt = transport.now() + BETWEEN_ATTEMPTS;
     Attempt begun = new Attempt(place);
     attempt = begun;
-    begun.connection = lane.connections().connect(place.host(), place.port(), begun);
+    begun.connection = transport.connections().connect(place.host(), place.port(), begun);
   }
 
   /** From now on it is spoken by this one. */
   MonitoredConnection add(Connection connection, long life) {
-    MonitoredConnection carrier = new MonitoredConnection(connection, life, lane.now());
+    MonitoredConnection carrier = new MonitoredConnection(connection, life, transport.now());
     removeIf(other -> other.life() != life); // of a process that is no more
     carriers.add(carrier);
     current = carrier;
-    lane.reached(process);
+    transport.reached(process);
     return carrier;
   }
 
@@ -115,7 +115,7 @@ final class PeerChannel {
   void closed(MonitoredConnection carrier) {
     remove(carrier);
     if (carriers.isEmpty() && traffic == Traffic.URGENT) {
-      lane.closedBy(process);
+      transport.closedBy(process);
       open(); // it may only have thought this process silent
     }
   }
@@ -130,7 +130,7 @@ final class PeerChannel {
   }
 
   private void removeSilent() {
-    removeIf(carrier -> carrier.isSilent(lane.now()));
+    removeIf(carrier -> carrier.isSilent(transport.now()));
   }
 
   void received(MonitoredConnection carrier, ByteBuffer frame) {
@@ -138,20 +138,20 @@ final class PeerChannel {
       carrier.heardAnswer();
     } else {
       heard(carrier);
-      lane.deliver(process, frame);
+      transport.deliver(process, frame);
     }
   }
 
   /** The other process speaks by this one. */
   void heard(MonitoredConnection carrier) {
-    carrier.heard(lane.now());
-    if (carrier != current && lane.follows(process)) {
+    carrier.heard(transport.now());
+    if (carrier != current && transport.follows(process)) {
       current = carrier; // both had opened one, and one is enough
     }
   }
 
   void tick() {
-    long now = lane.now();
+    long now = transport.now();
     removeIf(carrier -> carrier != current && carrier.isSilent(now));
     for (int i = 0; i < carriers.size(); i++) {
       carriers.get(i).answer();
@@ -180,7 +180,7 @@ final class PeerChannel {
   /** A connection that this process opens. */
   private final class Attempt implements Connection.Listener {
     private final ListenAddress place;
-    private final long since = lane.now();
+    private final long since = transport.now();
     private @Nullable Connection connection;
     private @Nullable MonitoredConnection carrier;
     private boolean isThere;
@@ -203,7 +203,7 @@ final class PeerChannel {
       if (connection != null) {
         String objection = connection.objection(process);
         if (objection.isEmpty()) {
-          connection.send(lane.hello(process, traffic, place.secret()));
+          connection.send(transport.hello(process, traffic, place.secret()));
         } else {
           end(objection);
         }
@@ -254,7 +254,7 @@ final class PeerChannel {
         attempt = null;
         LOG.debug("{} at {}:{} for {}: {}", process, place.host(), place.port(), traffic, reason);
         removeSilent();
-        lane.unreachable(process, "at " + place.host() + ":" + place.port() + ", " + reason);
+        transport.unreachable(process, "at " + place.host() + ":" + place.port() + ", " + reason);
       }
       if (connection != null) {
         connection.close();

@@ -1,7 +1,7 @@
 package io.pekkoraft.transport;
 
 /**
- * Limits of a lane.
+ * Limits of a {@link TcpTransport}.
  *
  * @param patienceNanos how long an answer, and a connection, may take: an election timeout
  * @param maxWaitingBytes how much may wait for a connection; messages beyond are lost
@@ -11,7 +11,7 @@ package io.pekkoraft.transport;
 public record TcpSettings(long patienceNanos, long maxWaitingBytes, int mostKnown) {
   static final int MOST_DOUBLINGS = 4;
 
-  /** How often the lane looks after its connections. */
+  /** How often the transport checks its connections. */
   long tickNanos() {
     return patienceNanos / TcpTransport.PATIENCE;
   }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Connections}, but for what says otherwise.
  *
  * <p>A process is known by its Artery address. Where it listens, and by which secret it lets others
- * in, is learnt over Artery, and from whoever connects.
+ * in, is learnt over Artery, and from processes that connect.
  */
 public final class TcpTransport {
   /** How long an answer, and a connection, may take: an election timeout, in ticks. */
@@ -27,7 +27,7 @@ public final class TcpTransport {
 
   private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
 
-  /** Who is told what this lane hears, and asked what it does not know. */
+  /** Receives what this transport hears, and answers what it does not know. */
   public interface Surroundings {
 
     /** A message for an actor of this process. */

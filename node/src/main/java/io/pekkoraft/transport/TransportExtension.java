@@ -35,7 +35,10 @@ import org.apache.pekko.remote.RARP;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Transport} of an actor system: its lane, and Artery where there is none. */
+/**
+ * The {@link Transport} of an actor system: its own TCP connections, and Artery while there is
+ * none.
+ */
 final class TransportExtension implements Transport, Extension {
   static final Id ID = new Id();
 
@@ -71,9 +74,9 @@ final class TransportExtension implements Transport, Extension {
       Supplier<? extends Collection<String>> processes, Consumer<String> closed) {}
 
   /**
-   * @param lane null if Artery carries all
+   * @param tcp null if Artery carries all
    */
-  private record Opened(@Nullable TcpTransport lane) {}
+  private record Opened(@Nullable TcpTransport tcp) {}
 
   private TransportExtension(ActorSystem<?> system) {
     this.system = system;
@@ -88,9 +91,9 @@ final class TransportExtension implements Transport, Extension {
 
   // --- the beginning and the end
 
-  private @Nullable TcpTransport lane() {
+  private @Nullable TcpTransport tcp() {
     Opened present = opened;
-    return present == null ? open(null) : present.lane();
+    return present == null ? open(null) : present.tcp();
   }
 
   synchronized @Nullable TcpTransport open(@Nullable Storage directory) {
@@ -118,7 +121,7 @@ final class TransportExtension implements Transport, Extension {
         tellThatItIsOff();
       }
     }
-    return present.lane();
+    return present.tcp();
   }
 
   private void tellThatItIsOff() {
@@ -151,9 +154,9 @@ final class TransportExtension implements Transport, Extension {
       ConnectionsSetup given, TcpSettings settings, ListenAddressFile memory) {
     ListenAddress place =
         new ListenAddress(own.getHost().orElseThrow(), given.port(), Secret.random(world.random()));
-    TcpTransport lane = open(given.connections(), settings, place, memory);
-    given.listen(lane::accept);
-    return lane;
+    TcpTransport tcp = open(given.connections(), settings, place, memory);
+    given.listen(tcp::accept);
+    return tcp;
   }
 
   private TcpTransport openSockets(
@@ -178,18 +181,18 @@ final class TransportExtension implements Transport, Extension {
     Tls tls = engines == null ? null : new Tls(engines, blocking, settings.greetingNanos());
     Sockets sockets =
         new Sockets(loop.thread(), blocking, HostResolver.ofThisMachine(patience), tls, patience);
-    TcpTransport lane = open(sockets, settings, place, memory);
-    Channel server = sockets.listen(bound, lane::accept);
+    TcpTransport tcp = open(sockets, settings, place, memory);
+    Channel server = sockets.listen(bound, tcp::accept);
     // Before the system is said to have ended: who starts it again wants the same port.
     Adapter.toClassic(system)
         .registerOnTermination(
             () -> {
-              sockets.execute(lane::close);
+              sockets.execute(tcp::close);
               boolean unused = server.close().awaitUninterruptibly(patience, TimeUnit.NANOSECONDS);
               loop.release();
               memory.close();
             });
-    return lane;
+    return tcp;
   }
 
   private TcpTransport open(
@@ -198,31 +201,31 @@ final class TransportExtension implements Transport, Extension {
       ListenAddress place,
       ListenAddressFile memory) {
     Around around = new Around(memory);
-    TcpTransport lane =
+    TcpTransport tcp =
         new TcpTransport(connections, settings, around, own.toString(), world.newLife(), place);
-    connections.execute(() -> memory.others().forEach(lane::learn));
+    connections.execute(() -> memory.others().forEach(tcp::learn));
     around.places =
         start(
             ListenAddressActor.create(
                 new ListenAddressStatement(own.toString(), place, true),
-                statement -> learn(lane, statement),
+                statement -> learn(tcp, statement),
                 world::monotonicNanos,
                 settings.patienceNanos()),
             ListenAddressActor.NAME,
             Props.empty(),
             ListenAddressStatement.class,
             ListenAddressStatement::process);
-    return lane;
+    return tcp;
   }
 
-  private void learn(TcpTransport lane, ListenAddressStatement statement) {
+  private void learn(TcpTransport tcp, ListenAddressStatement statement) {
     String process = statement.process();
     ListenAddress place = statement.place();
     if (place == null) {
       obstacles.off(process);
     } else {
       obstacles.answered(process);
-      lane.connections().execute(() -> lane.learn(process, place));
+      tcp.connections().execute(() -> tcp.learn(process, place));
     }
   }
 
@@ -325,7 +328,7 @@ final class TransportExtension implements Transport, Extension {
 
   @Override
   public boolean isConnected(String process) {
-    TcpTransport present = lane();
+    TcpTransport present = tcp();
     return present != null && present.isOpen(process);
   }
 
@@ -348,7 +351,7 @@ final class TransportExtension implements Transport, Extension {
     String obstacle = obstacles.describe(process);
     return isConnected(process)
         ? "a connection"
-        : lane() == null
+        : tcp() == null
             ? "Artery: pekko-raft.lane.enabled is off"
             : "Artery: " + (obstacle.isEmpty() ? "there is no connection now" : obstacle);
   }
@@ -359,9 +362,9 @@ final class TransportExtension implements Transport, Extension {
     if (process.equals(own.toString())) {
       return there;
     }
-    Recipient distant = byArtery(process, actor, there);
-    TcpTransport present = lane();
-    return present == null ? distant : new DistantActor(present, process, actor, distant);
+    Recipient overArtery = byArtery(process, actor, there);
+    TcpTransport present = tcp();
+    return present == null ? overArtery : new RemoteActor(present, process, actor, overArtery);
   }
 
   private Recipient byArtery(String process, String actor, Recipient there) {
@@ -378,15 +381,15 @@ final class TransportExtension implements Transport, Extension {
         numbers::incrementAndGet);
   }
 
-  /** Reached by the lane if there is a connection, else by Artery. */
-  private final class DistantActor implements Recipient {
-    private final TcpTransport lane;
+  /** Reached over TCP if there is a connection, else by Artery. */
+  private final class RemoteActor implements Recipient {
+    private final TcpTransport tcp;
     private final String process;
     private final String actor;
     private final Recipient artery;
 
-    DistantActor(TcpTransport lane, String process, String actor, Recipient artery) {
-      this.lane = lane;
+    RemoteActor(TcpTransport tcp, String process, String actor, Recipient artery) {
+      this.tcp = tcp;
       this.process = process;
       this.actor = actor;
       this.artery = artery;
@@ -394,25 +397,25 @@ final class TransportExtension implements Transport, Extension {
 
     @Override
     public void tell(Object message) {
-      Connections loop = lane.connections();
-      if (lane.isOpen(process)) {
-        OutgoingMessage letter =
+      Connections loop = tcp.connections();
+      if (tcp.isOpen(process)) {
+        OutgoingMessage outgoing =
             new OutgoingMessage(
                 actor, message, messages.head(actor, message), messages.body(message));
         if (loop.isHere()) {
-          send(letter);
+          send(outgoing);
         } else {
-          loop.execute(() -> send(letter));
+          loop.execute(() -> send(outgoing));
         }
       } else {
         artery.tell(message);
-        loop.execute(() -> lane.open(process, Traffic.of(message)));
+        loop.execute(() -> tcp.open(process, Traffic.of(message)));
       }
     }
 
-    private void send(OutgoingMessage letter) {
-      if (!lane.send(process, letter)) {
-        artery.tell(letter.message());
+    private void send(OutgoingMessage outgoing) {
+      if (!tcp.send(process, outgoing)) {
+        artery.tell(outgoing.message());
       }
     }
   }

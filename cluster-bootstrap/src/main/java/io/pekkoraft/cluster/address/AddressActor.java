@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks whoever might be a member who it is, answers when it is asked, and keeps the book of
- * addresses. One in each process, at the same path everywhere.
+ * Asks each possible member who it is, answers when it is asked, and keeps the book of addresses.
+ * One in each process, at the same path everywhere.
  */
 public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(AddressActor.class);
@@ -73,8 +73,8 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
     void learnt(Map<NodeId, String> addresses);
 
     /**
-     * Another process is this node too. Called whenever it is heard: a member may be beginning anew
-     * at any time.
+     * Another process is this node too. Called whenever it is heard: a member may be rejoining at
+     * any time.
      *
      * @param isNews true once for each start of that process
      */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules by which a process believes where members are. Nothing is believed that was not said by
- * the member itself in this life of the process; and where two claim to be one member, the one that
+ * the member itself since the process started; and where two claim to be one member, the one that
  * is known stays until it is silent. Not safe for use by several threads.
  */
 public final class KnownMembers {
@@ -88,7 +88,10 @@ public final class KnownMembers {
     return new Found.Disputed(who, present);
   }
 
-  /** The process that was known as a member answered: whoever disputed that is not the member. */
+  /**
+   * The process that was known as a member answered: the process that disputed that is not the
+   * member.
+   */
   public @Nullable Introduction settle(Introduction answered) {
     NodeId node = answered.node();
     Introduction present = node == null ? null : confirmed.get(node);
@@ -108,7 +111,7 @@ public final class KnownMembers {
     return newcomer;
   }
 
-  /** True once each other member has said where it is, in this life of the process. */
+  /** True once each other member has said where it is, since the process started. */
   public boolean complete() {
     if (joins && confirmed.isEmpty()) {
       return false;

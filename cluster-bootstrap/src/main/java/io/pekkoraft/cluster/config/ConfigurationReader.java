@@ -100,7 +100,7 @@ public final class ConfigurationReader {
         config.getBoolean(LEARNER));
   }
 
-  /** Whoever has a data directory means to be a member: as a client it would wait in silence. */
+  /** A process with a data directory means to be a member: as a client it would wait in silence. */
   private void refuseUnlisted(String id, boolean member, List<ListedMember> members) {
     if (member || members.isEmpty() || config.getString(StoreDirectories.DATA_DIR).isBlank()) {
       return;

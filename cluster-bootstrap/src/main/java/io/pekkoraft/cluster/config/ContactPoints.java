@@ -8,7 +8,7 @@ import io.pekkoraft.cluster.address.ClusterCandidates;
 import io.pekkoraft.cluster.address.DiscoveryCandidates;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Who is asked where the members are, by the configuration. */
+/** Chooses, by the configuration, which processes are asked where the members are. */
 public final class ContactPoints {
   private ContactPoints() {}
 

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * A data directory that is written anew, and is there only when it is whole. The one before is kept
+ * A data directory that is rewritten, and is there only when it is whole. The one before is kept
  * beside it.
  */
 public final class DirectoryRewrite {

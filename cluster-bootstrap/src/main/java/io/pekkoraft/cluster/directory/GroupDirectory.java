@@ -54,7 +54,9 @@ public final class GroupDirectory {
         Storage snapshots = provider.open(path.resolve(SNAPSHOTS))) {
       boolean marked = files.list().contains(STARTED);
       if (marked) {
-        files.syncDirectory(); // whoever created it may have been killed before that was durable
+        files
+            .syncDirectory(); // the process that created it may have been killed before that was
+                              // durable
       }
       // Only a member has snapshots: they say so too, should the mark be lost with the journal.
       boolean started = marked || !snapshots.list().isEmpty();

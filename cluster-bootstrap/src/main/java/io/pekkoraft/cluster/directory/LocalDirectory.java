@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a data directory must be like on the local file system, where others have been: no links, no
- * foreign content, nobody else's eyes.
+ * Checks a data directory on the local file system: it has no symbolic links and no foreign
+ * content, and other users have no access to it.
  */
 public final class LocalDirectory {
   private static final String IDENTITY_NEW = DataDirectory.IDENTITY + ".new";

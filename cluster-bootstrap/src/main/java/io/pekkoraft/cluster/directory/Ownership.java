@@ -75,7 +75,7 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
         DurableText.replace(files, IDENTITY, IdentityFile.write(fresh));
         return new Ownership(fresh, new TreeMap<>());
       }
-      // Whoever gave a file its name may have been killed before that was durable.
+      // The process that named a file may have been killed before that was durable.
       files.syncDirectory();
       LocalNode owner =
           files.list().contains(IDENTITY) ? parse(IDENTITY, IdentityFile::read) : null;
@@ -85,15 +85,15 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
               : new TreeMap<>();
       if (owner == null) {
         requireOwnRemains();
-        Ownership anew = anew(fresh(), IDENTITY);
+        Ownership replaced = replaceMembers(fresh(), IDENTITY);
         // Last, so that all is done again if it is cut short.
-        DurableText.replace(files, IDENTITY, IdentityFile.write(anew.owner()));
-        return anew;
+        DurableText.replace(files, IDENTITY, IdentityFile.write(replaced.owner()));
+        return replaced;
       }
       requireNames(owner.cluster(), owner.id().value());
       requireKind(owner);
       return incarnations == null
-          ? anew(owner, IncarnationsFile.NAME)
+          ? replaceMembers(owner, IncarnationsFile.NAME)
           : new Ownership(owner, incarnations);
     }
 
@@ -128,7 +128,7 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
           directory, "was written by a newer version (" + what + "). Start that version");
     }
 
-    private Ownership anew(LocalNode owner, String lost) throws IOException {
+    private Ownership replaceMembers(LocalNode owner, String lost) throws IOException {
       if (!claim.comesBack() || !(claim.knowsOthers() || haveAllGroupsGrown())) {
         throw OperatorException.refused(
             "NEEDS_READMISSION: the data directory "

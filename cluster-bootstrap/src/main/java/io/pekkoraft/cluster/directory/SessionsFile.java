@@ -42,7 +42,7 @@ public final class SessionsFile {
   /**
    * A session begins. Blocks.
    *
-   * @return earlier lives under its name, all of them over
+   * @return the boot ids of earlier sessions under its name, all of them over
    */
   public List<Long> begin(SessionId session) {
     List<SessionId> earlier = read();

@@ -49,9 +49,7 @@ public interface FormationListener {
    */
   void lost(Identity member, String reason);
 
-  /**
-   * The group was started anew without this node, which must stop for good; called at most once.
-   */
+  /** The group was recovered without this node, which must stop for good; called at most once. */
   void replaced(String reason);
 
   /**

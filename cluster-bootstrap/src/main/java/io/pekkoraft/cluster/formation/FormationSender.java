@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Says things to the {@link FormationActor}s of other nodes. */
+/** Sends messages to the {@link FormationActor}s of other nodes. */
 final class FormationSender {
   private final ActorSystem<?> system;
   private final Settings settings;

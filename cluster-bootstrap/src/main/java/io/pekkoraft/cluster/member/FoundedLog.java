@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Waits until a member has read its log: it is founded then, and an empty one later is lost. */
+/** Waits until a member has read its log. From then on, an empty log means that it was lost. */
 final class FoundedLog {
   private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(50);
 

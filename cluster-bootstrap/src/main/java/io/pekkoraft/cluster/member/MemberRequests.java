@@ -32,7 +32,7 @@ public abstract class MemberRequests implements RaftMember {
   /** What {@link #epoch} goes on saying while no member runs. */
   private volatile long lastEpoch;
 
-  /** Null until the group is formed, and while this member begins anew. */
+  /** Null until the group is formed, and while this member rejoins. */
   abstract @Nullable RaftGroup running();
 
   /** Whether {@link #whyNotStarted} is for good, so that asking again is of no use. */

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes voters of the processes that ask for it while the member here leads: who asks tells all
- * members, and goes on until it votes. None waits for another one that has yet to catch up. Where
- * enough others vote, it may be a standby.
+ * Admits the processes that ask to join while this member leads. A newcomer asks all members until
+ * it votes, and does not wait for other newcomers to catch up. If enough others vote, it may become
+ * a standby.
  */
 final class Newcomers {
   private static final Logger LOG = LoggerFactory.getLogger(Newcomers.class);

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A formed group keeps its members, but they may move: for an address, the book counts. What it
- * does not know is where the group remembers it to be.
+ * Gives the members of a formed group their current addresses. The address book has precedence, and
+ * the address that the group has stored is used where the book has none.
  */
 final class PresentAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(PresentAddresses.class);

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes room for a new member on a disk where the one before has lost what it had promised: what is
- * left of that is set aside, and the log can be written again.
+ * Prepares the disk for a new member after the old one has lost data that it had acknowledged: sets
+ * the old member's files aside, and makes the log writable again.
  */
 final class RejoinPreparation {
   private static final Logger LOG = LoggerFactory.getLogger(RejoinPreparation.class);

@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One group that has lost its majority: what is left of it, and how it starts anew from that. */
+/** One group that has lost its majority: what is left of it, and how it is recovered from that. */
 public final class LostGroup {
   /** The newest log first. */
   private final List<Part> ranked;
@@ -43,7 +43,7 @@ public final class LostGroup {
 
   /**
    * @param parts of the survivors, at least one
-   * @param first the process with which the group starts anew
+   * @param first the process with which the group is recovered
    * @throws OperatorException if the group cannot go on from any of them
    */
   public static LostGroup of(List<Part> parts, LocalNode first) {

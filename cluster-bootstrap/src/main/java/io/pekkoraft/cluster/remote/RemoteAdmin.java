@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks other processes about their groups, and answers what they ask about those of this one.
- * Whoever may speak to this process at all may also change the members of its groups. One in each
- * actor system. Safe to use from any thread.
+ * Asks other processes about their groups, and answers what they ask about those of this one. Any
+ * process that may speak to this process at all may also change the members of its groups. One in
+ * each actor system. Safe to use from any thread.
  */
 public final class RemoteAdmin implements Extension {
   /** The actor system of who knows a member by host and port alone, and not its system's name. */

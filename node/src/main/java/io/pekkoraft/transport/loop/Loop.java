@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.event.EventStream;
 
 /**
- * The event loop of an actor system: one thread that serves the lane's sockets and runs the
+ * The event loop of an actor system: one thread that serves the transport's sockets and runs the
  * members' actors, so that between the network and a role no thread has to be woken. It lives as
  * long as somebody holds it.
  */

@@ -183,7 +183,7 @@ public final class Tls {
   }
 
   /**
-   * Whoever stops, or is late, in the middle of it fails it too. Whoever stops says so in the
+   * A peer that stops, or is late, in the middle of it fails it too. One that stops says so in the
    * clear, where the other end awaits what is encrypted.
    */
   static boolean isForCertificate(Throwable refusal) {
