@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /** The part of {@link Cluster} that holds, delays, loses, repeats and makes up messages. */
+@ApiMayChange
 abstract class MessagesInHand {
   private final Simulator simulation;
   private final Simulation handle;
