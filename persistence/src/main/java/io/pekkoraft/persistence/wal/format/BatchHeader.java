@@ -57,7 +57,7 @@ public record BatchHeader(
 
   private static final int CRC_AT = 72;
 
-  static int batchLength(int bodyLength) {
+  public static int batchLength(int bodyLength) {
     return Math.toIntExact(((long) BYTES + bodyLength + 1 + SECTOR - 1) / SECTOR * SECTOR);
   }
 

@@ -79,7 +79,7 @@ public final class RecordFormat {
   }
 
   /** Writes {@code event} at {@code at}; {@code length} is its {@link #encodedLength}. */
-  static void encode(EventRecord event, int length, byte[] target, int at) {
+  public static void encode(EventRecord event, int length, byte[] target, int at) {
     Payload payload = event.payload();
     Payload metadata = event.metadata();
     putHeader(target, at, EVENT, length, event.id().length, event.sequenceNr(), event.timestamp());
