@@ -637,7 +637,7 @@
             </executions>
           </plugin>
           <plugin>
-            <!-- Javadoc shows the types that are marked as users', and says nothing of how their packages are marked. -->
+            <!-- Javadoc shows only the public API types and their packages, not the internal classes beside them. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
@@ -659,14 +659,7 @@
                     <pathconvert property="documented.classpath" refid="maven.compile.classpath"/>
                     <copy todir="${project.build.directory}/documented" includeemptydirs="false">
                       <fileset refid="types"/>
-                    </copy>
-                    <copy todir="${project.build.directory}/documented">
                       <fileset dir="src/main/java" includes="${packages}" erroronmissingdir="false"/>
-                      <filterchain>
-                        <linecontains negate="true">
-                          <contains value="InternalApi"/>
-                        </linecontains>
-                      </filterchain>
                     </copy>
                   </target>
                 </configuration>

@@ -1,0 +1,426 @@
+package io.pekkoraft;
+
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static java.util.Map.entry;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import io.pekkoraft.log.Configuration;
+import java.io.ObjectInputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.ExtensibleBehavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.TypedActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The structure of the production code of all four modules, as {@code ARCHITECTURE.md} describes
+ * it. It stands in this module because this one sees all the others.
+ */
+@AnalyzeClasses(packages = "io.pekkoraft", importOptions = DoNotIncludeTests.class)
+final class ArchitectureTest {
+  private static final String ROOT = "io.pekkoraft.";
+  private static final String TESTKIT = "io.pekkoraft.testkit..";
+  private static final String LEASE_CONTRACT = "io.pekkoraft.testkit.lease..";
+  private static final String[] SERVER_AND_TOOLS = {
+    "io.pekkoraft.bootstrap..", "io.pekkoraft.server..", "io.pekkoraft.cli.."
+  };
+
+  /** The packages that decide, and do nothing else. */
+  private static final String[] DECISIONS = {
+    "io.pekkoraft.rules..",
+    "io.pekkoraft.state..",
+    "io.pekkoraft.log..",
+    "io.pekkoraft.coordination"
+  };
+
+  /**
+   * A package uses only those below it in this list. A package that is not listed belongs to the
+   * layer of its nearest listed parent.
+   */
+  private static final List<String> LAYERS =
+      List.of(
+          "bootstrap",
+          "cli",
+          "server",
+          "bootstrap.page",
+          "server.health",
+          "metrics",
+          "tracing",
+          "singleton",
+          "lease",
+          "cluster",
+          "coordination.actor",
+          "session",
+          "coordination",
+          "structures",
+          "host",
+          "node",
+          "api", // only the helpers of its public types count
+          "client",
+          "observe",
+          "transport",
+          "codec",
+          "time",
+          "role",
+          "role.membership",
+          "role.read",
+          "role.leadership",
+          "role.replication",
+          "role.snapshot",
+          "role.apply",
+          "role.request",
+          "role.identity",
+          "role.context",
+          "machine",
+          "callback",
+          "rules",
+          "message",
+          "state",
+          "persistence.tool",
+          "persistence",
+          "persistence.wal",
+          "persistence.wal.inspection",
+          "persistence.wal.store",
+          "persistence.wal.recovery",
+          "persistence.wal.index",
+          "persistence.wal.format",
+          "persistence.snapshot",
+          "persistence.file",
+          "layout",
+          "log");
+
+  /**
+   * The types for users, with their nested types. They cannot move to another package, so
+   * references to and from them are exempt from the rules on cycles and layers.
+   */
+  private static final DescribedPredicate<JavaClass> PUBLIC_API =
+      describe("public API types", type -> isPublicApi(outermost(type)));
+
+  /** Annotations and marker interfaces do nothing, so they do not count. */
+  private static final DescribedPredicate<JavaClass> PEKKO =
+      resideInAPackage("org.apache.pekko..")
+          .and(not(resideInAPackage("org.apache.pekko.annotation")))
+          .and(not(type(DeadLetterSuppression.class)));
+
+  /** A role is a typed behaviour, and this is all of Pekko that it takes to be one. */
+  private static final Set<String> PEKKO_FOR_ROLES =
+      Set.of(
+          Behavior.class.getName(),
+          ExtensibleBehavior.class.getName(),
+          PostStop.class.getName(),
+          Signal.class.getName(),
+          TypedActorContext.class.getName(),
+          Behaviors.class.getName());
+
+  private static final Set<String> WAITING =
+      Set.of("join", "get", "delayedExecutor", "orTimeout", "completeOnTimeout");
+
+  /** Methods that use the real world, by owner. {@code TimeAndChance} and Pekko replace them. */
+  private static final Map<String, Set<String>> WORLD =
+      Map.ofEntries(
+          entry("java.lang.System", Set.of("nanoTime", "currentTimeMillis")),
+          entry("java.lang.Thread", Set.of("<init>", "sleep", "start", "onSpinWait")),
+          entry("java.lang.Math", Set.of("random")),
+          entry("java.time.Clock", Set.of("systemUTC", "systemDefaultZone", "system")),
+          entry("java.time.Instant", Set.of("now")),
+          entry("java.util.UUID", Set.of("randomUUID")),
+          entry("java.util.Random", Set.of("<init>")),
+          entry("java.util.Timer", Set.of("<init>")),
+          entry("java.security.SecureRandom", Set.of("<init>", "getInstanceStrong")),
+          entry("java.util.concurrent.ThreadLocalRandom", Set.of("current")),
+          entry("java.util.random.RandomGenerator", Set.of("getDefault", "of")),
+          entry("java.util.concurrent.CompletableFuture", WAITING),
+          entry("java.util.concurrent.CountDownLatch", Set.of("await")),
+          entry("java.util.concurrent.locks.LockSupport", Set.of("park", "parkNanos")),
+          entry("java.util.concurrent.ForkJoinPool", Set.of("commonPool")));
+
+  private static final Set<String> SHUFFLING =
+      Set.of(
+          "Set.copyOf",
+          "Map.copyOf",
+          "Collectors.toUnmodifiableSet",
+          "Collectors.toUnmodifiableMap");
+
+  // Layers. Maven keeps the modules apart; these rules order the packages.
+
+  @ArchTest
+  static void a_package_uses_only_the_layers_below_it(JavaClasses classes) {
+    Set<String> upwards = new TreeSet<>();
+    for (JavaClass origin : classes.that(not(resideInAPackage(TESTKIT)))) {
+      int layer = layerOf(origin.getPackageName());
+      for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
+        JavaClass target = dependency.getTargetClass().getBaseComponentType();
+        boolean exempt = PUBLIC_API.test(origin) || PUBLIC_API.test(target);
+        if (!exempt
+            && target.getName().startsWith(ROOT)
+            && layerOf(target.getPackageName()) < layer) {
+          upwards.add(origin.getName() + " uses " + target.getName());
+        }
+      }
+    }
+    assertThat(upwards).isEmpty();
+  }
+
+  private static int layerOf(String packageName) {
+    for (String name = packageName; name.startsWith(ROOT); name = parentOf(name)) {
+      int layer = LAYERS.indexOf(name.substring(ROOT.length()));
+      if (layer >= 0) {
+        return layer;
+      }
+    }
+    throw new AssertionError("give the package " + packageName + " its place in LAYERS");
+  }
+
+  private static String parentOf(String packageName) {
+    return packageName.substring(0, packageName.lastIndexOf('.'));
+  }
+
+  @ArchTest
+  static final ArchRule nothing_below_knows_the_server_or_the_tools =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(SERVER_AND_TOOLS)
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(SERVER_AND_TOOLS);
+
+  @ArchTest
+  static final ArchRule production_code_needs_no_test_kit =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(TESTKIT)
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(TESTKIT);
+
+  /** So that it can test any implementation of Pekko's interface. */
+  @ArchTest
+  static final ArchRule the_contract_of_leases_knows_no_implementation =
+      noClasses()
+          .that()
+          .resideInAPackage(LEASE_CONTRACT)
+          .should()
+          .dependOnClassesThat(
+              resideInAPackage("io.pekkoraft..").and(not(resideInAPackage(LEASE_CONTRACT))));
+
+  // Public and internal types.
+
+  @ArchTest
+  static final ArchRule no_public_type_stands_in_an_internal_package =
+      noClasses()
+          .that(PUBLIC_API)
+          .should(
+              be(describe("in an @InternalApi package", ArchitectureTest::isInInternalPackage)));
+
+  @ArchTest
+  static final ArchRule every_accessible_class_of_a_public_package_says_whether_it_is_for_users =
+      classes()
+          .that()
+          .arePublic()
+          .and()
+          .areTopLevelClasses()
+          .and(
+              not(
+                  describe(
+                      "are in an @InternalApi package", ArchitectureTest::isInInternalPackage)))
+          .should()
+          .beAnnotatedWith(DoNotInherit.class)
+          .orShould()
+          .beAnnotatedWith(ApiMayChange.class)
+          .orShould()
+          .beAnnotatedWith(InternalApi.class);
+
+  /** A superclass of a public type is part of that type's signature, so it cannot move either. */
+  @ArchTest
+  static final ArchRule the_top_package_of_the_test_kit_holds_only_public_types =
+      classes()
+          .that()
+          .resideInAPackage("io.pekkoraft.testkit")
+          .and()
+          .doNotHaveSimpleName("package-info")
+          .should(be(PUBLIC_API.or(describe("their superclasses", ArchitectureTest::isBaseOfApi))));
+
+  private static boolean isBaseOfApi(JavaClass type) {
+    return outermost(type).getAllSubclasses().stream().anyMatch(ArchitectureTest::isPublicApi);
+  }
+
+  @ArchTest
+  static void no_two_internal_classes_have_one_name(JavaClasses classes) {
+    Map<String, List<String>> byName =
+        classes.stream()
+            .filter(type -> type.isTopLevelClass() && !isPublicApi(type))
+            .filter(type -> !type.getSimpleName().equals("package-info"))
+            .collect(groupingBy(JavaClass::getSimpleName, mapping(JavaClass::getName, toList())));
+    assertThat(byName.values().stream().filter(names -> names.size() > 1)).isEmpty();
+  }
+
+  @ArchTest
+  static final ArchRule every_package_says_where_null_is_allowed =
+      classes()
+          .should(
+              be(
+                  describe(
+                      "in a package whose package-info is @NullMarked",
+                      type -> type.getPackage().isAnnotatedWith(NullMarked.class))));
+
+  private static boolean isPublicApi(JavaClass type) {
+    return (type.isAnnotatedWith(DoNotInherit.class) || type.isAnnotatedWith(ApiMayChange.class))
+        && !type.isAnnotatedWith(InternalApi.class);
+  }
+
+  private static boolean isInInternalPackage(JavaClass type) {
+    return type.getPackage().isAnnotatedWith(InternalApi.class);
+  }
+
+  private static JavaClass outermost(JavaClass type) {
+    JavaClass element = type.getBaseComponentType();
+    return element.getEnclosingClass().map(ArchitectureTest::outermost).orElse(element);
+  }
+
+  // What lets the code run on virtual time, and repeat a run from its seed.
+
+  @ArchTest
+  static final ArchRule decisions_know_no_actor =
+      noClasses().that().resideInAnyPackage(DECISIONS).should().dependOnClassesThat(PEKKO);
+
+  @ArchTest
+  static final ArchRule roles_are_behaviours_that_touch_no_actor_context =
+      noClasses()
+          .that()
+          .resideInAPackage("io.pekkoraft.role..")
+          .should()
+          .dependOnClassesThat(
+              PEKKO.and(
+                  not(
+                      describe(
+                          "needed by roles", type -> PEKKO_FOR_ROLES.contains(type.getName())))));
+
+  /** On virtual time, a thread that blocks would wait for ever. */
+  @ArchTest
+  static final ArchRule simulated_code_is_given_its_clock_and_randomness_and_never_blocks =
+      noClasses()
+          .that()
+          .resideInAnyPackage(DECISIONS)
+          .or()
+          .resideInAnyPackage(
+              "io.pekkoraft.role..",
+              "io.pekkoraft.message..",
+              "io.pekkoraft.codec..",
+              "io.pekkoraft.cluster..",
+              "io.pekkoraft.coordination..",
+              "io.pekkoraft.session..",
+              "io.pekkoraft.singleton..",
+              "io.pekkoraft.lease..")
+          .should()
+          .accessTargetWhere(
+              describe(
+                  "reads a clock, draws random numbers, starts a thread or blocks",
+                  ArchitectureTest::isWorld));
+
+  /** Each JVM iterates over these in an order of its own: a seed would not repeat its run. */
+  @ArchTest
+  static final ArchRule simulated_code_has_no_collections_in_random_order =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(SERVER_AND_TOOLS)
+          .and()
+          .resideOutsideOfPackages("io.pekkoraft.tracing..", TESTKIT)
+          .should()
+          .accessTargetWhere(
+              describe(
+                  "makes an immutable set or map of a collection", ArchitectureTest::isShuffle));
+
+  private static boolean isWorld(JavaAccess<?> access) {
+    AccessTarget target = access.getTarget();
+    return WORLD.getOrDefault(target.getOwner().getName(), Set.of()).contains(target.getName());
+  }
+
+  private static boolean isShuffle(JavaAccess<?> access) {
+    AccessTarget target = access.getTarget();
+    return SHUFFLING.contains(target.getOwner().getSimpleName() + "." + target.getName());
+  }
+
+  // Optional libraries, which an application with embedded groups may lack.
+
+  @ArchTest
+  static final ArchRule the_runnable_node_alone_serves_http =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(SERVER_AND_TOOLS)
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("org.apache.pekko.http..");
+
+  @ArchTest
+  static final ArchRule an_embedded_member_needs_no_micrometer =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(SERVER_AND_TOOLS)
+          .and()
+          .resideOutsideOfPackage("io.pekkoraft.metrics..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.micrometer..");
+
+  @ArchTest
+  static final ArchRule only_tracing_needs_opentelemetry =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.pekkoraft.tracing..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.opentelemetry..");
+
+  // Safety.
+
+  /** A configuration on its way to another one takes two majorities to decide anything. */
+  @ArchTest
+  static final ArchRule configurations_are_asked_and_not_counted =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("io.pekkoraft.layout..", TESTKIT)
+          .and()
+          .areNotAssignableTo(Configuration.class)
+          .should()
+          .accessTargetWhere(
+              describe("shows the voters, or how many are a quorum", ArchitectureTest::isCount));
+
+  @ArchTest
+  static final ArchRule no_java_serialization =
+      noClasses().should().dependOnClassesThat().areAssignableTo(ObjectInputStream.class);
+
+  private static boolean isCount(JavaAccess<?> access) {
+    AccessTarget target = access.getTarget();
+    return target.getOwner().isEquivalentTo(Configuration.class)
+        && Set.of("voters", "quorum").contains(target.getName());
+  }
+}
