@@ -10,6 +10,7 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.observe.FlightRecorder;
 import io.pekkoraft.observe.SnapshotsUnderWay;
@@ -159,7 +160,7 @@ final class ActorPorts implements NodePorts {
   }
 
   @Override
-  public void query(List<ClientRequest> reads) {
+  public void query(List<ReadRequest> reads) {
     budget.load(time.monotonicNanos());
     stateMachine.ask(new StateMachineActor.Query(reads));
   }

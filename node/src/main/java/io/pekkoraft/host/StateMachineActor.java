@@ -14,6 +14,7 @@ import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.persistence.snapshot.SnapshotWriter;
@@ -78,7 +79,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
-  record Query(List<ClientRequest> reads) implements Command {
+  record Query(List<ReadRequest> reads) implements Command {
     @Override
     public @Nullable NodeCommand perform(Applier applier) {
       return applier.query(reads);
@@ -148,7 +149,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   private final LongSupplier monotonicNanos;
 
   /** What is left of each query. */
-  private final Deque<Deque<ClientRequest>> reads = new ArrayDeque<>();
+  private final Deque<Deque<ReadRequest>> reads = new ArrayDeque<>();
 
   /** What reads have taken since anything else had its turn. */
   private long readNanos;
@@ -266,7 +267,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
    */
   private void read(long turnNanos) {
     while (!reads.isEmpty()) {
-      ClientRequest next = reads.element().poll();
+      ReadRequest next = reads.element().poll();
       if (next == null) {
         reads.remove();
         unfinished.decrementAndGet();

@@ -5,6 +5,7 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.ChainHash;
@@ -13,6 +14,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -393,8 +395,8 @@ public final class Applier {
    *
    * @return null if there is nothing to say
    */
-  public @Nullable NodeCommand query(List<ClientRequest> reads) {
-    for (ClientRequest read : reads) {
+  public @Nullable NodeCommand query(List<ReadRequest> reads) {
+    for (ReadRequest read : reads) {
       byte[] query = read.command();
       if (!read.isDone()) { // else the query may be gone
         try {
@@ -418,17 +420,18 @@ public final class Applier {
         : List.of();
   }
 
-  private Outcome answer(byte[] query) {
+  private ReadOutcome answer(byte[] query) {
     if (stopped != null) {
-      return new Outcome.MemberFailed(stopped);
+      return new ReadOutcome.Refused(new Outcome.MemberFailed(stopped));
     }
     try {
-      return new Outcome.Committed(stateIndex(), machine.query(query));
+      return new ReadOutcome.Answered(stateIndex(), machine.query(query));
     } catch (UnsupportedOperationException e) {
-      return new Outcome.Rejected(String.valueOf(e.getMessage()));
+      return new ReadOutcome.Refused(new Outcome.Rejected(String.valueOf(e.getMessage())));
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
-      return new Outcome.Rejected("the state machine threw at this read: " + e);
+      return new ReadOutcome.Refused(
+          new Outcome.Rejected("the state machine threw at this read: " + e));
     }
   }
 

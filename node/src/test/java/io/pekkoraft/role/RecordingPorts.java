@@ -12,6 +12,7 @@ import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.ArrayList;
@@ -121,7 +122,7 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   }
 
   @Override
-  public void query(List<ClientRequest> reads) {
+  public void query(List<ReadRequest> reads) {
     queried.addAll(reads);
   }
 

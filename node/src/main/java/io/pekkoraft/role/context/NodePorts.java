@@ -12,6 +12,7 @@ import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.role.NodeObserver;
 import java.util.List;
@@ -107,7 +108,7 @@ public interface NodePorts {
    * Has the state machine answer reads, each once, in the order of the calls as {@link #apply}: it
    * holds what it was given before, and nothing that it is given later.
    */
-  void query(List<ClientRequest> reads);
+  void query(List<ReadRequest> reads);
 
   /**
    * Has the state machine go on with its effects; what becomes of them comes as {@code Proposals}.

@@ -108,7 +108,7 @@ public final class Reads {
       }
     }
     if (!ready.isEmpty()) {
-      ports.query(List.copyOf(ready));
+      ports.query(ready);
     }
   }
 

@@ -11,6 +11,8 @@ import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.client.RetryingClient;
 import io.pekkoraft.host.Listeners;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.layout.SkippedEntry;
@@ -38,6 +40,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
   private final Simulator simulation;
   private final SimulatedMember node;
   private final Requests requests;
+  private final RetryingClient client;
   private volatile @Nullable Leadership leadership;
   private @Nullable CompletableFuture<Done> stopped;
 
@@ -48,6 +51,9 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     this.simulation = simulation;
     this.node = node;
     this.requests = requests;
+    this.client =
+        new RetryingClient(
+            new VirtualScheduler(simulation), new SimulatedChannel(simulation, node));
     settled(node);
     simulation.listen(this);
   }
@@ -157,10 +163,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
 
   @Override
   public RaftSession session(Duration timeToLive) {
-    if (timeToLive.isNegative() || timeToLive.isZero()) {
-      throw new IllegalArgumentException("a session has to live for some time, not " + timeToLive);
-    }
-    return new VirtualSession(simulation, node, requests, timeToLive);
+    return new VirtualSession(simulation, requests, client.session(timeToLive, EpochBinding.NONE));
   }
 
   @Override
@@ -171,7 +174,11 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
             key, remembered, CommandNumbers.numbered(CommandNumbers.NONE, command));
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     requests.enter(
-        answer, () -> AskedOnce.ask(simulation, node, () -> request, timeout, answer::complete));
+        answer,
+        () -> {
+          var unused =
+              client.submitOnce(request, timeout, EpochBinding.NONE).thenAccept(answer::complete);
+        });
     return answer;
   }
 

@@ -9,6 +9,7 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.Asked;
@@ -145,8 +146,8 @@ public final class HandMovedPorts implements NodePorts, NodeObserver {
   }
 
   @Override
-  public void query(List<ClientRequest> reads) {
-    asked.add(new Asked.Query(reads));
+  public void query(List<ReadRequest> reads) {
+    asked.add(new Asked.Query(List.copyOf(reads)));
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.role.NodeObserver;
@@ -447,7 +448,7 @@ public final class SimulatedProcess implements NodePorts {
   }
 
   @Override
-  public void query(List<ClientRequest> reads) {
+  public void query(List<ReadRequest> reads) {
     machine.query(reads);
   }
 

@@ -10,6 +10,7 @@ import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.workload.ApplicationState;
@@ -176,7 +177,7 @@ final class SimulatedStateMachine {
     }
   }
 
-  void query(List<ClientRequest> reads) {
+  void query(List<ReadRequest> reads) {
     inTurn(() -> tell(applier.query(reads)));
   }
 

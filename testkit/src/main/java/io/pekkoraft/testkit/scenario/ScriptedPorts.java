@@ -9,6 +9,7 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
 import java.util.List;
@@ -100,7 +101,7 @@ final class ScriptedPorts implements NodePorts {
   }
 
   @Override
-  public void query(List<ClientRequest> reads) {
+  public void query(List<ReadRequest> reads) {
     honest.query(reads);
   }
 

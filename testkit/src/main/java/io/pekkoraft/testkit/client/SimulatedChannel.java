@@ -1,0 +1,68 @@
+package io.pekkoraft.testkit.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.client.RequestChannel;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.testkit.OperatorRequest;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
+
+/**
+ * Takes the attempts of the production client to one simulated member. It outlives the member's
+ * crashes: while that is down, an attempt waits for its deadline.
+ */
+record SimulatedChannel(Simulator simulation, SimulatedMember node) implements RequestChannel {
+
+  @Override
+  public CompletionStage<Outcome> submitOnce(
+      SessionRequest request, Duration timeout, LongPredicate inEpoch) {
+    if (timeout.isZero() || timeout.isNegative()) {
+      return CompletableFuture.completedFuture(new Outcome.TimedOut(timeout));
+    }
+    CompletableFuture<Outcome> result = new CompletableFuture<>();
+    OperatorRequest attempt =
+        new OperatorRequest(LogEntry.Kind.SESSION, request.toBytes()) {
+          @Override
+          public void answered(Outcome outcome) {
+            result.complete(outcome);
+          }
+        };
+    if (node.isRunning()) {
+      node.running().propose(attempt);
+    }
+    simulation.schedule(timeout.toNanos(), attempt::deadline);
+    return result;
+  }
+
+  @Override
+  public Duration retryAfter() {
+    return simulation.settings().heartbeatInterval();
+  }
+
+  @Override
+  public boolean isClosed() {
+    return false;
+  }
+
+  @Override
+  public boolean isRemote() {
+    return false;
+  }
+
+  /** A simulated group has only one epoch, so nothing is bound to it. */
+  @Override
+  public long epoch() {
+    return 0;
+  }
+
+  @Override
+  public RequestTracer tracer() {
+    return RequestTracer.NONE;
+  }
+}

@@ -1,0 +1,38 @@
+package io.pekkoraft.testkit.client;
+
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.testkit.engine.Simulator;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Runs the production client on virtual time, in the thread of the run. It never shuts down. */
+record VirtualScheduler(Simulator simulation) implements ClientScheduler {
+
+  @Override
+  public long monotonicNanos() {
+    return simulation.nowNanos();
+  }
+
+  @Override
+  public boolean schedule(Duration delay, Runnable task) {
+    simulation.schedule(Math.max(0, delay.toNanos()), task);
+    return true;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    simulation.schedule(0, task);
+  }
+
+  @Override
+  public <T> void completeAfter(CompletableFuture<T> future, Duration delay, Supplier<T> value) {
+    schedule(delay, () -> future.complete(value.get()));
+  }
+
+  @Override
+  public <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
+    return stage;
+  }
+}
