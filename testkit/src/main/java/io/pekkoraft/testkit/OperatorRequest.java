@@ -19,8 +19,8 @@ public abstract class OperatorRequest implements ClientRequest {
     this.payload = payload;
   }
 
-  /** Called once. */
-  public abstract void answered(Outcome outcome);
+  /** Called once. Not abstract, because released types extend this class. */
+  public void answered(Outcome outcome) {}
 
   /** Null while it waits. */
   public final @Nullable Outcome answer() {
