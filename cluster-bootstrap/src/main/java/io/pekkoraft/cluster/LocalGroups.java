@@ -2,7 +2,8 @@ package io.pekkoraft.cluster;
 
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.StateMachine;
-import io.pekkoraft.cluster.NodeConfiguration.ListedMember;
+import io.pekkoraft.cluster.config.NodeConfiguration;
+import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.config.RemotingRequirements;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.GroupDeletions;

@@ -1,7 +1,7 @@
 package io.pekkoraft.lease;
 
-import io.pekkoraft.cluster.NodeConfiguration;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.coordination.actor.ApplicationSession;
 import io.pekkoraft.session.Session;
 import java.util.concurrent.CompletableFuture;

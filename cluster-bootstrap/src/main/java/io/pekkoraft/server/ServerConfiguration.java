@@ -1,8 +1,8 @@
 package io.pekkoraft.server;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.cluster.NodeConfiguration;
-import io.pekkoraft.cluster.NodeConfiguration.ListedMember;
+import io.pekkoraft.cluster.config.NodeConfiguration;
+import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.http.security.HttpProtection;
 import java.nio.file.Path;

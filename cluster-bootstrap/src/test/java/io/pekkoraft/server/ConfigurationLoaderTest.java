@@ -3,8 +3,8 @@ package io.pekkoraft.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pekkoraft.cluster.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.log.NodeId;
 import java.io.IOException;
 import java.nio.charset.Charset;

@@ -1,11 +1,10 @@
 package io.pekkoraft.cluster.config;
 
-import io.pekkoraft.cluster.AddressSettings;
-import io.pekkoraft.cluster.AddressSettings.From;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.address.Candidates;
 import io.pekkoraft.cluster.address.ClusterCandidates;
 import io.pekkoraft.cluster.address.DiscoveryCandidates;
+import io.pekkoraft.cluster.config.AddressSettings.From;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Chooses, by the configuration, which processes are asked where the members are. */

@@ -1,9 +1,8 @@
 package io.pekkoraft.cluster.config;
 
-import io.pekkoraft.cluster.AddressSettings.From;
-import io.pekkoraft.cluster.NodeConfiguration;
-import io.pekkoraft.cluster.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.config.AddressSettings.From;
+import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.directory.AddressFile;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.formation.MemberList;

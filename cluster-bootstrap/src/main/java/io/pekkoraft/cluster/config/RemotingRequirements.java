@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster.config;
 
-import io.pekkoraft.cluster.NodeConfiguration;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.transport.RemotingCheck;
 import org.apache.pekko.actor.typed.ActorSystem;

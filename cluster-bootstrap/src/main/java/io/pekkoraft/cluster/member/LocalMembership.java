@@ -1,7 +1,7 @@
 package io.pekkoraft.cluster.member;
 
 import io.pekkoraft.api.StateMachine;
-import io.pekkoraft.cluster.NodeConfiguration;
+import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.GroupDirectory;
 import io.pekkoraft.cluster.directory.GrowthMark;

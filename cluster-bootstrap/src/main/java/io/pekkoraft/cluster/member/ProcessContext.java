@@ -1,6 +1,6 @@
 package io.pekkoraft.cluster.member;
 
-import io.pekkoraft.cluster.NodeConfiguration;
+import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.formation.MemberList;
 import io.pekkoraft.cluster.formation.MemberList.Entry;
 import io.pekkoraft.log.Configuration;

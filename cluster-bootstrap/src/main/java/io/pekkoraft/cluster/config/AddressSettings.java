@@ -1,7 +1,6 @@
-package io.pekkoraft.cluster;
+package io.pekkoraft.cluster.config;
 
 import java.time.Duration;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * How this process learns where the members are.
@@ -9,7 +8,6 @@ import org.apache.pekko.annotation.InternalApi;
  * @param askInterval how often those are asked who have not said who they are
  * @param clusterRole only members of the Cluster with this role are asked; empty: all
  */
-@InternalApi
 public record AddressSettings(
     From from, Duration askInterval, Discovery discovery, String clusterRole) {
 

@@ -1,13 +1,12 @@
-package io.pekkoraft.cluster;
+package io.pekkoraft.cluster.config;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.cluster.config.ConfigurationReader;
+import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param readmitsItself true if a member that lost what it had stored comes back as a new one
  * @param learner true if it is to learn only, in groups that it joins
  */
-@InternalApi
 public record NodeConfiguration(
     @Nullable NodeId id,
     String cluster,
