@@ -2,6 +2,7 @@ package io.pekkoraft.persistence.file;
 
 import java.io.IOException;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The layout of the small files in a data directory: a heading that names the kind of file and its
@@ -15,6 +16,7 @@ import java.util.List;
  *
  * @param kind what the heading calls the file, such as {@code addresses}
  */
+@InternalApi
 public record KeyValueText(String kind) {
   private static final String FORMAT = "1";
   private static final String EQUALS = " = ";
