@@ -1,5 +1,6 @@
 package io.pekkoraft;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -7,6 +8,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Map.entry;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
@@ -119,11 +121,12 @@ final class ArchitectureTest {
           "log");
 
   /**
-   * The types for users, with their nested types. They cannot move to another package, so
-   * references to and from them are exempt from the rules on cycles and layers.
+   * The types for users, with their nested types and their superclasses, which are part of their
+   * signatures. They cannot move to another package, so references to and from them are exempt from
+   * the rules on cycles and layers.
    */
   private static final DescribedPredicate<JavaClass> PUBLIC_API =
-      describe("public API types", type -> isPublicApi(outermost(type)));
+      describe("public API types", type -> isPublicApiOrItsSuperclass(outermost(type)));
 
   /** Annotations and marker interfaces do nothing, so they do not count. */
   private static final DescribedPredicate<JavaClass> PEKKO =
@@ -171,6 +174,15 @@ final class ArchitectureTest {
           "Collectors.toUnmodifiableMap");
 
   // Layers. Maven keeps the modules apart; these rules order the packages.
+
+  @ArchTest
+  static final ArchRule packages_form_no_cycle =
+      slices()
+          .matching(ROOT + "(**)")
+          .should()
+          .beFreeOfCycles()
+          .ignoreDependency(PUBLIC_API, alwaysTrue())
+          .ignoreDependency(alwaysTrue(), PUBLIC_API);
 
   @ArchTest
   static void a_package_uses_only_the_layers_below_it(JavaClasses classes) {
@@ -237,7 +249,7 @@ final class ArchitectureTest {
   @ArchTest
   static final ArchRule no_public_type_stands_in_an_internal_package =
       noClasses()
-          .that(PUBLIC_API)
+          .that(describe("are public API types", ArchitectureTest::isPublicApi))
           .should(
               be(describe("in an @InternalApi package", ArchitectureTest::isInInternalPackage)));
 
@@ -259,7 +271,6 @@ final class ArchitectureTest {
           .orShould()
           .beAnnotatedWith(InternalApi.class);
 
-  /** A superclass of a public type is part of that type's signature, so it cannot move either. */
   @ArchTest
   static final ArchRule the_top_package_of_the_test_kit_holds_only_public_types =
       classes()
@@ -267,11 +278,7 @@ final class ArchitectureTest {
           .resideInAPackage("io.pekkoraft.testkit")
           .and()
           .doNotHaveSimpleName("package-info")
-          .should(be(PUBLIC_API.or(describe("their superclasses", ArchitectureTest::isBaseOfApi))));
-
-  private static boolean isBaseOfApi(JavaClass type) {
-    return outermost(type).getAllSubclasses().stream().anyMatch(ArchitectureTest::isPublicApi);
-  }
+          .should(be(PUBLIC_API));
 
   @ArchTest
   static void no_two_internal_classes_have_one_name(JavaClasses classes) {
@@ -295,6 +302,12 @@ final class ArchitectureTest {
   private static boolean isPublicApi(JavaClass type) {
     return (type.isAnnotatedWith(DoNotInherit.class) || type.isAnnotatedWith(ApiMayChange.class))
         && !type.isAnnotatedWith(InternalApi.class);
+  }
+
+  private static boolean isPublicApiOrItsSuperclass(JavaClass type) {
+    return isPublicApi(type)
+        || (!type.isInterface()
+            && type.getAllSubclasses().stream().anyMatch(ArchitectureTest::isPublicApi));
   }
 
   private static boolean isInInternalPackage(JavaClass type) {
