@@ -4,6 +4,7 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.layout.WantedMembers;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
@@ -154,7 +155,12 @@ abstract class QueuedRequest<R> implements ClientRequest {
 
     @Override
     MembershipOutcome resultOf(Outcome outcome) {
-      return OutcomeEncoding.decodeMembership(outcome);
+      try {
+        return OutcomeEncoding.decodeMembership(outcome);
+      } catch (MalformedBytesException unreadable) { // it must not fail the thread that brings it
+        return new MembershipOutcome.Unknown(
+            "the answer cannot be read: " + unreadable.getMessage());
+      }
     }
   }
 

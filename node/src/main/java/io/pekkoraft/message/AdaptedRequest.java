@@ -12,7 +12,7 @@ import io.pekkoraft.log.LogEntry;
  * the test kit do. Requests of a running member have their type from the start.
  */
 abstract class AdaptedRequest implements ClientRequest {
-  private final ClientRequest plain;
+  final ClientRequest plain;
 
   private AdaptedRequest(ClientRequest plain) {
     this.plain = plain;

@@ -15,4 +15,9 @@ public sealed interface RaftRequest extends ClientRequest
   static RaftRequest of(ClientRequest request) {
     return request instanceof RaftRequest typed ? typed : AdaptedRequest.of(request);
   }
+
+  /** The reverse of {@link #of}: returns the request as its sender knows it. */
+  static ClientRequest original(ClientRequest request) {
+    return request instanceof AdaptedRequest adapted ? adapted.plain : request;
+  }
 }

@@ -179,7 +179,7 @@ public final class Follower extends Role {
     if (heartbeat.commitIndex() > 0) {
       state().heardCommitted(new LogPosition(state().term(), heartbeat.commitIndex()));
     }
-    // All or nothing: an entry that is missing here may have one skipped that is here.
+    // Commit all or nothing: a missing entry could be a skip of one that is here.
     if (heartbeat.commitIndex() <= matched) {
       applying.commitTo(heartbeat.commitIndex());
     }

@@ -144,7 +144,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     Header header = envelope.header();
     NodeId from = header.from();
     PeerMessage message = envelope.message();
-    if (message instanceof VoteRequest request && sticksToLeader(from, request)) {
+    if (message instanceof VoteRequest request && mustRefuseVote(from, request)) {
       return refuseVote(from, VoteVerdict.HOLD_OFF);
     }
     return switch (TermRule.decide(message, state().term())) {
@@ -191,7 +191,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   // --- leader stickiness (thesis 4.2.3)
 
-  private boolean sticksToLeader(NodeId from, VoteRequest request) {
+  private boolean mustRefuseVote(NodeId from, VoteRequest request) {
     // A vote that is on record here does not depend on what others know of this node's disk.
     boolean decided = request.term() == state().term() && state().votedFor() != null;
     if (!decided && subsystems.staleDisk.greetUnanswered(from)) {

@@ -11,6 +11,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.MembershipRequest;
 import io.pekkoraft.message.PeerMessage.Removed;
+import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.leadership.LeadershipTransfer;
 import io.pekkoraft.role.leadership.QuorumWatch;
@@ -350,7 +351,7 @@ public final class MembershipChange {
 
   /** Whether a request waits here for other members. */
   public boolean isAsked(ClientRequest request) {
-    return asked.stream().anyMatch(present -> present.request == request);
+    return asked.stream().anyMatch(present -> RaftRequest.original(present.request) == request);
   }
 
   private boolean answers(NodeId member) {

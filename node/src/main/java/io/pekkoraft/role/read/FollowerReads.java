@@ -6,6 +6,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
+import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.context.NodeContext;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class FollowerReads {
   }
 
   public boolean has(ClientRequest read) {
-    return rounds.hasAny(read::equals);
+    return rounds.hasAny(held -> RaftRequest.original(held) == read);
   }
 
   /** All that wait; they do no longer. */

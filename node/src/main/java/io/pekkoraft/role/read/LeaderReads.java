@@ -6,6 +6,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
+import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTrace;
 import io.pekkoraft.message.RequestTracer;
@@ -133,7 +134,8 @@ public final class LeaderReads {
   }
 
   public boolean has(ClientRequest read) {
-    return rounds.hasAny(asker -> asker instanceof Own own && own.read().equals(read));
+    return rounds.hasAny(
+        asker -> asker instanceof Own own && RaftRequest.original(own.read()) == read);
   }
 
   public void forgetDone() {

@@ -5,6 +5,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
@@ -115,7 +116,7 @@ public final class Reads {
   /** What a read waits for that is held here. */
   public String awaited(ClientRequest read) {
     return waiting.stream()
-        .filter(one -> one.read() == read)
+        .filter(one -> RaftRequest.original(one.read()) == read)
         .map(one -> "entry " + one.index() + " to be committed and applied here")
         .findFirst()
         .orElse("");

@@ -4,6 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.role.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,9 @@ public final class HeldRequests {
 
   /** What a request waits for that is held here. */
   public String awaited(ClientRequest request) {
-    return held.contains(request) ? "the next leader" : "";
+    return held.stream().map(RaftRequest::original).anyMatch(request::equals)
+        ? "the next leader"
+        : "";
   }
 
   /** Forgets requests whose deadline has answered them. */

@@ -3,6 +3,7 @@ package io.pekkoraft.role.request;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.RaftRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -41,7 +42,7 @@ public final class PendingRequests {
   /** Where a request stands in the log that waits to be committed; 0 if it is none of those. */
   public long indexOf(ClientRequest request) {
     for (Appended pending : appended) {
-      if (pending.request() == request) {
+      if (RaftRequest.original(pending.request()) == request) {
         return pending.index();
       }
     }

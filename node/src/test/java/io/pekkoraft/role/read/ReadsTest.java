@@ -27,6 +27,7 @@ import io.pekkoraft.role.RoleUnderTest;
 import io.pekkoraft.role.leadership.LeadershipTransferTest;
 import io.pekkoraft.role.replication.ReplicationTest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +63,22 @@ class ReadsTest {
     assertThat(leader.state().commitIndex()).isEqualTo(3);
     leader.forgetSent();
     return leader;
+  }
+
+  @Test
+  void a_read_of_the_callers_own_type_is_told_what_it_waits_for() {
+    RoleUnderTest leader = leader();
+    Request plain =
+        new Request(3) {
+          @Override
+          public ReadConsistency consistency() {
+            return ReadConsistency.linearizable();
+          }
+        };
+    leader.deliver(new NodeCommand.Proposals(List.of(plain)));
+    List<String> awaited = new ArrayList<>();
+    leader.deliver(new NodeCommand.Explain(List.of(plain), said -> awaited.addAll(said.awaited())));
+    assertThat(awaited).containsExactly("a majority to confirm that this member leads");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
@@ -147,7 +148,7 @@ public final class HandMovedPorts implements NodePorts, NodeObserver {
 
   @Override
   public void query(List<ReadRequest> reads) {
-    asked.add(new Asked.Query(List.copyOf(reads)));
+    asked.add(new Asked.Query(reads.stream().map(RaftRequest::original).toList()));
   }
 
   @Override
