@@ -53,7 +53,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     this.requests = requests;
     this.client =
         new RetryingClient(
-            new VirtualScheduler(simulation), new SimulatedChannel(simulation, node));
+            new SimulatedClientScheduler(simulation), new SimulatedChannel(simulation, node));
     settled(node);
     simulation.listen(this);
   }

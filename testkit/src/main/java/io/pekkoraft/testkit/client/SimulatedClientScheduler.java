@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Runs the production client on virtual time, in the thread of the run. It never shuts down. */
-record VirtualScheduler(Simulator simulation) implements ClientScheduler {
+record SimulatedClientScheduler(Simulator simulation) implements ClientScheduler {
 
   @Override
   public long monotonicNanos() {
