@@ -3,11 +3,13 @@ package io.pekkoraft.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.Explanation.Queue;
 import io.pekkoraft.api.MemberProgress;
@@ -54,7 +56,10 @@ final class GroupMeters implements NodeObserver {
     TRANSFER
   }
 
-  private final MeterRegistry registry;
+  /** Replaced by one that records nothing when the meters are removed. */
+  private volatile MeterRegistry registry;
+
+  private boolean isRemoved;
   private final Tags tags;
   private final Timer waited;
   private final Timer durable;
@@ -158,6 +163,9 @@ final class GroupMeters implements NodeObserver {
 
   /** Two updates at once would both register the same gauges. */
   synchronized void update(Explanation explanation) {
+    if (isRemoved) {
+      return;
+    }
     RaftStatus newest = explanation.status();
     boolean first = status == null;
     status = newest;
@@ -172,6 +180,19 @@ final class GroupMeters implements NodeObserver {
     answers.register(rows(newest.progress(), member -> member.answers() ? 1 : 0), true);
     queues.register(queues(explanation, Queue::holds), true);
     limits.register(queues(explanation, Queue::limit), true);
+  }
+
+  /** Takes the meters out of the registry. Later events and updates do not bring them back. */
+  synchronized void remove() {
+    MeterRegistry used = registry;
+    registry = new CompositeMeterRegistry();
+    isRemoved = true;
+    for (Meter meter : used.getMeters()) {
+      Meter.Id id = meter.getId();
+      if (id.getName().startsWith(PREFIX) && tags.stream().allMatch(id.getTags()::contains)) {
+        used.remove(meter);
+      }
+    }
   }
 
   private static List<Row<?>> queues(Explanation explanation, ToDoubleFunction<Queue> value) {

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
@@ -14,9 +15,12 @@ import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -39,7 +43,15 @@ public final class RaftMetrics {
   private final ActorSystem<?> system;
   private final MeterRegistry registry;
   private final String cluster;
-  private final Map<String, GroupMeters> groups = new ConcurrentHashMap<>();
+
+  /** Guarded by this object, as is {@link #hosted}. */
+  private final Map<String, GroupMeters> groups = new HashMap<>();
+
+  /**
+   * The groups that {@link PekkoRaft} has listed since their member last started. A member may
+   * start just before it is listed, and must not be taken for a deleted one then.
+   */
+  private final Set<String> hosted = new HashSet<>();
 
   private RaftMetrics(ActorSystem<?> system, MeterRegistry registry) {
     this.system = system;
@@ -67,17 +79,31 @@ public final class RaftMetrics {
    * A member that returns as a new one, such as after the loss of its disk, goes on with the same
    * meters.
    */
-  private NodeObserver observe(GroupIdentity group, NodeId self) {
+  private synchronized NodeObserver observe(GroupIdentity group, NodeId self) {
+    String name = group.group();
+    if (PekkoRaft.get(system).group(name).isPresent()) {
+      hosted.add(name);
+    } else {
+      hosted.remove(name);
+    }
     return groups.computeIfAbsent(
-        group.group(), name -> new GroupMeters(registry, cluster, name, self.toString()));
+        name, absent -> new GroupMeters(registry, cluster, name, self.toString()));
   }
 
-  private void look() {
-    groups.forEach(
-        (name, meters) ->
-            PekkoRaft.get(system)
-                .group(name)
-                .ifPresent(member -> member.why().thenAccept(meters::update)));
+  /** Updates the gauges, and removes the meters of deleted groups. */
+  private synchronized void look() {
+    new HashMap<>(groups).forEach(this::lookAt);
+  }
+
+  private void lookAt(String name, GroupMeters meters) {
+    Optional<RaftMember> member = PekkoRaft.get(system).group(name);
+    if (member.isPresent()) {
+      hosted.add(name);
+      var unused = member.get().why().thenAccept(meters::update);
+    } else if (hosted.remove(name)) {
+      groups.remove(name);
+      meters.remove();
+    }
   }
 
   // --- the log, which all groups share

@@ -3,11 +3,14 @@ package io.pekkoraft.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.persistence.file.DurableText;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.testkit.fullstack.Machine;
@@ -282,6 +285,82 @@ class GroupLifecycleTest {
     start("c");
     group.awaitVoter("c");
     assertThat(incarnation("c")).isEqualTo(incarnation);
+  }
+
+  /** On a disk that ignores case, both names would stand for the same files. */
+  @Test
+  void a_name_that_differs_from_a_group_only_in_case_is_not_deleted() {
+    group.form("a");
+    assertThat(refusal("a", raft -> raft.delete("Counter", SOON)))
+        .contains("OperatorException", "'counter'", "only in case");
+    assertThat(count("a")).isEqualTo(1);
+
+    assertThat(refusal("a", raft -> raft.delete("absent", SOON))).isEmpty();
+    assertThat(refusal("a", raft -> raft.delete("Absent", SOON))).contains("only in case");
+  }
+
+  @Test
+  void a_restarted_founder_does_not_delete_a_grown_group_before_it_knows_whom_to_ask() {
+    group.form("a");
+    group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));
+    group.awaitVoter("d");
+    group.elapse(1);
+    group.restartWithoutGroup("a");
+    assertThat(refusalToDelete("a")).contains("IllegalState", "Start the group");
+
+    start("a");
+    assertThat(count("a")).isEqualTo(1);
+    stop("a");
+    assertThat(refusalToDelete("a")).contains("still runs on");
+    stop("d");
+    delete("a");
+  }
+
+  @Test
+  void a_removed_founder_that_lists_only_itself_forms_a_second_group_after_a_deletion() {
+    group.form("a");
+    group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));
+    group.awaitVoter("d");
+    group.lead("d", "a", "d");
+    group.change("d", members -> members.without(NodeId.of("a")));
+    group.elapse(1);
+    group.restart("a");
+    group.elapse(1);
+    stop("a");
+    delete("a");
+    start("a");
+    assertThat(count("a")).isZero();
+    assertThat(count("d")).isEqualTo(1);
+  }
+
+  @Test
+  void the_meters_of_a_deleted_group_are_removed_and_return_with_its_next_start() {
+    group.form("a");
+    MeterRegistry registry = new SimpleMeterRegistry();
+    group.cluster.on(
+        "a",
+        system -> {
+          RaftMetrics.bind(system, registry);
+          return true;
+        });
+    stop("a");
+    for (int round = 0; round < 2; round++) {
+      start("a");
+      count("a");
+      group.elapse(2);
+      assertThat(registry.get("pekko.raft.leads").gauge().value()).isEqualTo(1);
+      assertThat(registry.get("pekko.raft.command").tag("stage", "answered").timer().count())
+          .isPositive();
+      RaftMember old = member("a");
+      stop("a");
+      delete("a");
+      group.elapse(2);
+      await(on("a", raft -> old.propose(new byte[0], SOON)));
+      assertThat(registry.getMeters())
+          .isNotEmpty()
+          .extracting(meter -> meter.getId().getTag("group"))
+          .doesNotContain(GROUP);
+    }
   }
 
   @Test

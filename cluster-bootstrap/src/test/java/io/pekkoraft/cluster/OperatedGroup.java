@@ -91,6 +91,13 @@ public final class OperatedGroup implements AutoCloseable {
     cluster.start(machine);
   }
 
+  /** The application does not start the group in the new process. */
+  void restartWithoutGroup(String machine) {
+    startsGroup = false;
+    restart(machine);
+    startsGroup = true;
+  }
+
   public void restartOnEmptyDisk(String machine) {
     cluster.crash(machine);
     cluster.machine(machine).disk().wipe();

@@ -273,9 +273,11 @@ public final class DataDirectory implements AutoCloseable {
    * new member that has no data. {@link #removeDeletedFiles} and {@link #logsErased} follow.
    * Blocks.
    *
-   * @throws OperatorException if too many names were deleted
+   * @throws OperatorException if too many names were deleted, or the name could be taken for that
+   *     of another group
    */
   public synchronized void markDeleted(String name) throws IOException {
+    requireExactCase(name);
     DeletionFile before = deletions.get(name);
     if (before == null && deletions.size() >= MOST_DELETED_NAMES) {
       throw refuse(
@@ -297,6 +299,32 @@ public final class DataDirectory implements AutoCloseable {
     deletion.write(files, name);
   }
 
+  /**
+   * On a disk that ignores case, deleting "Counter" would remove the files of "counter", or replace
+   * the record of its deletion.
+   */
+  private void requireExactCase(String name) throws IOException {
+    List<String> known = new ArrayList<>();
+    for (String directory : provider.directories(path)) {
+      if (directory.startsWith(GROUP)) {
+        known.add(directory.substring(GROUP.length()));
+      }
+    }
+    if (known.contains(name)) {
+      return;
+    }
+    known.addAll(deletions.keySet());
+    for (String other : known) {
+      if (other.equalsIgnoreCase(name) && !other.equals(name)) {
+        throw refuse(
+            path,
+            ("has no group '%s', and does not delete that name: it differs only in case from '%s',"
+                    + " which some disks take for the same. Check the spelling")
+                .formatted(name, other));
+      }
+    }
+  }
+
   private boolean hasFilesLeft(String name) {
     DeletionFile deletion = deletions.get(name);
     return deletion != null && deletion.filesLeft();
@@ -308,6 +336,8 @@ public final class DataDirectory implements AutoCloseable {
     if (deletion == null || !deletion.filesLeft()) {
       return;
     }
+    // Written again, because markDeleted may have failed and left the mark only in memory.
+    deletion.write(files, name);
     // Before any file goes: the old member must not start with a part of its data.
     incarnations.put(name, deletion.successor());
     IncarnationsFile.write(files, incarnations);

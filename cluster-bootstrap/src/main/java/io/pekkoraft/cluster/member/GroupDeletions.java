@@ -3,6 +3,7 @@ package io.pekkoraft.cluster.member;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.DeletionFile;
+import io.pekkoraft.cluster.directory.GrowthMark;
 import io.pekkoraft.cluster.formation.FormationActor;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
@@ -74,11 +75,16 @@ public final class GroupDeletions {
    * @param marked run, by a thread that may block, when the group counts as deleted
    */
   public CompletionStage<Done> delete(String group, Runnable marked) {
-    return requireNotInUse(data.identity(group))
+    Set<String> others = new TreeSet<>(here.book().addresses().values());
+    others.remove(here.address());
+    return requireNotInUse(data.identity(group), others)
         .thenCompose(
             unused ->
                 inTurn(
                     () -> {
+                      if (others.isEmpty()) {
+                        requireNotGrown(group);
+                      }
                       data.markDeleted(group);
                       marked.run();
                       return finish(group).thenCompose(done -> prepareSuccessor(group));
@@ -88,18 +94,16 @@ public final class GroupDeletions {
   // --- the other processes
 
   /** A process that does not answer is taken to be down: it may be gone for good. */
-  private CompletionStage<?> requireNotInUse(Identity member) {
+  private CompletionStage<?> requireNotInUse(Identity member, Set<String> others) {
     RemoteAdmin admin = RemoteAdmin.of(here.system());
     RemoteQuestion question = new RemoteQuestion.Status(member.group());
     List<CompletableFuture<?>> checks = new ArrayList<>();
-    for (String process : new TreeSet<>(here.book().addresses().values())) {
-      if (!process.equals(here.address())) {
-        checks.add(
-            admin
-                .ask(process, question, ANSWERS_WITHIN)
-                .handle((answer, silent) -> requireNotCountedOn(member, answer))
-                .toCompletableFuture());
-      }
+    for (String process : others) {
+      checks.add(
+          admin
+              .ask(process, question, ANSWERS_WITHIN)
+              .handle((answer, silent) -> requireNotCountedOn(member, answer))
+              .toCompletableFuture());
     }
     return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new));
   }
@@ -115,6 +119,17 @@ public final class GroupDeletions {
               .formatted(member.group(), other.status().node(), member.node()));
     }
     return Done.done();
+  }
+
+  /** A founder that lists only itself learns of the other members from its log. Blocks. */
+  private void requireNotGrown(String group) {
+    if (new GrowthMark(data.files(), group).isSet()) {
+      throw new IllegalStateException(
+          ("the group '%s' is not deleted: it has other members, and this process cannot ask them"
+                  + " before it has read their addresses from the log. Start the group, wait until"
+                  + " its status lists the members, stop it, and then delete it")
+              .formatted(group));
+    }
   }
 
   // --- the disk

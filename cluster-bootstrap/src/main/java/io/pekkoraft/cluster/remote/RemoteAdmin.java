@@ -6,6 +6,7 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -128,7 +129,8 @@ public final class RemoteAdmin implements Extension {
   }
 
   private CompletionStage<? extends RemoteAnswer> answer(RemoteQuestion question) {
-    Map<String, ? extends RaftGroup> present = groups.get();
+    // A copy, because a group may be deleted between two look-ups.
+    Map<String, RaftGroup> present = new HashMap<>(groups.get());
     if (question instanceof RemoteQuestion.Status asked && present.containsKey(asked.group())) {
       return group(present, asked.group()).status().thenApply(RemoteAnswer.Status::new);
     }

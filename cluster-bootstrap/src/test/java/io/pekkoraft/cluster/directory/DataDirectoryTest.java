@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -272,6 +273,42 @@ class DataDirectoryTest {
       assertThat(data.group("kv").wasStarted()).isTrue();
       assertThat(durable).containsExactly(path, path.resolve("group-kv"));
     }
+  }
+
+  @Test
+  void no_file_of_a_group_is_removed_before_its_deletion_is_durable() throws IOException {
+    Path path = temporary.resolve("data");
+    AtomicBoolean fails = new AtomicBoolean(true);
+    StorageProvider failing = directory -> failingToMark(FILES.open(directory), fails);
+    try (DataDirectory data =
+        DataDirectory.open(failing, path, "demo", NodeId.of("a"), new Random(1)::nextLong)) {
+      data.group("kv").markStarted();
+      assertThatThrownBy(() -> data.markDeleted("kv")).isInstanceOf(IOException.class);
+
+      refused(() -> data.group("kv"), "the disk is full");
+      assertThat(path.resolve("group-kv/STARTED")).exists();
+      assertThat(path.resolve("INCARNATIONS")).doesNotExist();
+
+      fails.set(false);
+      assertThat(data.group("kv").wasStarted()).isFalse();
+      assertThat(path.resolve("DELETED-kv.txt")).exists();
+    }
+  }
+
+  /** The same storage, but no deletion can be written to it while {@code fails} is true. */
+  private static Storage failingToMark(Storage files, AtomicBoolean fails) {
+    return (Storage)
+        Proxy.newProxyInstance(
+            Storage.class.getClassLoader(),
+            new Class<?>[] {Storage.class},
+            (proxy, method, arguments) -> {
+              if (fails.get()
+                  && method.getName().equals("create")
+                  && arguments[0].toString().startsWith("DELETED-")) {
+                throw new IOException("the disk is full");
+              }
+              return method.invoke(files, arguments);
+            });
   }
 
   /** The same, and notes when the directory is made durable. */
