@@ -128,15 +128,14 @@ final class LocalGroups {
     LocalMember member = members.get(group);
     String obstacle = "";
     if (beingDeleted.contains(group)) {
-      obstacle = "it is being deleted. Wait until that is done";
+      obstacle = "is being deleted. Wait until that is done";
     } else if (member != null && !member.isStopped()) {
-      obstacle = "it has been started in this actor system already. Stop its member first";
+      obstacle = "has been started in this actor system already. Stop its member first";
     } else if (member != null && !member.isReleased()) {
-      obstacle = "its member is still stopping. Wait until that is done";
+      obstacle = "is still stopping. Wait until that is done";
     }
     if (!obstacle.isEmpty()) {
-      throw new IllegalStateException(
-          "the group '" + group + "' cannot be " + verb + ": " + obstacle);
+      throw new IllegalStateException("the group '" + group + "' " + obstacle);
     }
   }
 

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,19 @@ class DeletedGroupFilesTest {
         assertThat(data.resolve("group-" + group)).doesNotExist();
       }
       epoch = startAndWrite(raft, "again").epoch();
+
+      RaftMember counter = startAndWrite(raft, "counter");
+      Duration timeout = TIMEOUT;
+      // docs: begin delete
+      CompletionStage<Done> deleted =
+          counter
+              .stop(timeout)
+              .thenApply(stopped -> raft.start("counter", new Counter())) // the data stays
+              .thenCompose(again -> again.stop(timeout))
+              .thenCompose(stopped -> raft.delete("counter", timeout)); // this process's data goes
+      // docs: end
+      await(deleted);
+      assertThat(data.resolve("group-counter")).doesNotExist();
     }
 
     ByteArrayOutputStream said = new ByteArrayOutputStream();

@@ -54,9 +54,8 @@ public final class GroupDirectory {
         Storage snapshots = provider.open(path.resolve(SNAPSHOTS))) {
       boolean marked = files.list().contains(STARTED);
       if (marked) {
-        files
-            .syncDirectory(); // the process that created it may have been killed before that was
-                              // durable
+        // The process that created the mark may have been killed before it was durable.
+        files.syncDirectory();
       }
       // Only a member has snapshots: they say so too, should the mark be lost with the journal.
       boolean started = marked || !snapshots.list().isEmpty();
