@@ -106,7 +106,9 @@ final class LocalGroups {
           marked.run();
         };
     beingDeleted.add(group);
-    return deletions.delete(group, forget).whenComplete((done, failure) -> deletionEnded(group));
+    return deletions
+        .delete(group, members.containsKey(group), forget)
+        .whenComplete((done, failure) -> deletionEnded(group));
   }
 
   private synchronized void deletionEnded(String group) {

@@ -300,6 +300,17 @@ class GroupLifecycleTest {
   }
 
   @Test
+  void the_address_of_a_stranger_does_not_let_a_restarted_founder_delete_a_grown_group() {
+    group.form("a");
+    group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));
+    group.awaitVoter("d");
+    group.elapse(1);
+    group.cluster.configure("a", group.listing("a", "b"));
+    group.restartWithoutGroup("a");
+    assertThat(refusalToDelete("a")).contains("IllegalState", "Start the group");
+  }
+
+  @Test
   void a_restarted_founder_does_not_delete_a_grown_group_before_it_knows_whom_to_ask() {
     group.form("a");
     group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));

@@ -72,9 +72,10 @@ public final class GroupDeletions {
   /**
    * Deletes a group of which nothing runs or is started here until the result is complete.
    *
+   * @param ranHere whether the group has run in this process, and so has made its members known
    * @param marked run, by a thread that may block, when the group counts as deleted
    */
-  public CompletionStage<Done> delete(String group, Runnable marked) {
+  public CompletionStage<Done> delete(String group, boolean ranHere, Runnable marked) {
     Set<String> others = new TreeSet<>(here.book().addresses().values());
     others.remove(here.address());
     return requireNotInUse(data.identity(group), others)
@@ -82,7 +83,7 @@ public final class GroupDeletions {
             unused ->
                 inTurn(
                     () -> {
-                      if (others.isEmpty()) {
+                      if (others.isEmpty() || !ranHere) {
                         requireNotGrown(group);
                       }
                       data.markDeleted(group);

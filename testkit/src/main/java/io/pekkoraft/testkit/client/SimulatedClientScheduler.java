@@ -28,7 +28,8 @@ record SimulatedClientScheduler(Simulator simulation) implements ClientScheduler
 
   @Override
   public <T> void completeAfter(CompletableFuture<T> future, Duration delay, Supplier<T> value) {
-    schedule(delay, () -> future.complete(value.get()));
+    // An attempt that ends at the same instant goes first, because it knows more.
+    schedule(delay, () -> execute(() -> future.complete(value.get())));
   }
 
   @Override

@@ -46,8 +46,12 @@ final class VirtualSession implements RaftSession {
             .thenAccept(
                 outcome -> {
                   // In an event of its own, because a stage would swallow the violation.
-                  simulation.schedule(0, () -> check(operation, outcome));
-                  answer.complete(outcome);
+                  simulation.schedule(
+                      0,
+                      () -> {
+                        check(operation, outcome);
+                        answer.complete(outcome);
+                      });
                 });
   }
 

@@ -78,6 +78,17 @@ class WorkQueueTest {
     assertThat(answer(cluster, cluster.group(leader).propose(add, TIMEOUT))).isEqualTo("known");
   }
 
+  @RaftTest(stateMachine = WorkQueue.class)
+  void a_command_with_a_key_is_certainly_not_done_at_a_member_that_is_down(Cluster cluster) {
+    String down = cluster.awaitLeader();
+    cluster.crash(down);
+    byte[] add = "add mail".getBytes(UTF_8);
+    CompletionStage<Outcome> asked =
+        cluster.group(down).proposeOnce("k", Duration.ofMinutes(1), add, Duration.ofSeconds(10));
+    cluster.elapse(Duration.ofSeconds(11));
+    assertThat(asked.toCompletableFuture().getNow(null)).isInstanceOf(Outcome.NoLeader.class);
+  }
+
   @Test
   void it_is_deterministic_its_timers_included() {
     List<String> commands = List.of("add a", "take", "add b", "take", "take", "done a", "add c");
