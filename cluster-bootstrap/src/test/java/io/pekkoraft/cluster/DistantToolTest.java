@@ -118,6 +118,10 @@ class DistantToolTest {
       Systems.await(
           "c has stopped", () -> c.status().toCompletableFuture().join().stopped() != null);
       Systems.await("c follows", () -> a.leadership() != null || b.leadership() != null);
+      // A new leader learns of it only with c's answer to a heartbeat.
+      Systems.await(
+          "the leader has heard of it",
+          () -> raft(systems, "a", "why").text().contains("c says: "));
       assertDone("c says: applying has stopped", raft(systems, "a", "why"));
 
       systems.kill("c");
