@@ -280,7 +280,7 @@ final class Entries {
   /**
    * @param after the key after which to begin; empty: at the beginning
    */
-  Answer entries(String prefix, String after, long index) {
+  Answer entries(String prefix, String after, long index, int pageBytes) {
     List<Item> items = new ArrayList<>();
     long size = 0;
     boolean more = false;
@@ -291,7 +291,7 @@ final class Entries {
       }
       Item item = item(key);
       size += bytes(item);
-      if (isFull(items, size)) {
+      if (isFull(items, size, pageBytes)) {
         more = true;
         break;
       }
@@ -301,7 +301,7 @@ final class Entries {
   }
 
   /** All events of a revision, or none of them. */
-  Answer events(String prefix, long after, long index) {
+  Answer events(String prefix, long after, long index, int pageBytes) {
     if (after < forgotten && !forgottenOfMaps.isNoneAfter(prefix, after)) {
       return Answer.of(Status.FORGOTTEN, 0L, forgotten);
     }
@@ -311,7 +311,7 @@ final class Entries {
       List<Item> found =
           step.getValue().stream().filter(item -> item.key().startsWith(prefix)).toList();
       size += found.stream().mapToLong(Entries::bytes).sum();
-      if (isFull(items, size)) {
+      if (isFull(items, size, pageBytes)) {
         return new Answer(Status.DONE, List.of(1L, step.getKey() - 1), items, "");
       }
       items.addAll(found);
@@ -320,8 +320,7 @@ final class Entries {
   }
 
   /** An answer holds one item at least. */
-  private static boolean isFull(List<Item> items, long size) {
-    return !items.isEmpty()
-        && (items.size() >= StructuresLimits.MAX_ITEMS || size > StructuresLimits.MAX_ANSWER_BYTES);
+  private static boolean isFull(List<Item> items, long size, int pageBytes) {
+    return !items.isEmpty() && (items.size() >= StructuresLimits.MAX_ITEMS || size > pageBytes);
   }
 }

@@ -188,7 +188,7 @@ public final class RaftMap<V> {
   /**
    * What {@link #entries} finds.
    *
-   * @param entries up to 1000, and about 1 MiB
+   * @param entries up to 1000, and about 4 MiB
    * @param revision up to where changes are included: {@link #watch} from there
    * @param hasMore whether there are others behind the last
    * @param epoch the {@linkplain io.pekkoraft.api.RaftClient#epoch epoch} that the revision belongs

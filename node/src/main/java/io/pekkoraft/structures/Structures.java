@@ -219,20 +219,21 @@ public final class Structures implements StateMachine {
 
   @Override
   public byte[] query(byte[] query) {
-    return Layout.answer(answer(query));
+    return Layout.answer(answer(query, StructuresLimits.MAX_ANSWER_BYTES));
   }
 
-  /** The answer to a query before it is encoded. It shares its values with the state. */
+  /**
+   * The answer to a query before it is encoded. It shares its values with the state.
+   *
+   * @param pageBytes the size at which a list of entries or events ends
+   */
   @InternalApi
-  public Answer answer(byte[] query) {
-    return answer(Layout.query(query));
-  }
-
-  private Answer answer(Query query) {
+  public Answer answer(byte[] encoded, int pageBytes) {
+    Query query = Layout.query(encoded);
     return switch (query.kind()) {
       case ENTRY -> entries.entry(query.text());
-      case ENTRIES -> entries.entries(query.text(), query.after(), changed);
-      case EVENTS -> entries.events(query.text(), query.number(), changed);
+      case ENTRIES -> entries.entries(query.text(), query.after(), changed, pageBytes);
+      case EVENTS -> entries.events(query.text(), query.number(), changed, pageBytes);
       case LOCK ->
           claims.state(
               new Claimant(query.text(), query.number(), query.after()),

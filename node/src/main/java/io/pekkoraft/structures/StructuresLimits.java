@@ -29,8 +29,7 @@ final class StructuresLimits {
   /** Entries or events of an answer, and about how many bytes. */
   static final int MAX_ITEMS = 1000;
 
-  /** An answer is one array, and a small heap may have no room in one piece for a larger one. */
-  static final int MAX_ANSWER_BYTES = 1 << 20;
+  static final int MAX_ANSWER_BYTES = 4 << 20;
 
   /**
    * Values in the answer to a failed step. Only version 1 gets this far. Its first release had no

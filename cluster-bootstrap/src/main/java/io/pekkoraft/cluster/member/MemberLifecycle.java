@@ -79,7 +79,7 @@ final class MemberLifecycle {
     return state;
   }
 
-  /** Whether the member is stopped or about to be. What ends then is no failure. */
+  /** Whether the member is stopped or about to be. An actor that ends then has not failed. */
   boolean isStopping() {
     return state instanceof Stopped || here.isEnding().getAsBoolean();
   }
@@ -163,7 +163,7 @@ final class MemberLifecycle {
     return true;
   }
 
-  /** Ends the run, and then fails. What is said of a member that is rejoining is out of date. */
+  /** Ends the run, and then fails. A rejoining member ignores this: it is about its earlier run. */
   void endRunAndFail(String reason) {
     Suspended suspended = new Suspended(reason);
     endRun(

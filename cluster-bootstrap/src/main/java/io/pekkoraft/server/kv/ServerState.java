@@ -32,6 +32,9 @@ public final class ServerState implements StateMachine, SessionUsage {
   /** The objects of one item of a decoded answer. */
   private static final int ITEM_BYTES = 100;
 
+  /** A page is one array, and a small heap may have no room in one piece for a larger one. */
+  private static final int HTTP_PAGE_BYTES = 1 << 20;
+
   private static final byte[] NO_BYTES = {};
 
   private final KeyValueStore store = new KeyValueStore();
@@ -156,7 +159,7 @@ public final class ServerState implements StateMachine, SessionUsage {
 
   private byte[] query(BoundedQuery bounded) {
     if (Structures.owns(bounded.query())) {
-      Answer answer = structures.answer(bounded.query());
+      Answer answer = structures.answer(bounded.query(), HTTP_PAGE_BYTES);
       long bytes = 0;
       for (Answer.Item item : answer.items()) {
         byte[] value = item.value();

@@ -7,6 +7,7 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Command.Change;
 import io.pekkoraft.structures.Layout;
+import io.pekkoraft.structures.Query;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,6 +51,20 @@ class ServerStateTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     state.writeSnapshot(out);
     return out.toByteArray();
+  }
+
+  @Test
+  void a_page_of_a_map_holds_4_mib_for_programs_and_1_mib_for_http() {
+    ServerState state = new ServerState();
+    for (int index = 1; index <= 12; index++) {
+      Change put = new Change(Change.Kind.PUT, "m/" + index, new byte[400_000], 0, 0, false);
+      state.apply(new Now(index), Layout.command(new Command.Update(List.of(), List.of(put))));
+    }
+    byte[] all = Layout.query(new Query(Query.Kind.ENTRIES, "m/", "", 0));
+    byte[] overHttp = new BoundedQuery(all, Integer.MAX_VALUE).toBytes();
+
+    assertThat(Layout.answer(state.query(all)).items()).hasSize(10);
+    assertThat(Layout.answer(state.query(overHttp)).items()).hasSize(2);
   }
 
   @Test

@@ -101,9 +101,7 @@ public final class SimulatedProcess implements NodePorts {
     return machine.state();
   }
 
-  /**
-   * What comes before the node draws it is drawn together, as from the request queue of production.
-   */
+  /** Queues a request. The node takes all waiting requests together, as it does in production. */
   public void propose(ClientRequest request) {
     proposed.add(request);
     if (proposed.size() == 1) {

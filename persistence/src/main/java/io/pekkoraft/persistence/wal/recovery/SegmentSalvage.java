@@ -24,7 +24,7 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
   private boolean endsTorn;
 
   /**
-   * What was found in a segment.
+   * The result of scanning one segment.
    *
    * @param damage in the order of the file
    * @param end the offset at which the readable batches end
