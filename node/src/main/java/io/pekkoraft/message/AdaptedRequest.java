@@ -18,23 +18,7 @@ abstract class AdaptedRequest implements ClientRequest {
     this.plain = plain;
   }
 
-  static RaftRequest of(ClientRequest plain) {
-    ReadConsistency consistency = plain.consistency();
-    if (consistency != null) {
-      return new OfRead(plain, consistency);
-    }
-    return plain.kind() == LogEntry.Kind.CONFIGURATION
-        ? new OfMembership(plain)
-        : new OfCommand(plain);
-  }
-
-  private static final class OfCommand extends AdaptedRequest implements CommandRequest {
-    OfCommand(ClientRequest plain) {
-      super(plain);
-    }
-  }
-
-  private static final class OfRead extends AdaptedRequest implements ReadRequest {
+  static final class OfRead extends AdaptedRequest implements ReadRequest {
     private final ReadConsistency consistency;
 
     OfRead(ClientRequest plain, ReadConsistency consistency) {
@@ -58,7 +42,7 @@ abstract class AdaptedRequest implements ClientRequest {
     }
   }
 
-  private static final class OfMembership extends AdaptedRequest implements MembershipRequest {
+  static final class OfMembership extends AdaptedRequest implements MembershipRequest {
     OfMembership(ClientRequest plain) {
       super(plain);
     }

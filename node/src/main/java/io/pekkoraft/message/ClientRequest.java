@@ -4,6 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.log.LogEntry;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,22 @@ public interface ClientRequest {
   /** Told what becomes of it. */
   default RequestTrace trace() {
     return RequestTrace.NONE;
+  }
+
+  /**
+   * Returns this request as a read, or null if it is none. Every request is asked this, and on JDK
+   * 17 a call is cheaper than {@code instanceof} with several interfaces (JDK-8180450).
+   */
+  @InternalApi
+  default @Nullable ReadRequest asRead() {
+    ReadConsistency consistency = consistency();
+    return consistency == null ? null : new AdaptedRequest.OfRead(this, consistency);
+  }
+
+  /** Returns this request as a membership change, or null if it is none. */
+  @InternalApi
+  default @Nullable MembershipRequest asMembershipChange() {
+    return kind() == LogEntry.Kind.CONFIGURATION ? new AdaptedRequest.OfMembership(this) : null;
   }
 
   /** True once it has been answered: nobody waits for it any more. */

@@ -8,6 +8,11 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public non-sealed interface MembershipRequest extends RaftRequest {
 
+  @Override
+  default MembershipRequest asMembershipChange() {
+    return this;
+  }
+
   /** The members that the caller expects now, and those that it wants. */
   WantedMembers members();
 

@@ -11,12 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
 public sealed interface RaftRequest extends ClientRequest
     permits CommandRequest, ReadRequest, MembershipRequest {
 
-  /** Returns the request itself if it has one of the three types, otherwise an adapter for it. */
-  static RaftRequest of(ClientRequest request) {
-    return request instanceof RaftRequest typed ? typed : AdaptedRequest.of(request);
-  }
-
-  /** The reverse of {@link #of}: returns the request as its sender knows it. */
+  /** Returns the request as its sender knows it, without an adapter around it. */
   static ClientRequest original(ClientRequest request) {
     return request instanceof AdaptedRequest adapted ? adapted.plain : request;
   }

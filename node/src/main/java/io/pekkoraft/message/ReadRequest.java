@@ -12,6 +12,11 @@ public non-sealed interface ReadRequest extends RaftRequest {
   @Override
   ReadConsistency consistency();
 
+  @Override
+  default ReadRequest asRead() {
+    return this;
+  }
+
   /** Whether it only waits until the state is recent enough, and has no query. */
   boolean isBarrier();
 

@@ -17,7 +17,6 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
-import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.leadership.PublishedLeadership;
 import io.pekkoraft.role.leadership.QuorumWatch;
@@ -114,7 +113,8 @@ public final class Leader extends Role {
     List<LogEntry> entries = new ArrayList<>(requests.size());
     boolean changesMembers = false;
     for (ClientRequest request : requests) {
-      if (RaftRequest.of(request) instanceof MembershipRequest change) {
+      MembershipRequest change = request.asMembershipChange();
+      if (change != null) {
         parts.membership.asked(change);
         changesMembers = true;
       } else if (parts.admission.admits(request, uncommittedBytes, entries)

@@ -17,7 +17,6 @@ import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
-import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.role.context.NodeContext;
@@ -296,7 +295,8 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     List<ReadRequest> reads = new ArrayList<>();
     List<ClientRequest> writes = new ArrayList<>(requests.size());
     for (ClientRequest request : requests) {
-      if (RaftRequest.of(request) instanceof ReadRequest read) {
+      ReadRequest read = request.asRead();
+      if (read != null) {
         reads.add(read);
       } else {
         writes.add(request);

@@ -6,12 +6,10 @@ import io.pekkoraft.message.Bundles;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.ForwardedOnce;
 import io.pekkoraft.message.Header;
-import io.pekkoraft.message.MembershipRequest;
 import io.pekkoraft.message.PeerMessage.Answered;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Forwarded;
-import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.role.context.NodeContext;
 import java.util.ArrayList;
@@ -103,7 +101,7 @@ public final class Forwarding {
             + (leader == null ? "another member" : leader + ", which leads");
     List<ClientRequest> left = new ArrayList<>();
     for (ClientRequest request : requests) {
-      if (RaftRequest.of(request) instanceof MembershipRequest) {
+      if (request.asMembershipChange() != null) {
         left.add(request);
       } else {
         request.complete(new Outcome.MemberFailed(why));

@@ -7,12 +7,10 @@ import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.ForwardedOnce;
-import io.pekkoraft.message.MembershipRequest;
 import io.pekkoraft.message.PeerMessage.Answered;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.Forwarded;
 import io.pekkoraft.message.PeerMessage.Placed;
-import io.pekkoraft.message.RaftRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -339,7 +337,7 @@ public final class Forwards {
 
   private void settle(InTerm over) {
     for (Forward forward : over.waiting.values()) {
-      boolean manySteps = RaftRequest.of(forward.client) instanceof MembershipRequest;
+      boolean manySteps = forward.client.asMembershipChange() != null;
       if (manySteps || over.mayHold(forward.client)) {
         forward.miss();
       }
