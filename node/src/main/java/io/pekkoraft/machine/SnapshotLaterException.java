@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class SnapshotLaterException extends IOException {
   private static final long serialVersionUID = 1;
 
-  SnapshotLaterException(String why) {
+  public SnapshotLaterException(String why) {
     super(why);
   }
 }

@@ -43,6 +43,7 @@ public final class ServerState implements StateMachine, SessionUsage {
   private volatile long sessionBytes;
   private volatile long replacedBytes;
   private volatile Predicate<String> knownKeys = key -> false;
+  private volatile @Nullable AbandonableCapture lastCapture;
 
   public KeyValueStore store() {
     return store;
@@ -174,13 +175,19 @@ public final class ServerState implements StateMachine, SessionUsage {
 
   @Override
   public void writeSnapshot(OutputStream out) throws IOException {
-    try (CapturedState captured = capture()) {
+    try (CapturedState captured = captureBoth()) {
       captured.writeTo(out);
     }
   }
 
   @Override
   public CapturedState capture() {
+    AbandonableCapture capture = new AbandonableCapture(captureBoth());
+    lastCapture = capture;
+    return capture;
+  }
+
+  private CapturedState captureBoth() {
     return new Captured(structures.isNew() ? null : structures.capture(), store.capture());
   }
 
@@ -205,9 +212,16 @@ public final class ServerState implements StateMachine, SessionUsage {
     }
   }
 
-  /** Lets go of the present state first, because the heap may have no room for both. */
+  /**
+   * Lets go of the present state first, because the heap may have no room for both. A snapshot of
+   * it that is still being written would keep it in the heap, and is abandoned.
+   */
   @Override
   public void restore(InputStream stream) throws IOException {
+    AbandonableCapture capture = lastCapture;
+    if (capture != null) {
+      capture.abandon();
+    }
     replacedBytes = bytes();
     store.discard();
     structures.clear();

@@ -2,8 +2,11 @@ package io.pekkoraft.server.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.machine.SnapshotLaterException;
 import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Command.Change;
 import io.pekkoraft.structures.Layout;
@@ -11,9 +14,20 @@ import io.pekkoraft.structures.Query;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ServerStateTest {
   private record Now(long index) implements CommandContext {
@@ -51,6 +65,99 @@ class ServerStateTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     state.writeSnapshot(out);
     return out.toByteArray();
+  }
+
+  /** Writes one large value of the store and one of a map, and returns weak references to both. */
+  private static List<WeakReference<byte[]>> fill(ServerState state) {
+    byte[] value = new byte[100_000];
+    state.apply(new Now(1), new KeyValueCommand.Put("k", value).toBytes());
+    Change put = new Change(Change.Kind.PUT, "m/a", value, 0, 0, false);
+    state.apply(new Now(2), Layout.command(new Command.Update(List.of(), List.of(put))));
+    byte[] query = Layout.query(new Query(Query.Kind.ENTRY, "m/a", "", 0));
+    return Stream.of(
+            state.store().view().entries().get("k"),
+            state.structures().answer(query, 1 << 20).items().get(0).value())
+        .map(stored -> new WeakReference<>(Objects.requireNonNull(stored)))
+        .toList();
+  }
+
+  /** Restores a snapshot, and counts the old values that the heap has when its reading begins. */
+  private static long keptDuringRestore(
+      ServerState state, byte[] snapshot, List<WeakReference<byte[]>> old) throws IOException {
+    AtomicLong kept = new AtomicLong(-1);
+    state.restore(
+        new ByteArrayInputStream(snapshot) {
+          @Override
+          public synchronized int read(byte[] into, int offset, int length) {
+            if (kept.get() < 0) {
+              System.gc();
+              kept.set(old.stream().filter(value -> !value.refersTo(null)).count());
+            }
+            return super.read(into, offset, length);
+          }
+        });
+    return kept.get();
+  }
+
+  @Test
+  void a_restore_frees_a_captured_state_that_waits_for_its_writer() throws IOException {
+    ServerState state = new ServerState();
+    List<WeakReference<byte[]>> old = fill(state);
+    byte[] received = snapshot(state);
+    try (CapturedState captured = state.capture()) {
+      assertThat(keptDuringRestore(state, received, old)).isZero();
+      assertThatThrownBy(() -> captured.writeTo(OutputStream.nullOutputStream()))
+          .isInstanceOf(SnapshotLaterException.class);
+    }
+    ByteArrayOutputStream next = new ByteArrayOutputStream();
+    try (CapturedState captured = state.capture()) {
+      captured.writeTo(next);
+    }
+    assertThat(next.toByteArray()).isEqualTo(received);
+  }
+
+  @Test
+  @Timeout(60)
+  void a_restore_ends_the_writing_of_a_snapshot_before_it_reads() throws Exception {
+    ServerState state = new ServerState();
+    List<WeakReference<byte[]>> old = fill(state);
+    byte[] received = snapshot(state);
+    long restorer = Thread.currentThread().getId();
+    CountDownLatch writes = new CountDownLatch(1);
+    AtomicBoolean restored = new AtomicBoolean();
+    OutputStream slowDisk =
+        new OutputStream() {
+          @Override
+          public void write(int one) {
+            writes.countDown();
+            while (!restored.get() && !waitsForThisThread(restorer)) {
+              LockSupport.parkNanos(1_000_000);
+            }
+          }
+        };
+    CapturedState captured = state.capture();
+    FutureTask<Boolean> writing =
+        new FutureTask<>(
+            () -> {
+              try (captured) {
+                captured.writeTo(slowDisk);
+                return true;
+              }
+            });
+    new Thread(writing).start();
+    try {
+      writes.await();
+      assertThat(keptDuringRestore(state, received, old)).isZero();
+    } finally {
+      restored.set(true);
+    }
+    assertThatThrownBy(writing::get).hasCauseInstanceOf(SnapshotLaterException.class);
+    assertThat(snapshot(state)).isEqualTo(received);
+  }
+
+  private static boolean waitsForThisThread(long other) {
+    return ManagementFactory.getThreadMXBean().getThreadInfo(other).getLockOwnerId()
+        == Thread.currentThread().getId();
   }
 
   @Test
