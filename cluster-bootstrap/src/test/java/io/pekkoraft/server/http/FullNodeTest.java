@@ -15,6 +15,7 @@ import io.pekkoraft.server.http.limits.Usage.Resource;
 import io.pekkoraft.server.http.response.ConnectionDroppedException;
 import io.pekkoraft.server.http.security.HttpProtection;
 import io.pekkoraft.server.json.Json;
+import io.pekkoraft.server.kv.ServerState;
 import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.StructuresUsage;
@@ -56,6 +57,8 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients get from a node whose store or buffers are full. Both have 4 MiB here. */
 @Timeout(120)
@@ -132,6 +135,42 @@ class FullNodeTest {
     }
     assertThat(ask("POST /map/files", "{\"remove\":[\"1\",\"2\"]}")).startsWith("200");
     assertThat(ask("PUT /kv/new", "value")).startsWith("204");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PUT /kv/%d", "PUT /map/m/%d", "POST /kv"})
+  void the_store_does_not_outgrow_its_limit_through_a_lagging_node(String line) {
+    ServerState leader = new ServerState();
+    node.leaderAhead = leader;
+    String last = "";
+    for (int i = 0; i < 50; i++) {
+      String body = "{\"key\":\"" + i + "\",\"value\":\"" + LARGE + "\"}";
+      last = ask(line.replace("%d", Integer.toString(i)), body);
+    }
+    long limit = usage(Resource.STORE).limit();
+    assertThat(leader.bytes()).isBetween(limit, limit + (1 << 20) + LARGE.length());
+    assertThat(last).startsWith("503").contains("store is full");
+  }
+
+  @Test
+  void a_node_that_cannot_catch_up_refuses_growth_and_lets_deletions_through() {
+    ServerState leader = new ServerState();
+    node.leaderAhead = leader;
+    node.cutOff = new Outcome.TimedOut(Duration.ofSeconds(1));
+    for (String path : List.of("/kv/", "/map/m/")) {
+      for (int i = 0; i < 5; i++) {
+        assertThat(ask("PUT " + path + i, LARGE)).startsWith("204");
+      }
+      long index = node.index;
+      assertThat(ask("PUT " + path + "more", LARGE)).startsWith("504").contains("\"done\":\"no\"");
+      assertThat(node.index).isEqualTo(index);
+      assertThat(ask("DELETE " + path + 0, "")).startsWith("204");
+    }
+    node.cutOff = null;
+    assertThat(ask("PUT /kv/more", LARGE)).startsWith("204");
+    node.asked = null;
+    assertThat(ask("PUT /kv/next", LARGE)).startsWith("204");
+    assertThat(node.asked).as("one read is enough for the following writes").isNull();
   }
 
   @Test

@@ -59,6 +59,10 @@ final class OneNode implements ServedNode, RaftGroup {
   /** What becomes of the next proposals; empty for those that are committed. */
   final Queue<Optional<Outcome>> refusals = new ArrayDeque<>();
 
+  /** If it is set, commands are applied there, and here only before a linearizable read. */
+  volatile @Nullable ServerState leaderAhead;
+
+  private final Queue<Runnable> unapplied = new ArrayDeque<>();
   private final Map<String, Once> once = new HashMap<>();
   volatile @Nullable StoppedApplying stopped;
   volatile String httpHost = "127.0.0.1";
@@ -85,9 +89,13 @@ final class OneNode implements ServedNode, RaftGroup {
     if (next.isPresent()) {
       return CompletableFuture.completedFuture(next.get());
     }
-    index++;
+    Now now = new Now(++index, logTime);
+    ServerState ahead = leaderAhead;
+    if (ahead != null) {
+      unapplied.add(() -> state.apply(now, command));
+    }
     return CompletableFuture.completedFuture(
-        new Outcome.Committed(index, state.apply(new Now(index, logTime), command)));
+        new Outcome.Committed(index, (ahead == null ? state : ahead).apply(now, command)));
   }
 
   @Override
@@ -101,6 +109,9 @@ final class OneNode implements ServedNode, RaftGroup {
     }
     if (silent) {
       return new CompletableFuture<>();
+    }
+    while (consistency instanceof ReadConsistency.Linearizable && !unapplied.isEmpty()) {
+      unapplied.remove().run();
     }
     return CompletableFuture.completedFuture(
         refusal != null

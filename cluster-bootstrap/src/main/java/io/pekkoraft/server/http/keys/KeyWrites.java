@@ -11,6 +11,7 @@ import io.pekkoraft.server.http.limits.RequestMemory;
 import io.pekkoraft.server.http.limits.Usage;
 import io.pekkoraft.server.http.request.Answers;
 import io.pekkoraft.server.http.request.Bodies;
+import io.pekkoraft.server.http.request.CatchUpGate;
 import io.pekkoraft.server.http.request.IdempotencyKey;
 import io.pekkoraft.server.http.request.ServedNode;
 import io.pekkoraft.server.http.request.WaitingRequests;
@@ -41,6 +42,7 @@ public final class KeyWrites {
   private final Duration timeout;
   private final Bodies bodies;
   private final WaitingRequests waiting;
+  private final CatchUpGate gate = new CatchUpGate();
 
   public KeyWrites(
       ServedNode node,
@@ -58,7 +60,7 @@ public final class KeyWrites {
   }
 
   public CompletionStage<HttpResponse> delete(String key, IdempotencyKey once) {
-    return propose(new KeyValueCommand.Delete(key), once, timeout, KeyWrites::done);
+    return propose(new KeyValueCommand.Delete(key), once, timeout);
   }
 
   /**
@@ -99,8 +101,7 @@ public final class KeyWrites {
             propose(
                 new KeyValueCommand.Put(key, value),
                 once,
-                timeout.minusNanos(System.nanoTime() - startNanos),
-                KeyWrites::done));
+                timeout.minusNanos(System.nanoTime() - startNanos)));
   }
 
   /** Either all lines are understood, or nothing is written. */
@@ -129,18 +130,23 @@ public final class KeyWrites {
           } catch (IllegalArgumentException malformed) {
             return now(Problem.malformed(String.valueOf(malformed.getMessage())));
           }
-          HttpResponse refusal = refusal(writes, once);
+          HttpResponse refusal = refusal(writes);
           return refusal != null
               ? now(refusal)
-              : waiting.await(
-                  () ->
+              : ifThereIsRoom(
+                  group,
+                  writes,
+                  body.size(),
+                  once,
+                  timeout.minusNanos(System.nanoTime() - startNanos),
+                  left ->
                       ManyWrites.propose(
                           group, once, writes, maxValueBytes, timeout, startNanos, materializer));
         });
   }
 
-  /** Null if all of the writes may be proposed. */
-  private @Nullable HttpResponse refusal(List<Write> writes, IdempotencyKey once) {
+  /** Null if all of the writes are valid here. */
+  private @Nullable HttpResponse refusal(List<Write> writes) {
     for (Write write : writes) {
       if (write instanceof KeyValueCommand.Put put && put.value().length > maxValueBytes) {
         return Problem.tooLarge(valueLimit() + "; that of " + put.key() + " has more");
@@ -149,7 +155,29 @@ public final class KeyWrites {
         return PrefixDeletes.needsUpgrade();
       }
     }
-    return noRoom(writes, once);
+    return null;
+  }
+
+  private CompletionStage<HttpResponse> ifThereIsRoom(
+      RaftGroup group,
+      List<Write> writes,
+      long bytes,
+      IdempotencyKey once,
+      Duration remaining,
+      Function<Duration, CompletionStage<HttpResponse>> proposal) {
+    if (remaining.isNegative() || remaining.isZero()) {
+      return now(Problem.bodyTimedOut());
+    }
+    Function<Duration, CompletionStage<HttpResponse>> admission =
+        left -> {
+          HttpResponse refusal = noRoom(writes, once);
+          return refusal != null ? now(refusal) : proposal.apply(left);
+        };
+    return waiting.await(
+        () ->
+            WriteAdmission.onlyFrees(writes)
+                ? admission.apply(remaining)
+                : gate.pass(group, bytes, writes.size(), remaining, admission, Problem::of));
   }
 
   /** Null if there is room. A retry needs none, unless it has to write the rest of a batch. */
@@ -175,13 +203,7 @@ public final class KeyWrites {
   }
 
   private CompletionStage<HttpResponse> propose(
-      Write command,
-      IdempotencyKey once,
-      Duration remaining,
-      Function<Outcome.Committed, HttpResponse> answer) {
-    if (remaining.isNegative() || remaining.isZero()) {
-      return now(Problem.bodyTimedOut());
-    }
+      Write command, IdempotencyKey once, Duration remaining) {
     RaftGroup group = node.group();
     if (group == null) {
       return now(notStarted(node));
@@ -192,17 +214,18 @@ public final class KeyWrites {
     } catch (IllegalArgumentException malformed) {
       return now(Problem.malformed(String.valueOf(malformed.getMessage())));
     }
-    HttpResponse refusal = noRoom(List.of(command), once);
-    if (refusal != null) {
-      return now(refusal);
-    }
-    return waiting.await(
-        () ->
-            once.propose(group, 0, bytes, remaining)
+    return ifThereIsRoom(
+        group,
+        List.of(command),
+        bytes.length,
+        once,
+        remaining,
+        left ->
+            once.propose(group, 0, bytes, left)
                 .thenApply(
                     outcome ->
                         outcome instanceof Outcome.Committed committed
-                            ? answer.apply(committed)
+                            ? done(committed)
                             : Problem.of(outcome)));
   }
 

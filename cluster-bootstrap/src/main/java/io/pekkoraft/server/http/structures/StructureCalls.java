@@ -6,6 +6,7 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.server.http.limits.RequestMemory;
 import io.pekkoraft.server.http.limits.Usage;
 import io.pekkoraft.server.http.request.Answers;
+import io.pekkoraft.server.http.request.CatchUpGate;
 import io.pekkoraft.server.http.request.WaitingRequests;
 import io.pekkoraft.server.http.request.WriteAdmission;
 import io.pekkoraft.server.http.response.Problem;
@@ -28,6 +29,7 @@ final class StructureCalls {
   private final Duration timeout;
   private final WaitingRequests waiting;
   private final Executor executor;
+  private final CatchUpGate gate = new CatchUpGate();
 
   /**
    * @param executor makes text of long answers, so that the member's own thread does not
@@ -79,6 +81,20 @@ final class StructureCalls {
   /** Proposes the command if there is room for it. A retry needs none. */
   CompletionStage<Said> ask(StructureRequest asked, Command command, Duration within) {
     byte[] bytes = Layout.command(command);
+    if (WriteAdmission.onlyFrees(command)) {
+      return propose(asked, command, bytes, within);
+    }
+    return gate.pass(
+        asked.group(),
+        bytes.length,
+        command instanceof Command.Update update ? update.changes().size() : 1,
+        within,
+        left -> propose(asked, command, bytes, left),
+        StructureCalls::said);
+  }
+
+  private static CompletionStage<Said> propose(
+      StructureRequest asked, Command command, byte[] bytes, Duration within) {
     RequestMemory memory = RequestMemory.of(asked.request());
     if (!WriteAdmission.admitsKey(
         memory.limits(), asked.once(), WriteAdmission.onlyFrees(command))) {
