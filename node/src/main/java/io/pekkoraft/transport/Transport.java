@@ -105,6 +105,12 @@ public interface Transport {
   /** What carries messages to the process at this Artery address, and why, for people. */
   String describe(String process);
 
+  /**
+   * Explains a quarantine by Artery that cuts this process off from the one at this Artery address,
+   * and says what to do. Empty if there is none, or if a connection makes Artery unnecessary.
+   */
+  String describeQuarantine(String process);
+
   /** An actor of another process. */
   interface Recipient {
 

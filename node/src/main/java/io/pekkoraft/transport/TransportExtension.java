@@ -63,6 +63,7 @@ final class TransportExtension implements Transport, Extension {
   private final Address own;
   private final Duration tolerated;
   private final ConnectionProblems obstacles;
+  private final Quarantines quarantines;
 
   /** Of messages that go in parts over Artery. */
   private final AtomicLong numbers;
@@ -86,6 +87,7 @@ final class TransportExtension implements Transport, Extension {
     Duration patience = system.settings().config().getDuration("pekko-raft.election-timeout");
     tolerated = patience.multipliedBy(TOLERATED);
     obstacles = new ConnectionProblems(world::monotonicNanos, tolerated.toNanos());
+    quarantines = new Quarantines(system);
     numbers = new AtomicLong(world.newLife());
   }
 
@@ -107,6 +109,7 @@ final class TransportExtension implements Transport, Extension {
         expiry = Tls.watchExpiry(classic, engines);
       }
       if (own.host().isDefined()) {
+        quarantines.listen();
         ActorRef<Object> unused =
             start(
                 PartsActor.create(messages::deliver, world::monotonicNanos, tolerated),
@@ -297,6 +300,7 @@ final class TransportExtension implements Transport, Extension {
 
     @Override
     public void reached(String process) {
+      quarantines.forget(process);
       obstacles.overcome(process);
     }
 
@@ -354,6 +358,12 @@ final class TransportExtension implements Transport, Extension {
         : tcp() == null
             ? "Artery: pekko-raft.lane.enabled is off"
             : "Artery: " + (obstacle.isEmpty() ? "there is no connection now" : obstacle);
+  }
+
+  @Override
+  public String describeQuarantine(String process) {
+    String quarantine = quarantines.describe(process);
+    return quarantine.isEmpty() || isConnected(process) ? "" : quarantine;
   }
 
   @Override

@@ -18,8 +18,11 @@ import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.host.Listeners;
 import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.host.RaftNodeSettings;
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.transport.Transport;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -103,7 +106,13 @@ public final class LocalMember extends MemberRequests {
 
   @Override
   public String whyNotStarted() {
-    return lifecycle.state().reason();
+    return whyNotStarted(lifecycle.state());
+  }
+
+  private String whyNotStarted(MemberState state) {
+    return state.reason().isEmpty() || state.isOver()
+        ? state.reason()
+        : joined(Stream.of(state.reason(), quarantines(here.listedMembers())));
   }
 
   @Override
@@ -186,15 +195,29 @@ public final class LocalMember extends MemberRequests {
   /** With the reasons that the protocol does not know. */
   private RaftStatus explained(RaftStatus status) {
     String degraded = lifecycle.state() instanceof Degraded state ? state.warning() : "";
+    // Any reason makes a learner unready, and a learner needs to hear only its leader.
+    boolean needsOthers = status.leader() == null || status.configuration().isVoter(status.node());
     return status.withReason(
-        Stream.of(
+        joined(
+            Stream.of(
                 membership.whyNotVoting(),
                 status.reason(),
                 degraded,
                 handler.secondGroupWarning(),
-                whyNoBackup)
-            .filter(reason -> !reason.isEmpty())
-            .collect(Collectors.joining("; ")));
+                needsOthers ? quarantines(status.configuration()) : "",
+                whyNoBackup)));
+  }
+
+  private String quarantines(Configuration members) {
+    return joined(
+        members.members().stream()
+            .map(member -> here.book().address(member.id()))
+            .filter(Objects::nonNull)
+            .map(Transport.of(here.system())::describeQuarantine));
+  }
+
+  private static String joined(Stream<String> reasons) {
+    return reasons.filter(reason -> !reason.isEmpty()).collect(Collectors.joining("; "));
   }
 
   private RaftStatus notStarted() {
@@ -212,6 +235,6 @@ public final class LocalMember extends MemberRequests {
         0,
         0,
         here.listedMembers(),
-        state.reason());
+        whyNotStarted(state));
   }
 }

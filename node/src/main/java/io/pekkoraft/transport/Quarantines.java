@@ -1,0 +1,123 @@
+package io.pekkoraft.transport;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.event.EventStream;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.UniqueAddress;
+import org.apache.pekko.remote.artery.ArteryTransport;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs and remembers Artery's quarantines, in both directions. After one, Artery carries nothing
+ * between two processes until one of them restarts. Safe to use from any thread.
+ *
+ * <p>This library watches no remote actor and sends no system message. But Artery also quarantines
+ * a process when the control stream to it fails, and Pekko Cluster when it removes a member.
+ */
+final class Quarantines {
+  private static final Logger LOG = LoggerFactory.getLogger(Quarantines.class);
+
+  /** Processes that are gone for good stay quarantined, so the oldest entries are dropped. */
+  private static final int MAX_REMEMBERED = 1_000;
+
+  private record Quarantine(UniqueAddress peer, String explanation) {}
+
+  private final ActorSystem<?> system;
+
+  /** Null without remoting, and in a simulation. */
+  private final @Nullable ArteryTransport artery;
+
+  private final Map<String, Quarantine> byProcess = new LinkedHashMap<>();
+
+  Quarantines(ActorSystem<?> system) {
+    this.system = system;
+    this.artery =
+        ((ExtendedActorSystem) Adapter.toClassic(system)).provider()
+                    instanceof RemoteActorRefProvider remote
+                && remote.transport() instanceof ArteryTransport transport
+            ? transport
+            : null;
+  }
+
+  /** Subscribes to Artery's events. To be called once. */
+  void listen() {
+    if (artery == null) {
+      return;
+    }
+    ActorRef<Object> listener =
+        system.systemActorOf(
+            Behaviors.receiveMessage(
+                event -> {
+                  onEvent(event);
+                  return Behaviors.same();
+                }),
+            "pekko-raft.quarantines",
+            Props.empty());
+    EventStream events = Adapter.toClassic(system).eventStream();
+    events.subscribe(Adapter.toClassic(listener), QuarantinedEvent.class);
+    events.subscribe(Adapter.toClassic(listener), ThisActorSystemQuarantinedEvent.class);
+  }
+
+  private void onEvent(Object event) {
+    if (CoordinatedShutdown.get(system).getShutdownReason().isPresent()) {
+      return; // the others quarantine a process that has announced its end
+    }
+    if (event instanceof QuarantinedEvent own) {
+      add(own.uniqueAddress(), "this process has quarantined %s", "that process");
+    } else if (event instanceof ThisActorSystemQuarantinedEvent other) {
+      add(other.remoteAddress(), "%s has quarantined this process", "this process");
+    }
+  }
+
+  /** A peer repeats its notice for every message that it drops, so only the first is logged. */
+  private synchronized void add(UniqueAddress peer, String what, String toRestart) {
+    String process = peer.address().toString();
+    Quarantine known = byProcess.get(process);
+    if (known != null && known.peer().equals(peer)) {
+      return;
+    }
+    String explanation =
+        what.formatted(process)
+            + ", so Pekko's remoting carries no messages between the two: restart "
+            + toRestart;
+    byProcess.put(process, new Quarantine(peer, explanation));
+    if (byProcess.size() > MAX_REMEMBERED) {
+      byProcess.remove(byProcess.keySet().iterator().next());
+    }
+    LOG.warn("{} (docs/operations/troubleshoot.md)", explanation);
+  }
+
+  /** A new connection to the process is open, so it has restarted or Artery is not needed. */
+  synchronized void forget(String process) {
+    byProcess.remove(process);
+  }
+
+  /** The quarantine between this process and another one, and its remedy; empty if none. */
+  synchronized String describe(String process) {
+    Quarantine known = byProcess.get(process);
+    return known != null && lasts(known.peer()) ? known.explanation() : "";
+  }
+
+  /** Artery has no event for the end of a quarantine, but it knows the peer's present UID. */
+  private boolean lasts(UniqueAddress peer) {
+    return artery != null
+        && !artery.isShutdown()
+        && artery
+            .association(peer.address())
+            .associationState()
+            .uniqueRemoteAddress()
+            .contains(peer);
+  }
+}
