@@ -10,7 +10,7 @@ import io.pekkoraft.cluster.directory.LostMajorityTest;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
-import io.pekkoraft.testkit.fullstack.SimulatedStorageProvider;
+import io.pekkoraft.testkit.fullstack.process.SimulatedStorageProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.pekkoraft.testkit.fullstack;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

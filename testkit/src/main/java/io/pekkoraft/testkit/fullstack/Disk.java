@@ -3,9 +3,14 @@ package io.pekkoraft.testkit.fullstack;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
-import io.pekkoraft.testkit.fullstack.SimulatedDirectory.Call;
-import io.pekkoraft.testkit.fullstack.SimulatedDirectory.Change;
-import io.pekkoraft.testkit.fullstack.SimulatedDirectory.Guard;
+import io.pekkoraft.testkit.fullstack.process.MachineBoot;
+import io.pekkoraft.testkit.fullstack.process.PowerLost;
+import io.pekkoraft.testkit.fullstack.recording.WorldTrace;
+import io.pekkoraft.testkit.fullstack.storage.DiskDamage;
+import io.pekkoraft.testkit.fullstack.storage.SimulatedDirectory;
+import io.pekkoraft.testkit.fullstack.storage.SimulatedDirectory.Call;
+import io.pekkoraft.testkit.fullstack.storage.SimulatedDirectory.Change;
+import io.pekkoraft.testkit.fullstack.storage.SimulatedDirectory.Guard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +24,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A machine's disk. What a process writes is there for any reader, and on the disk for sure only
@@ -116,7 +122,8 @@ public final class Disk {
   }
 
   /** Flips a bit of a file that may be in use. */
-  void flip(String path, String file, int at) throws IOException {
+  @InternalApi
+  public void flip(String path, String file, int at) throws IOException {
     version++;
     spoiled = true;
     Storage files = Objects.requireNonNull(directories.get(path)).opened(path, Guard.NONE);
@@ -154,7 +161,8 @@ public final class Disk {
   }
 
   /** What is wrong with it now, in words; empty if nothing is. */
-  String trouble() {
+  @InternalApi
+  public String trouble() {
     if (usableBytes != Long.MAX_VALUE) {
       return "nearly full";
     }
@@ -167,7 +175,8 @@ public final class Disk {
   }
 
   /** Another number whenever what is on the disk for sure may have changed. */
-  long version() {
+  @InternalApi
+  public long version() {
     return version;
   }
 
@@ -216,7 +225,8 @@ public final class Disk {
    *
    * @param change made to a copy
    */
-  void spoil(String path, String file, Consumer<byte[]> change) {
+  @InternalApi
+  public void spoil(String path, String file, Consumer<byte[]> change) {
     version++;
     spoiled = true;
     Objects.requireNonNull(directories.get(path)).spoil(file, change);
@@ -313,12 +323,14 @@ public final class Disk {
   }
 
   /** Whether {@link #spoil} was ever called. */
-  boolean isSpoiled() {
+  @InternalApi
+  public boolean isSpoiled() {
     return spoiled;
   }
 
   /** A directory that nobody has open, with all below it, is called otherwise for sure. */
-  void rename(String from, String to) {
+  @InternalApi
+  public void rename(String from, String to) {
     version++;
     for (String path : List.copyOf(directories.keySet())) {
       if (path.equals(from) || path.startsWith(from + "/")) {
@@ -328,7 +340,8 @@ public final class Disk {
   }
 
   /** The names of the directories in this one that hold anything. */
-  List<String> directories(String path) {
+  @InternalApi
+  public List<String> directories(String path) {
     return directories.entrySet().stream()
         .filter(entry -> entry.getKey().startsWith(path + "/"))
         .filter(entry -> !entry.getValue().present().isEmpty())
@@ -340,7 +353,8 @@ public final class Disk {
   // --- looking at it
 
   /** Told of each file of a directory that is about to be deleted. */
-  void onDelete(String path, BiConsumer<Machine, String> listener) {
+  @InternalApi
+  public void onDelete(String path, BiConsumer<Machine, String> listener) {
     deletions.put(path, listener);
   }
 
@@ -358,11 +372,13 @@ public final class Disk {
 
   // --- what happens
 
-  long latencyNanos() {
+  @InternalApi
+  public long latencyNanos() {
     return mostNanos == 0 ? 0 : random.nextLong(leastNanos, mostNanos + 1);
   }
 
-  Storage open(String path, MachineBoot boot) throws IOException {
+  @InternalApi
+  public Storage open(String path, MachineBoot boot) throws IOException {
     MachineBoot owner = owners.get(path);
     if (owner != null && !owner.isOver()) {
       throw new DirectoryInUseException(path, "this process");

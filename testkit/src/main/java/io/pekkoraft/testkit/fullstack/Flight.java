@@ -3,6 +3,7 @@ package io.pekkoraft.testkit.fullstack;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.testkit.engine.Wires;
+import io.pekkoraft.testkit.fullstack.process.Parcel;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.fullstack;
 
+import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

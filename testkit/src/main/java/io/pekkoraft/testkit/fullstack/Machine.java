@@ -5,6 +5,8 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.testkit.engine.Wires;
+import io.pekkoraft.testkit.fullstack.process.MachineBoot;
+import io.pekkoraft.testkit.fullstack.recording.ObservedMember;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.ConnectionsSetup;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.ExecutionContexts;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 @ApiMayChange
 public final class Machine {
   private static final int PORT = 2551;
-  private static final int FIRST_LANE_PORT = 20_000;
+  private static final int FIRST_TRANSPORT_PORT = 20_000;
 
   /** What time of day it is everywhere when the virtual time begins: the year 2026. */
   private static final long BEGINNING_MICROS = 1_767_225_600_000_000L;
@@ -48,7 +51,7 @@ public final class Machine {
   private int starts;
   private long resumedNanos = -1;
   private final Connected host = new Connected();
-  private final List<HeardMember> members = new ArrayList<>();
+  private final List<ObservedMember> members = new ArrayList<>();
   private final List<Runnable> waiting = new ArrayList<>();
   private Predicate<String> hanging = dispatcher -> false;
   private @Nullable MachineBoot boot;
@@ -68,7 +71,8 @@ public final class Machine {
     return name;
   }
 
-  VirtualWorld world() {
+  @InternalApi
+  public VirtualWorld world() {
     return world;
   }
 
@@ -81,18 +85,22 @@ public final class Machine {
     return disk;
   }
 
-  @Nullable MachineBoot boot() {
+  @InternalApi
+  public @Nullable MachineBoot boot() {
     return boot;
   }
 
   /** This machine, as connections see it. */
-  Wires.Host host() {
+  @InternalApi
+  public Wires.Host host() {
     return host;
   }
 
   /** Not for tests, which have the machine itself. */
-  final class Connected implements Wires.Host {
-    Machine machine() {
+  @InternalApi
+  public final class Connected implements Wires.Host {
+    @InternalApi
+    public Machine machine() {
       return Machine.this;
     }
 
@@ -148,7 +156,8 @@ public final class Machine {
     return BEGINNING_MICROS + world.time().nowNanos() / 1000 + timeOfDayErrorMicros;
   }
 
-  long virtualDuration(long ownNanos) {
+  @InternalApi
+  public long virtualDuration(long ownNanos) {
     return (long) Math.ceil(Math.max(0, ownNanos) / clockRate);
   }
 
@@ -171,7 +180,7 @@ public final class Machine {
     if (boot != null) {
       throw new IllegalStateException(name + " is running");
     }
-    MachineBoot fresh = new MachineBoot(this, world.time(), FIRST_LANE_PORT + starts++);
+    MachineBoot fresh = new MachineBoot(this, world.time(), FIRST_TRANSPORT_PORT + starts++);
     boot = fresh;
     world.fault(name, "starts");
     SplittableRandom chance = random.split();
@@ -192,14 +201,21 @@ public final class Machine {
 
   private NodeObserver member(MachineBoot starts, GroupIdentity group) {
     members.removeIf(member -> member.boot() != starts || member.group().equals(group.group()));
-    HeardMember member = new HeardMember(starts, group);
+    ObservedMember member = new ObservedMember(starts, group);
     members.add(member);
     world.listener().member(member);
     return member;
   }
 
+  /** Tells the world's listener that the state of this machine may have changed. */
+  @InternalApi
+  public void settled() {
+    world.listener().settled(this);
+  }
+
   /** The members that its process has started, at most one of each group. */
-  List<HeardMember> members() {
+  @InternalApi
+  public List<ObservedMember> members() {
     return members;
   }
 
@@ -222,7 +238,8 @@ public final class Machine {
    * Whether tasks of this dispatcher wait for the disk: they take as long as {@link
    * Disk#setLatency} says.
    */
-  boolean isDiskThread(String dispatcher) {
+  @InternalApi
+  public boolean isDiskThread(String dispatcher) {
     return dispatcher.startsWith("pekko-raft.persistence.")
         || dispatcher.equals("pekko-raft.state-machine-dispatcher")
         || dispatcher.equals("pekko-raft.snapshot-dispatcher")
@@ -248,7 +265,8 @@ public final class Machine {
   }
 
   /** True if the task has to wait until its thread hangs no more. */
-  boolean defers(String dispatcher, Runnable task) {
+  @InternalApi
+  public boolean defers(String dispatcher, Runnable task) {
     boolean defers = hanging.test(dispatcher);
     if (defers) {
       waiting.add(task);
@@ -292,7 +310,7 @@ public final class Machine {
       running.end();
       boot = null;
       system = null;
-      world.listener().settled(this);
+      settled();
     }
   }
 
@@ -346,7 +364,7 @@ public final class Machine {
     if (running != null && !running.isPaused()) {
       world.fault(name, "pauses");
       running.pause();
-      world.listener().settled(this);
+      settled();
     }
   }
 
@@ -356,7 +374,7 @@ public final class Machine {
       world.fault(name, "goes on");
       resumedNanos = world.nowNanos();
       running.resume();
-      world.listener().settled(this);
+      settled();
     }
   }
 

@@ -2,6 +2,10 @@ package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.testkit.engine.Wires;
+import io.pekkoraft.testkit.fullstack.process.MachineBoot;
+import io.pekkoraft.testkit.fullstack.process.Parcel;
+import io.pekkoraft.testkit.fullstack.process.VirtualTime;
+import io.pekkoraft.testkit.fullstack.recording.WorldTrace;
 import io.pekkoraft.transport.OutgoingMessage;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
@@ -18,6 +22,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,7 +125,8 @@ public final class Network {
     }
   }
 
-  boolean isCut(Machine from, Machine to) {
+  @InternalApi
+  public boolean isCut(Machine from, Machine to) {
     return cuts.contains(link(from, to));
   }
 
@@ -222,7 +228,9 @@ public final class Network {
 
   // --- messages
 
-  void send(MachineBoot from, ActorPath recipient, Object message, @Nullable ActorRef sender) {
+  @InternalApi
+  public void send(
+      MachineBoot from, ActorPath recipient, Object message, @Nullable ActorRef sender) {
     Machine to = world.machineAt(recipient.address());
     if (to == null) {
       world.note(from.machine().name(), UNKNOWN + recipient);
@@ -256,7 +264,8 @@ public final class Network {
   }
 
   /** A message leaves by a connection. */
-  void send(MachineBoot from, Machine to, OutgoingMessage letter, Wires.Wire by) {
+  @InternalApi
+  public void send(MachineBoot from, Machine to, OutgoingMessage letter, Wires.Wire by) {
     Parcel parcel = from.serializer().wrap(to.address() + "/system/" + letter.actor(), letter);
     send(from, new Flight(++sent, from.machine(), to, letter.message(), parcel, by));
   }

@@ -3,6 +3,14 @@ package io.pekkoraft.testkit.fullstack;
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.Picture;
 import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.fullstack.process.MachineBoot;
+import io.pekkoraft.testkit.fullstack.process.VirtualConfigurations;
+import io.pekkoraft.testkit.fullstack.process.VirtualTime;
+import io.pekkoraft.testkit.fullstack.process.WithoutManifests;
+import io.pekkoraft.testkit.fullstack.recording.WorldListener;
+import io.pekkoraft.testkit.fullstack.recording.WorldRecorder;
+import io.pekkoraft.testkit.fullstack.recording.WorldTrace;
+import io.pekkoraft.testkit.fullstack.storage.DurableLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,6 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +89,8 @@ public final class VirtualWorld {
     return classLoader;
   }
 
-  WorldTrace trace() {
+  @InternalApi
+  public WorldTrace trace() {
     return trace;
   }
 
@@ -223,11 +233,13 @@ public final class VirtualWorld {
     return Picture.of(recorder);
   }
 
-  WorldListener listener() {
+  @InternalApi
+  public WorldListener listener() {
     return listener;
   }
 
-  String replay() {
+  @InternalApi
+  public String replay() {
     return replay;
   }
 
@@ -237,7 +249,8 @@ public final class VirtualWorld {
   }
 
   /** What was on a machine's disk for sure when somebody looked last, or null. */
-  @Nullable DurableLog knownOnDisk(Machine machine) {
+  @InternalApi
+  public @Nullable DurableLog knownOnDisk(Machine machine) {
     return disks.apply(machine);
   }
 

@@ -1,6 +1,10 @@
 package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.testkit.fullstack.group.FullStackMember;
+import io.pekkoraft.testkit.fullstack.recording.ObservedMember;
+import io.pekkoraft.testkit.fullstack.storage.DiskDamage;
+import io.pekkoraft.testkit.fullstack.storage.DurableEvents;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +108,7 @@ final class FileFaults {
     if (!founded || before == null) {
       return false;
     }
-    boolean goesOn = machine.members().stream().anyMatch(HeardMember::takesPart);
+    boolean goesOn = machine.members().stream().anyMatch(ObservedMember::takesPart);
     withoutLoss += struck.contains(name) && goesOn ? 1 : 0;
     turnOff(machine);
     String what = DiskDamage.strike(machine.disk(), random);

@@ -5,6 +5,9 @@ import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.testkit.fault.ForeignBytes;
 import io.pekkoraft.testkit.fault.ForeignHeader;
+import io.pekkoraft.testkit.fullstack.process.MachineBoot;
+import io.pekkoraft.testkit.fullstack.process.Parcel;
+import io.pekkoraft.testkit.fullstack.recording.ObservedMember;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -138,7 +141,7 @@ final class ForeignMail {
   }
 
   private void deliver(MachineBoot boot, Parcel parcel, Envelope envelope, ForeignHeader header) {
-    HeardMember member = boot.machine().members().stream().findFirst().orElse(null);
+    ObservedMember member = boot.machine().members().stream().findFirst().orElse(null);
     if (member == null || !takesPart(boot, member)) {
       boot.serializer().deliver(parcel, envelope);
       return;
@@ -149,7 +152,7 @@ final class ForeignMail {
   }
 
   private void requireDrop(
-      MachineBoot boot, HeardMember member, Envelope envelope, ForeignHeader header) {
+      MachineBoot boot, ObservedMember member, Envelope envelope, ForeignHeader header) {
     if (member.isDropped(envelope.message())) {
       faults.count(FullStackFault.FOREIGN_MESSAGE);
     } else if (takesPart(boot, member)) {
@@ -160,7 +163,7 @@ final class ForeignMail {
   }
 
   /** Who does not take part, or is about to end, heeds no message. */
-  private boolean takesPart(MachineBoot boot, HeardMember member) {
+  private boolean takesPart(MachineBoot boot, ObservedMember member) {
     return member.boot() == boot
         && !boot.isOver()
         && !boot.isPaused()

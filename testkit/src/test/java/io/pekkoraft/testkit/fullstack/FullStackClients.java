@@ -4,6 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.keyvalue.KeyValueBytes;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients.Told;

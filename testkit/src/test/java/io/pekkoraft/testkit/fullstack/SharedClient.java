@@ -16,6 +16,7 @@ import io.pekkoraft.structures.RaftLock;
 import io.pekkoraft.structures.RaftMap;
 import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.WatchFailure;
+import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;

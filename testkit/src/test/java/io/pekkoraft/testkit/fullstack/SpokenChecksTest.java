@@ -17,6 +17,7 @@ import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.testkit.fullstack.group.CheckedStateMachine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,136 @@
+package io.pekkoraft.testkit.fullstack.check;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.log.EntrySlice;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.Header;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.Answered;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.PeerMessage.ForwardReply;
+import io.pekkoraft.message.PeerMessage.InstallSnapshot;
+import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import io.pekkoraft.testkit.fullstack.Flight;
+import io.pekkoraft.testkit.fullstack.Machine;
+import io.pekkoraft.testkit.fullstack.VirtualWorld;
+import io.pekkoraft.testkit.safety.SafetyChecks;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares messages with one another: replies with their requests, boot ids with process starts,
+ * and what arrives with what was sent.
+ */
+public final class MessageChecks {
+  private final VirtualWorld world;
+  private final SafetyChecks<Machine> safety;
+  private final Map<String, Long> starts = new HashMap<>();
+  private final Map<String, Long> bootIdsOfStarts = new HashMap<>();
+  private final Map<String, Long> startsOfBootIds = new HashMap<>();
+
+  private final Map<Transfer, Long> offsets = new HashMap<>();
+
+  /** The transfer of one snapshot to one follower. */
+  private record Transfer(String leader, String follower, long term, long snapshotIndex) {}
+
+  public MessageChecks(VirtualWorld world, SafetyChecks<Machine> safety) {
+    this.world = world;
+    this.safety = safety;
+  }
+
+  /** A member starts again; nothing of an earlier start is said any more. */
+  public void started(Machine machine) {
+    starts.merge(machine.name(), 1L, Long::sum);
+    offsets.keySet().removeIf(part -> part.follower().equals(machine.name()));
+  }
+
+  void sent(Flight flight, Envelope envelope) {
+    checkBootId(flight.from().name(), envelope.header());
+    Machine sender = flight.from();
+    String from = sender.name();
+    String to = flight.to().name();
+    PeerMessage message = envelope.message();
+    if (message instanceof AppendEntries append) {
+      EntrySlice slice = append.slice();
+      Supplier<String> where = () -> "its append of term " + append.term();
+      safety.entrySeen(sender, slice.previous(), slice.previousHash(), where);
+      for (LogEntry entry : slice.entries()) {
+        safety.entrySeen(sender, entry.position(), entry.hash(), where);
+      }
+      safety.offered(flight.to(), NodeId.of(from), append);
+    } else if (message instanceof AppendReply reply && reply.success()) {
+      if (!safety.wasOffered(sender, NodeId.of(to), reply)) {
+        world.violation(
+            "I14 an acknowledgement goes no further than its request",
+            flight + " answers no append that was sent");
+      }
+      safety.acknowledged(sender, reply);
+    } else if (message instanceof InstallSnapshot install) {
+      SnapshotDescriptor snapshot = install.snapshot();
+      safety.entrySeen(sender, snapshot.position(), snapshot.chainHash(), () -> "its snapshot");
+    } else if (message instanceof InstallSnapshotReply reply) {
+      stored(flight, reply, new Transfer(to, from, reply.term(), reply.snapshotIndex()));
+    }
+  }
+
+  /** Nothing damages what is under way or half stored, so nothing need be sent again. */
+  private void stored(Flight flight, InstallSnapshotReply reply, Transfer snapshot) {
+    Long before = offsets.put(snapshot, reply.nextOffset());
+    if (before != null && reply.nextOffset() < before) {
+      world.violation(
+          "L6 what is stored of a snapshot stays", flight + " after " + before + " were stored");
+    }
+  }
+
+  private void checkBootId(String from, Header header) {
+    Long start = starts.getOrDefault(from, 0L);
+    Long bootId = bootIdsOfStarts.putIfAbsent(from + " " + start, header.fromLife());
+    Long first = startsOfBootIds.putIfAbsent(from + " " + header.fromLife(), start);
+    boolean own = bootId == null || bootId == header.fromLife();
+    if (!own || (first != null && !first.equals(start))) {
+      world.violation(
+          "I29 each start has a life of its own",
+          from + " says in its start " + start + " that it lives " + header.fromLife());
+    }
+  }
+
+  /** A message arrives, created again from bytes. */
+  public void arrived(Flight flight, Object arrived) {
+    if (flight.message() instanceof Envelope && !isSame(flight.message(), arrived)) {
+      world.violation("what arrives is what was sent", flight + " arrives as " + arrived);
+    }
+  }
+
+  private static boolean isSame(Object sent, @Nullable Object arrived) {
+    if (sent instanceof Envelope one
+        && arrived instanceof Envelope other
+        && one.message() instanceof ForwardReply said
+        && other.message() instanceof ForwardReply heard) {
+      return one.header().equals(other.header())
+          && said.term() == heard.term()
+          && comparable(said).equals(comparable(heard));
+    }
+    return sent.equals(arrived);
+  }
+
+  /** The outcomes, with results that are equal by content. */
+  private static List<List<Object>> comparable(ForwardReply reply) {
+    List<List<Object>> outcomes = new ArrayList<>();
+    for (Answered answered : reply.outcomes()) {
+      outcomes.add(
+          answered.outcome() instanceof Outcome.Committed committed
+              ? List.of(answered.requestId(), committed.index(), new Bytes(committed.result()))
+              : List.of(answered.requestId(), answered.outcome()));
+    }
+    return outcomes;
+  }
+}

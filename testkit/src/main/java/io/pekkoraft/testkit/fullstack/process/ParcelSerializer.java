@@ -1,0 +1,103 @@
+package io.pekkoraft.testkit.fullstack.process;
+
+import io.pekkoraft.transport.OutgoingMessage;
+import io.pekkoraft.transport.RemotingCheck;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSelection$;
+import org.apache.pekko.actor.ActorSelectionMessage;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.InternalActorRef;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.Serialization$;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the messages that leave and enter an actor system into bytes and back, with the system's
+ * real serializers.
+ */
+public final class ParcelSerializer {
+  private final ExtendedActorSystem system;
+  private final SimulatedRefProvider provider;
+  private @Nullable Serialization serialization;
+
+  ParcelSerializer(ExtendedActorSystem system, SimulatedRefProvider provider) {
+    this.system = system;
+    this.provider = provider;
+  }
+
+  public ExtendedActorSystem system() {
+    return system;
+  }
+
+  private Serialization serialization() {
+    Serialization known = serialization;
+    if (known == null) {
+      known = SerializationExtension.get(system);
+      serialization = known;
+    }
+    return known;
+  }
+
+  private <T> T withAddress(Supplier<T> code) {
+    return Serialization$.MODULE$.withTransportInformation(system, code::get);
+  }
+
+  public Parcel wrap(ActorPath recipient, Object message, @Nullable ActorRef sender) {
+    return withAddress(
+        () -> {
+          Serializer serializer = serialization().findSerializerFor(message);
+          return new Parcel(
+              recipient.toSerializationFormat(),
+              sender == null ? null : Serialization.serializedActorPath(sender),
+              serializer.identifier(),
+              Serializers.manifestFor(serializer, message),
+              serialization().serialize(message).get());
+        });
+  }
+
+  /**
+   * The same of a message that has been made bytes already. It names its process as the sender, so
+   * that the receiver checks who speaks, as it does on a real connection.
+   */
+  public Parcel wrap(String recipient, OutgoingMessage letter) {
+    Serializer serializer = serialization().findSerializerFor(letter.message());
+    return new Parcel(
+        recipient,
+        provider.getDefaultAddress() + "/system",
+        serializer.identifier(),
+        Serializers.manifestFor(serializer, letter.message()),
+        letter.body().toArray());
+  }
+
+  /** What a message to this actor may take. */
+  public long frameBytes(ActorPath recipient) {
+    return RemotingCheck.frameBytes(system.settings().config(), recipient.toStringWithoutAddress());
+  }
+
+  public Object read(Parcel parcel) {
+    return withAddress(
+        () ->
+            serialization()
+                .deserialize(parcel.bytes(), parcel.serializerId(), parcel.manifest())
+                .get());
+  }
+
+  /**
+   * @param message what is made of the parcel's bytes
+   */
+  public void deliver(Parcel parcel, Object message) {
+    String from = parcel.sender();
+    ActorRef sender = from == null ? ActorRef.noSender() : provider.resolveActorRef(from);
+    ActorRef recipient = provider.resolveActorRef(parcel.recipient());
+    if (message instanceof ActorSelectionMessage selection) {
+      ActorSelection$.MODULE$.deliverSelection((InternalActorRef) recipient, sender, selection);
+    } else {
+      recipient.tell(message, sender);
+    }
+  }
+}

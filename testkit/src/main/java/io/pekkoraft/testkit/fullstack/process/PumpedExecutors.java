@@ -1,0 +1,110 @@
+package io.pekkoraft.testkit.fullstack.process;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.dispatch.DispatcherPrerequisites;
+import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
+import org.apache.pekko.dispatch.ExecutorServiceFactory;
+
+/**
+ * Makes the executors of all dispatchers of a simulated machine: what they are given runs on the
+ * thread of the world. Made by Pekko, from a dispatcher's {@code executor}.
+ */
+@InternalApi
+public final class PumpedExecutors extends ExecutorServiceConfigurator {
+  private final MachineBoot boot = MachineBoot.current();
+
+  /** Called by Pekko. */
+  public PumpedExecutors(Config config, DispatcherPrerequisites prerequisites) {
+    super(config, prerequisites);
+  }
+
+  @Override
+  public ExecutorServiceFactory createExecutorServiceFactory(
+      String id, ThreadFactory threadFactory) {
+    return () -> create(id);
+  }
+
+  private ExecutorService create(String id) {
+    return boot.machine().isDiskThread(id) ? new DiskThread(boot, id) : new Pumped(boot);
+  }
+
+  private static class Pumped extends AbstractExecutorService {
+    final MachineBoot boot;
+    private boolean shutdown;
+
+    Pumped(MachineBoot boot) {
+      this.boot = boot;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      if (shutdown) {
+        throw new RejectedExecutionException("this executor is shut down");
+      }
+      start(task);
+    }
+
+    void start(Runnable task) {
+      boot.execute(task);
+    }
+
+    @Override
+    public void shutdown() {
+      shutdown = true;
+    }
+
+    @Override
+    public List<Runnable> shutdownNow() {
+      shutdown = true;
+      return List.of();
+    }
+
+    @Override
+    public boolean isShutdown() {
+      return shutdown;
+    }
+
+    @Override
+    public boolean isTerminated() {
+      return shutdown;
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) {
+      return true;
+    }
+  }
+
+  /** One task after another, each as late as the machine's disk is slow. */
+  private static final class DiskThread extends Pumped {
+    private final String dispatcher;
+    private long freeNanos;
+
+    DiskThread(MachineBoot boot, String dispatcher) {
+      super(boot);
+      this.dispatcher = dispatcher;
+    }
+
+    @Override
+    void start(Runnable task) {
+      if (boot.machine().defers(dispatcher, () -> start(task))) {
+        return;
+      }
+      long latency = boot.machine().disk().latencyNanos();
+      long now = boot.time().nowNanos();
+      if (latency == 0 && freeNanos <= now) {
+        boot.execute(task);
+        return;
+      }
+      freeNanos = Math.max(freeNanos, now) + latency;
+      boot.after(freeNanos - now, task);
+    }
+  }
+}
