@@ -320,6 +320,13 @@ public final class RequestQueue implements RequestChannel {
     return monotonicNanos.getAsLong() - createdNanos;
   }
 
+  /** Whether {@link #expire} may have something to do. An idle queue does not read the clock. */
+  public boolean needsExpiry() {
+    long earliest = slots.earliestDeadline();
+    return (earliest != Long.MAX_VALUE && now() >= earliest)
+        || (draining != null && !drained.isDone());
+  }
+
   /**
    * Answers every request whose deadline has passed. A scheduler calls it regularly, so deadlines
    * hold even while the actor is blocked.

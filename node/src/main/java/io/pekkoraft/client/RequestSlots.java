@@ -83,6 +83,11 @@ final class RequestSlots {
     return all;
   }
 
+  /** No request is overdue before this time; {@link Long#MAX_VALUE} if none can be. */
+  long earliestDeadline() {
+    return earliestDeadline.get();
+  }
+
   /**
    * Answers every request whose deadline has passed. The slots are scanned only if there may be
    * one: most requests are answered long before their deadline.

@@ -38,6 +38,7 @@ final class ActorPorts implements NodePorts {
   private final ActorRef<SnapshotPartsActor.Command> snapshotParts;
   private final SnapshotBudget budget;
   private final SnapshotPace pace;
+  private final LogMemory.Share logShare;
   private final TimeAndChance time;
   private final RandomGenerator random;
   private final long features;
@@ -56,6 +57,7 @@ final class ActorPorts implements NodePorts {
       ActorRef<SnapshotPartsActor.Command> snapshotParts,
       SnapshotBudget budget,
       SnapshotPace pace,
+      LogMemory.Share logShare,
       TimeAndChance time,
       RandomGenerator random,
       long features,
@@ -71,6 +73,7 @@ final class ActorPorts implements NodePorts {
     this.snapshotParts = snapshotParts;
     this.budget = budget;
     this.pace = pace;
+    this.logShare = logShare;
     this.time = time;
     this.random = random;
     this.features = features;
@@ -121,6 +124,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public void readLog(long firstIndex, long maxBytes) {
     journal.read(firstIndex, maxBytes);
+  }
+
+  @Override
+  public long logAllowance(long logBytes, int multiple) {
+    return logShare.allowance(logBytes, multiple);
   }
 
   @Override

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the members of all groups in one process share: the transport, the event loop that runs it
- * and them, the timers, and the budget for snapshots. It also hands out each member's request
- * queue. {@link RaftNode} builds a member from these parts. There is one for each actor system, and
- * it is safe to use from any thread.
+ * and them, the timer for the deadlines of requests, the heap for logs, and the bandwidth for
+ * snapshots. It also hands out each member's request queue. {@link RaftNode} builds a member from
+ * these parts. There is one for each actor system, and it is safe to use from any thread.
  */
 public final class Host implements Extension {
   private static final Id ID = new Id();
@@ -43,7 +43,9 @@ public final class Host implements Extension {
 
   private final ActorSystem<?> system;
   private final TimeAndChance time;
+  private final ExpiryTimer expiryTimer = new ExpiryTimer(this::scheduleExpiry);
   private @Nullable SnapshotBudget snapshotBudget;
+  private @Nullable LogMemory logMemory;
 
   private Host(ActorSystem<?> system) {
     this.system = system;
@@ -85,6 +87,18 @@ public final class Host implements Extension {
     return snapshotBudget;
   }
 
+  /**
+   * Made on first use too.
+   *
+   * @throws com.typesafe.config.ConfigException naming the key that is out of range
+   */
+  synchronized LogMemory logMemory() {
+    if (logMemory == null) {
+      logMemory = LogMemory.from(system.settings().config());
+    }
+    return logMemory;
+  }
+
   /** The queue of one member, with the credits that {@code pekko-raft.max-requests} gives it. */
   RequestQueue newRequestQueue(RaftNodeSettings member) {
     RequestQueue queue =
@@ -94,15 +108,23 @@ public final class Host implements Extension {
     return queue;
   }
 
-  /** Ends a queue's overdue requests, off the event loop since that may be blocked. */
-  Cancellable expireRequestsOf(RequestQueue queue) {
+  ExpiryTimer expiryTimer() {
+    return expiryTimer;
+  }
+
+  /** Overdue requests are ended off the event loop, since that may be blocked. */
+  DispatcherSelector deadlineDispatcher() {
+    return DispatcherSelector.fromConfig(Deadlines.DISPATCHER);
+  }
+
+  private Cancellable scheduleExpiry(Runnable tick) {
     return system
         .scheduler()
         .scheduleAtFixedRate(
             EXPIRY_INTERVAL,
             EXPIRY_INTERVAL,
-            queue::expire,
-            system.dispatchers().lookup(DispatcherSelector.fromConfig(Deadlines.DISPATCHER)));
+            tick,
+            system.dispatchers().lookup(deadlineDispatcher()));
   }
 
   /**

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -26,8 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cleans up when a member's actor has ended, in order or not, or could not be started: ends its
- * leadership, answers waiting and later requests, and releases its snapshot directory.
+ * Ends what a member's actor leaves unfinished. While that runs, these are the requests whose
+ * deadline has passed. When it has ended, in order or not, or could not be started, this ends its
+ * leadership, answers waiting and later requests, and releases its snapshot directory and its share
+ * of the {@link Host}.
  */
 final class MemberCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(MemberCleanup.class);
@@ -40,13 +42,17 @@ final class MemberCleanup {
   private final Host host;
   private final RequestQueue requestQueue;
   private final SnapshotFiles files;
+  private final LogMemory.Share logShare;
   private final AtomicReference<@Nullable Leadership> leadership = new AtomicReference<>();
   private final AtomicBoolean cleanedUp = new AtomicBoolean();
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
-  private volatile @Nullable Cancellable expiry;
+  private volatile Runnable leaveTimer = () -> {};
   private volatile @Nullable ActorRef<Command> actor;
 
   private sealed interface Command {}
+
+  /** From the {@link ExpiryTimer}. */
+  private record Expire() implements Command, DeadLetterSuppression {}
 
   private record Watch(ActorRef<NodeCommand> node) implements Command {}
 
@@ -60,6 +66,12 @@ final class MemberCleanup {
     this.host = Host.of(system);
     this.requestQueue = requestQueue;
     this.files = files;
+    this.logShare = host.logMemory().open();
+  }
+
+  /** For the node's actor; it is closed when that has ended. */
+  LogMemory.Share logShare() {
+    return logShare;
   }
 
   /** Where the node's actor puts its leadership. */
@@ -81,12 +93,13 @@ final class MemberCleanup {
    * @param nodeName the name that the node's actor will have
    */
   void start(String nodeName) {
-    expiry = host.expireRequestsOf(requestQueue);
-    actor =
+    ActorRef<Command> started =
         system.systemActorOf(
             Behaviors.withTimers(this::waiting),
             nodeName + "-undertaker-" + STARTED.incrementAndGet(),
-            host.eventLoop());
+            host.deadlineDispatcher());
+    actor = started;
+    leaveTimer = host.expiryTimer().add(requestQueue, () -> started.tell(new Expire()));
   }
 
   /** The node's actor has been started. */
@@ -107,6 +120,7 @@ final class MemberCleanup {
     return Behaviors.setup(
         context ->
             Behaviors.receive(Command.class)
+                .onMessage(Expire.class, expire -> onExpire())
                 .onMessage(
                     Watch.class,
                     watch -> {
@@ -132,6 +146,15 @@ final class MemberCleanup {
                 .build());
   }
 
+  private Behavior<Command> onExpire() {
+    try {
+      requestQueue.expire();
+    } catch (RuntimeException e) { // this actor must not end before the member's
+      LOG.error("overdue requests could not be ended", e);
+    }
+    return Behaviors.same();
+  }
+
   @SuppressWarnings("deprecation") // to users alone: here it is the member's own leadership
   private void cleanUp() {
     if (!cleanedUp.compareAndSet(false, true)) {
@@ -141,10 +164,8 @@ final class MemberCleanup {
     if (last != null) {
       last.end();
     }
-    Cancellable begun = expiry;
-    if (begun != null) {
-      begun.cancel();
-    }
+    leaveTimer.run();
+    logShare.close();
     requestQueue.close(new Outcome.NoLeader("this member has stopped"));
     try {
       files.close();

@@ -1,6 +1,5 @@
 package io.pekkoraft.host;
 
-import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.client.Clients;
@@ -44,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -55,7 +53,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.jspecify.annotations.Nullable;
 
 /** Starts a member of a group in an actor system. */
 public final class RaftNode {
@@ -140,6 +137,7 @@ public final class RaftNode {
     RemotingCheck.check(system);
     Host host = Host.of(system);
     SnapshotBudget unusedYet = host.snapshotBudget(); // a wrong setting is thrown to the caller
+    LogMemory unusedYetToo = host.logMemory();
     RemotingCheck.checkSizes(system, settings.protocol(), settings.group().group());
     host.open(null);
     TimeAndChance time = TimeAndChance.of(system);
@@ -173,7 +171,7 @@ public final class RaftNode {
                       book,
                       requestQueue,
                       files,
-                      cleanup.leadership(),
+                      cleanup,
                       recorder,
                       NodeObservers.both(kept, all)),
                   actorName(settings.group()),
@@ -256,7 +254,7 @@ public final class RaftNode {
       AddressBook book,
       RequestQueue requestQueue,
       SnapshotFiles files,
-      AtomicReference<@Nullable Leadership> leadership,
+      MemberCleanup cleanup,
       FlightRecorder recorder,
       NodeObserver observer) {
     return Behaviors.setup(
@@ -270,7 +268,7 @@ public final class RaftNode {
                         book,
                         requestQueue,
                         files,
-                        leadership,
+                        cleanup,
                         recorder,
                         observer)));
   }
@@ -282,7 +280,7 @@ public final class RaftNode {
       AddressBook book,
       RequestQueue requestQueue,
       SnapshotFiles files,
-      AtomicReference<@Nullable Leadership> leadership,
+      MemberCleanup cleanup,
       FlightRecorder recorder,
       NodeObserver observer) {
     ActorRef<NodeCommand> self = context.getSelf();
@@ -351,12 +349,13 @@ public final class RaftNode {
             snapshotParts,
             budget,
             pace,
+            cleanup.logShare(),
             time,
             new SplittableRandom(time.random().nextLong()),
             SettingsReader.features(context.getSystem().settings().config()),
             NodeObservers.of(all, book),
             tracer(context.getSystem(), settings),
-            leadership,
+            cleanup.leadership(),
             recorder);
     NodeIdentity identity =
         new NodeIdentity(

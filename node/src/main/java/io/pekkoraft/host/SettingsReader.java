@@ -22,6 +22,7 @@ public final class SettingsReader {
   public static NodeSettings protocol(Config config) {
     Config full = config.atPath(ROOT); // so that mistakes are named by their whole path
     SnapshotBudget unusedBudget = SnapshotBudget.from(full, 0); // checks its settings
+    LogMemory unusedMemory = LogMemory.from(full);
     try {
       return new NodeSettings(
           full.getDuration(PREFIX + "heartbeat-interval"),

@@ -67,6 +67,16 @@ public interface NodePorts {
    */
   void readLog(long firstIndex, long maxBytes);
 
+  /**
+   * Reports how much heap the log takes, and returns how much the other groups of the process leave
+   * to it. The result is positive, and may fall below what the log has.
+   *
+   * @param multiple of the process's budget that all logs together may take
+   */
+  default long logAllowance(long logBytes, int multiple) {
+    return Long.MAX_VALUE;
+  }
+
   /** Schedules the timer's message to this node, in place of an earlier one of the same timer. */
   void arm(Timeout timer, long afterNanos);
 

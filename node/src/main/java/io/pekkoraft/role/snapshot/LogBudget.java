@@ -8,8 +8,9 @@ import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.state.RaftLog;
 
 /**
- * How large the log may be. Its room in the heap is {@code retained-log-bytes}; above a large
- * snapshot it has one on disk too ({@link UnloadRule}). A snapshot is due when either is full.
+ * How large the log may be. Its room in the heap is {@code retained-log-bytes}, or less if the
+ * other groups of the process leave less ({@link NodePorts#logAllowance}). Above a large snapshot
+ * it has a room on disk too ({@link UnloadRule}). A snapshot is due when either is full.
  */
 public final class LogBudget {
 
@@ -26,7 +27,7 @@ public final class LogBudget {
   private final NodePorts ports;
   private final Applying applying;
   private final Retention retention;
-  private final long heapBytes;
+  private final long configuredBytes;
   private final UnloadRule unloading;
 
   LogBudget(NodeContext node, NodePorts ports, Applying applying, Retention retention) {
@@ -34,8 +35,8 @@ public final class LogBudget {
     this.ports = ports;
     this.applying = applying;
     this.retention = retention;
-    this.heapBytes = node.settings().retainedLogBytes();
-    this.unloading = new UnloadRule(heapBytes);
+    this.configuredBytes = node.settings().retainedLogBytes();
+    this.unloading = new UnloadRule(configuredBytes);
   }
 
   private RaftLog log() {
@@ -44,7 +45,12 @@ public final class LogBudget {
 
   /** So much of the log may be in memory while commands are taken. */
   public long mostBytes() {
-    return MAX_ROOMS * heapBytes;
+    return heapBytes(MAX_ROOMS);
+  }
+
+  /** The size of so many rooms in the heap, at present. */
+  private long heapBytes(int rooms) {
+    return Math.min(rooms * configuredBytes, ports.logAllowance(log().retainedBytes(), rooms));
   }
 
   /** {@link UnloadRule#diskBytes}. A store of the state machine's own commits at little cost. */
@@ -94,19 +100,27 @@ public final class LogBudget {
         return true;
       }
     }
-    return log.retainedBytes() > (followerCatchesUp ? ROOMS_FOR_FOLLOWERS : 1) * heapBytes
-        && isWorthASnapshot(log.base().index(), appliedIndex);
+    return isFull(followerCatchesUp) && isWorthASnapshot(log.base().index(), appliedIndex);
+  }
+
+  private boolean isFull(boolean followerCatchesUp) {
+    return log().retainedBytes() > (followerCatchesUp ? ROOMS_FOR_FOLLOWERS : 1) * heapBytes(1);
+  }
+
+  /** Whether the log is full because other groups have taken a part of its room. */
+  boolean isCrowdedOut(boolean followerCatchesUp) {
+    return heapBytes(1) < configuredBytes && isFull(followerCatchesUp);
   }
 
   /** Whether these entries take much room: a snapshot may take long to write. */
   private boolean isWorthASnapshot(long after, long through) {
-    return log().heapBytes(after, through) >= heapBytes / 2;
+    return log().heapBytes(after, through) >= heapBytes(1) / 2;
   }
 
   /** If snapshots fail or lag, the log fills its rooms on disk, and then those in the heap. */
   void unload(long appliedIndex) {
     if (log().unloadedBytes() < MAX_ROOMS * diskBytes()) {
-      node.state().unload(Math.min(appliedIndex, node.durableIndex()), heapBytes / 2);
+      node.state().unload(Math.min(appliedIndex, node.durableIndex()), heapBytes(1) / 2);
     }
   }
 
@@ -116,7 +130,7 @@ public final class LogBudget {
    */
   long firstIndexToKeep(long snapshotIndex) {
     RaftLog log = log();
-    long room = heapBytes / 2 - log.heapBytes(snapshotIndex, log.lastIndex());
+    long room = heapBytes(1) / 2 - log.heapBytes(snapshotIndex, log.lastIndex());
     long first = snapshotIndex + 1;
     while (first - 1 > log.unloadedIndex() && room >= log.heapBytes(first - 1)) {
       first--;

@@ -219,9 +219,24 @@ public final class LogCompaction implements Applying.Listener {
     if (!unanswered.isEmpty()) {
       answerWanted();
     }
+    dropCoveredIfCrowded();
     takeIfWanted();
     if ((taking || export.writing() != null || retention.keepsLog()) && cannotWait()) {
       ports.hurrySnapshots(2 * node.settings().electionTimeoutNanos()); // until the next look
+    }
+  }
+
+  /**
+   * Drops entries that the last cut has kept for slow followers, if the room has shrunk since. An
+   * idle group takes no further snapshot, and would keep them for good.
+   */
+  private void dropCoveredIfCrowded() {
+    SnapshotDescriptor newest = node.state().snapshot();
+    if (budget.isCrowdedOut(followerCatchesUp)
+        && newest != null
+        && newest.index() >= node.state().log().firstIndex()
+        && newest.index() <= Math.min(applying.appliedIndex(), node.durableIndex())) {
+      node.record(new RaftEvent.LogCompacted(newest, budget.firstIndexToKeep(newest.index())));
     }
   }
 

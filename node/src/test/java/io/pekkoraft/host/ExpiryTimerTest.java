@@ -1,0 +1,93 @@
+package io.pekkoraft.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.client.RequestQueue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.Cancellable;
+import org.junit.jupiter.api.Test;
+
+class ExpiryTimerTest {
+  private final List<Runnable> scheduled = new ArrayList<>();
+  private final ExpiryTimer timer = new ExpiryTimer(this::schedule);
+  private final List<String> told = new ArrayList<>();
+  private long nanos;
+
+  private Cancellable schedule(Runnable tick) {
+    scheduled.add(tick);
+    return new Cancellable() {
+      @Override
+      public boolean cancel() {
+        return scheduled.remove(tick);
+      }
+
+      @Override
+      public boolean isCancelled() {
+        return !scheduled.contains(tick);
+      }
+    };
+  }
+
+  private RequestQueue queue() {
+    return new RequestQueue(10, () -> nanos, Duration.ofMillis(1));
+  }
+
+  private Runnable add(String name, RequestQueue queue) {
+    return timer.add(
+        queue,
+        () -> {
+          told.add(name);
+          queue.expire();
+        });
+  }
+
+  private void tickAt(long millis) {
+    nanos = Duration.ofMillis(millis).toNanos();
+    scheduled.forEach(Runnable::run);
+  }
+
+  @Test
+  void all_members_share_one_timer_which_runs_only_while_there_are_members() {
+    assertThat(scheduled).isEmpty();
+    Runnable first = add("first", queue());
+    Runnable second = add("second", queue());
+    assertThat(scheduled).hasSize(1);
+    first.run();
+    assertThat(scheduled).hasSize(1);
+    second.run();
+    assertThat(scheduled).isEmpty();
+    add("third", queue());
+    assertThat(scheduled).hasSize(1);
+  }
+
+  @Test
+  void only_a_member_with_an_overdue_request_gets_a_message() {
+    RequestQueue busy = queue();
+    add("idle", queue());
+    add("busy", busy);
+    CompletionStage<Outcome> answer = busy.submit(new byte[1], Duration.ofMillis(20));
+    tickAt(10);
+    assertThat(told).isEmpty();
+    tickAt(20);
+    tickAt(30);
+    assertThat(told).containsExactly("busy");
+    assertThat(answer).isCompletedWithValue(new Outcome.TimedOut(Duration.ofMillis(20)));
+  }
+
+  @Test
+  void a_stopping_member_gets_messages_until_its_queue_is_drained() {
+    RequestQueue queue = queue();
+    add("stopping", queue);
+    CompletableFuture<Done> drained = queue.drain(new Outcome.NoLeader("stopping"));
+    tickAt(10);
+    tickAt(20);
+    assertThat(drained).isDone();
+    assertThat(told).containsExactly("stopping");
+  }
+}
