@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -18,17 +19,19 @@ import java.util.regex.Pattern;
 public record SecretFile(Path path, String text) {
   private static final int MAX_BYTES = 4 << 20;
 
-  /** A PEM block, or a long relative name of letters and digits: probably not meant as a name. */
-  private static final Pattern LIKE_A_SECRET =
-      Pattern.compile("(?s).*-----BEGIN .*|(?=.*[0-9])(?!/)[A-Za-z0-9+/=_-]{16,}");
+  /** A path in lower case, or a name with a usual extension. A secret hardly looks like that. */
+  private static final Pattern LIKE_A_PATH =
+      Pattern.compile(
+          "(\\.{1,2}|~|/[a-z0-9._-]+)/[a-z0-9._/-]+|[\\w"
+              + " ./\\\\:~-]+\\.(pem|crt|cer|key|txt|token)");
 
   /**
    * @throws IllegalArgumentException if the file cannot be read, or is not saved as UTF-8
    */
   static SecretFile read(Path path) {
-    if (!Files.exists(path) && LIKE_A_SECRET.matcher(path.toString()).matches()) {
+    if (mayBeSecret(path)) {
       throw new IllegalArgumentException(
-          "there is no file '%.4s...'. The name is cut because it looks like a secret: save the secret in a file, and give that file's name"
+          "there is no file '%.2s...'. The name is cut because it looks like a secret: save the secret in a file, and give that file's path"
               .formatted(path));
     }
     byte[] bytes;
@@ -49,6 +52,15 @@ public record SecretFile(Path path, String text) {
     }
     // Concatenated files have byte order marks in the middle too.
     return new SecretFile(path, new String(bytes, UTF_8).replace("\ufeff", ""));
+  }
+
+  /** Any text can be a token, so a name is shown only if something suggests that it is a path. */
+  private static boolean mayBeSecret(Path path) {
+    Path parent = path.getParent();
+    boolean isInDirectory = parent != null && parent.getNameCount() > 0 && Files.exists(parent);
+    return !isInDirectory
+        && !Files.exists(path, LinkOption.NOFOLLOW_LINKS)
+        && !LIKE_A_PATH.matcher(path.toString()).matches();
   }
 
   private static boolean isUtf16(byte[] bytes) {

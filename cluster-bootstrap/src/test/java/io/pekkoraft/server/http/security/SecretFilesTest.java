@@ -122,5 +122,19 @@ class SecretFilesTest {
     assertThatThrownBy(() -> PemFiles.context(file("c.pem", certificate), Path.of(key), null))
         .hasMessageContaining("looks like a secret")
         .hasMessageNotContaining("PRIVATE");
+    for (String token :
+        List.of(
+            "sesame", "open-sesame!", "eyJhbGci.eyJzdWIi.sesame", "/sesame+Qx/9w==", "/sesame")) {
+      assertThatThrownBy(() -> TokenFile.read(Path.of(token))).hasMessageNotContaining("sesa");
+    }
+  }
+
+  @Test
+  void a_missing_file_is_named_if_its_name_looks_like_a_path() {
+    for (String name :
+        List.of("/missing/secrets/token", "./token", "node.pem", directory + "/Token1")) {
+      assertThatThrownBy(() -> TokenFile.read(Path.of(name)))
+          .hasMessage("the file " + name + " does not exist");
+    }
   }
 }
