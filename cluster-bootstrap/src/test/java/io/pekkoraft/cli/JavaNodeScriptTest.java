@@ -83,6 +83,14 @@ class JavaNodeScriptTest {
   }
 
   @Test
+  void a_mistyped_option_is_reported_by_the_real_java() throws Exception {
+    Map<String, String> real = Map.of("JAVA_HOME", System.getProperty("java.home"));
+    run(0, real, "java-node", "-version");
+    assertThat(run(1, real, "java-node", "-XX:+ExitOnOutOfMemory", "-version"))
+        .anyMatch(line -> line.contains("Unrecognized VM option 'ExitOnOutOfMemory'"));
+  }
+
+  @Test
   void without_java_it_says_what_to_install() throws Exception {
     assertThat(run(2, Map.of("JAVA_HOME", temp.toString()), "java-node", "Main"))
         .singleElement()

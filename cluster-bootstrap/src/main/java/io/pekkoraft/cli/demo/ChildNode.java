@@ -51,9 +51,8 @@ public final class ChildNode {
             // would take the processors from the nodes.
             "-XX:TieredStopAtLevel=1",
             collector(),
-            // JDK 24 and later warn of what Pekko uses; older ones do not know the option.
-            "-XX:+IgnoreUnrecognizedVMOptions",
-            "--sun-misc-unsafe-memory-access=allow",
+            // JDK 24 and later warn of what Pekko uses; older ones ignore the property.
+            "-Dsun.misc.unsafe.memory.access=allow",
             "-cp",
             System.getProperty("java.class.path"),
             MAIN,
