@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -126,6 +127,28 @@ final class Crowd {
           : new Reply(Integer.parseInt(answer[0], 9, 12, 10), answer[1]);
     } catch (IOException noAnswer) {
       return new Reply(0, noAnswer.toString());
+    }
+  }
+
+  /**
+   * Opens a connection and keeps it. By its number it is a watch, says nothing, is idle after one
+   * request, or never finishes its headers.
+   */
+  static void occupy(int port, int number, Collection<Socket> held) throws IOException {
+    Socket socket = connect(port, 4096);
+    held.add(socket);
+    try {
+      send(
+          socket,
+          switch (number % 5) {
+            case 0 -> "";
+            case 1 -> "GET /alive HTTP/1.1\r\nHost: localhost\r\n\r\n";
+            case 2 -> "GET /kv/first HTTP/1.1\r\nHost: local";
+            default -> "GET /watch/m HTTP/1.1\r\nHost: localhost\r\n\r\n" + "x".repeat(20_000);
+          });
+    } catch (IOException closedAtOnce) {
+      held.remove(socket);
+      socket.close();
     }
   }
 
@@ -262,13 +285,7 @@ final class Crowd {
       }
       try {
         for (int i = 0; i < 1500 && end.getCount() > 0; i++) {
-          Socket socket = connect(ports.get(0), 4096);
-          held.add(socket);
-          try {
-            send(socket, "GET /watch/m HTTP/1.1\r\nHost: localhost\r\n\r\n" + "x".repeat(20_000));
-          } catch (IOException closedAtOnce) {
-            count(0);
-          }
+          occupy(ports.get(0), i, held);
         }
         pause(3000);
       } finally {

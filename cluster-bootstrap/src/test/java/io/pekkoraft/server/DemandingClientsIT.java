@@ -6,6 +6,7 @@ import io.pekkoraft.bootstrap.Main;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +48,35 @@ class DemandingClientsIT {
   void with_512_mib_of_heap(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
       throws Exception {
     serveCrowd("-Xmx512m", directory);
+  }
+
+  @Test
+  void idle_clients_slow_headers_and_watches_keep_no_request_out(
+      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
+    List<Integer> ports = freePorts(2);
+    int port = ports.get(1);
+    List<Socket> held = new ArrayList<>();
+    nodes.add(start("a", "a@127.0.0.1:" + ports.get(0) + "/" + port, "-Xmx128m", directory));
+    try {
+      await(port, "POST /locks/l?owner=me&ttl=10m", 200, directory);
+      for (int i = 0; i < 600; i++) {
+        Crowd.occupy(port, i, held);
+      }
+      long start = System.nanoTime();
+      await(port, "GET /health", 200, directory);
+      await(port, "GET /why", 200, directory);
+      await(port, "GET /kv/first", 404, directory);
+      await(port, "DELETE /kv/first", 204, directory);
+      await(port, "DELETE /locks/l?owner=me", 204, directory);
+      assertThat(Duration.ofNanos(System.nanoTime() - start))
+          .as("before idle connections time out")
+          .isLessThan(Duration.ofSeconds(60));
+    } finally {
+      nodes.get(0).destroyForcibly().waitFor();
+      for (Socket socket : held) {
+        socket.close();
+      }
+    }
   }
 
   private void serveCrowd(String heap, Path directory) throws Exception {

@@ -103,11 +103,13 @@ class FullNodeReportsTest {
       await("/metrics", "pekko_raft_well\\{.*} 0");
       await("/metrics", "pekko_raft_queue\\{.*queue=\"connections\"} 4");
       await("/ready", "^200");
-      try (Socket refused = new Socket(InetAddress.getLoopbackAddress(), port)) {
-        refused
+      // It is refused at first, or takes the place of an idle connection. Both are counted.
+      try (Socket newcomer = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        newcomer
             .getOutputStream()
             .write("GET /kv/key HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
-        assertThat(new String(refused.getInputStream().readNBytes(12), US_ASCII)).endsWith("503");
+        assertThat(new String(newcomer.getInputStream().readNBytes(12), US_ASCII))
+            .isIn("HTTP/1.1 200", "HTTP/1.1 503");
       }
       await("/metrics", "pekko_raft_http_refused_total\\{.*queue=\"connections\"} [1-9]");
 

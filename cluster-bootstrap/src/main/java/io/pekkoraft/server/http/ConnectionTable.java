@@ -1,43 +1,46 @@
 package io.pekkoraft.server.http;
 
+import io.pekkoraft.server.http.ConnectionSlots.LongRequest;
+import io.pekkoraft.server.http.ConnectionSlots.Slot;
 import io.pekkoraft.server.http.limits.Usage;
 import io.pekkoraft.server.http.request.Answers;
+import io.pekkoraft.server.http.request.RequestTarget;
 import io.pekkoraft.server.http.response.Problem;
 import io.pekkoraft.server.http.security.HttpProtection;
-import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.pekko.NotUsed;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
-import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.http.scaladsl.model.IllegalUriException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves connections up to a limit. Pekko stops accepting connections at its limit, so that the
- * next client hears nothing; here it takes the place of a slow client, or is told. A probe is
- * answered all the same.
+ * next client hears nothing; here it takes the place of an idle or slow client, or is told. A probe
+ * is answered all the same.
  */
 final class ConnectionTable {
-  /** So many beyond the limit are read, to answer them; those after them are closed at once. */
-  static final int ANSWERED_BEYOND = 128;
+  private static final String NO_LONG_REQUESTS =
+      "watches and waits for locks have used up their share of the connections. Ask another node,"
+          + " or raise pekko.http.server.max-connections and the heap (-Xmx)";
 
-  private static final Duration READ_FOR = Duration.ofSeconds(5);
+  private static final Predicate<String> NO_TIME = Pattern.compile("0* ?[a-z]*").asMatchPredicate();
 
   /** As in nginx. A request keeps its headers until it is answered, outside the budget. */
   private static final int MAX_HEADER_BYTES = 32 << 10;
 
   private final HttpApi api;
   private final HttpProtection protection;
-  private final int limit;
-  private final AtomicInteger open;
+  private final ConnectionSlots slots;
   private final Map<Object, CompletableFuture<HttpResponse>> unanswered = new ConcurrentHashMap<>();
 
   /**
@@ -46,8 +49,7 @@ final class ConnectionTable {
   ConnectionTable(HttpApi api, HttpProtection protection, int limit) {
     this.api = api;
     this.protection = protection;
-    this.limit = limit;
-    this.open = api.limits().limitConnections(limit);
+    this.slots = new ConnectionSlots(limit, api.limits().limitConnections(limit), System::nanoTime);
   }
 
   /** Answers the requests that are still being handled when the node stops. */
@@ -55,40 +57,64 @@ final class ConnectionTable {
     unanswered.values().forEach(answer -> answer.complete(Problem.stopping()));
   }
 
-  /** Serves one connection each time that it is materialized. */
-  Flow<HttpRequest, HttpResponse, ?> each() {
-    return Flow.fromMaterializer(
-        (materializer, attributes) ->
-            next()
-                .watchTermination(
-                    (nothing, end) ->
-                        end.whenCompleteAsync(
-                            (done, failure) -> open.decrementAndGet(), Runnable::run)));
+  /** See {@link ConnectionSlots#open}. */
+  Optional<Slot> open(Runnable close) {
+    return slots.open(close);
   }
 
-  private Flow<HttpRequest, HttpResponse, NotUsed> next() {
-    int others = open.getAndIncrement();
-    Flow<HttpRequest, HttpRequest, NotUsed> requests = Flow.of(HttpRequest.class);
-    if (others < limit) {
-      return requests.mapAsync(1, this::handle);
+  /** Answers the next request of a connection. */
+  CompletionStage<HttpResponse> answer(Slot slot, HttpRequest request) {
+    slot.requested();
+    LongRequest kind = longRequest(request);
+    return admit(slot, request, kind)
+        .thenApplyAsync(
+            answer -> {
+              boolean isWatch = kind == LongRequest.WATCH && answer.status().isSuccess();
+              slot.answered(isWatch);
+              // A watch has its share until the connection ends.
+              return isWatch ? closing(answer) : answer;
+            },
+            Runnable::run);
+  }
+
+  private CompletionStage<HttpResponse> admit(
+      Slot slot, HttpRequest request, @Nullable LongRequest kind) {
+    if (kind != null && !slot.beginLong(kind)) {
+      return refuse(api.limits().refuse(Usage.Resource.CONNECTIONS, NO_LONG_REQUESTS));
     }
-    if (others >= limit + ANSWERED_BEYOND) {
-      api.limits().refuse(Usage.Resource.CONNECTIONS);
-      return Flow.fromSinkAndSource(Sink.cancelled(), Source.empty());
+    if (slot.isServed()) {
+      return handle(request);
     }
-    if (api.limits().budget().dropSlowClient()) {
-      api.limits().refuse(Usage.Resource.CONNECTIONS);
-      return requests.mapAsync(1, this::handle);
+    if (api.isProbe(request)) {
+      return handle(request).thenApply(ConnectionTable::closing);
     }
-    return requests
-        .takeWithin(READ_FOR)
-        .mapAsync(
-            1,
-            request ->
-                (api.isProbe(request)
-                        ? handle(request)
-                        : Answers.now(api.limits().refusal(Usage.Resource.CONNECTIONS)))
-                    .thenApply(answer -> answer.addHeader(Connection.create("close"))));
+    String full = api.limits().refuse(Usage.Resource.CONNECTIONS);
+    return slot.replaceIdle() || api.limits().budget().dropSlowClient()
+        ? handle(request)
+        : refuse(full);
+  }
+
+  private static CompletionStage<HttpResponse> refuse(String why) {
+    return Answers.now(closing(Problem.unavailable("Overloaded", why)));
+  }
+
+  private static HttpResponse closing(HttpResponse answer) {
+    return answer.removeHeader("Connection").addHeader(Connection.create("close"));
+  }
+
+  private static @Nullable LongRequest longRequest(HttpRequest request) {
+    try {
+      if (request.method().equals(HttpMethods.GET)) {
+        return RequestTarget.of(request).path().startsWith("/watch/") ? LongRequest.WATCH : null;
+      }
+      boolean waits =
+          request.method().equals(HttpMethods.POST)
+              && RequestTarget.of(request).path().startsWith("/locks/")
+              && request.getUri().query().get("wait").filter(NO_TIME.negate()).isPresent();
+      return waits ? LongRequest.LOCK_WAIT : null;
+    } catch (IllegalArgumentException | IllegalUriException malformed) {
+      return null; // It is refused at once.
+    }
   }
 
   private CompletionStage<HttpResponse> handle(HttpRequest request) {

@@ -28,7 +28,7 @@ public final class HttpServer {
     Listener listener =
         new Listener(
             system.classicSystem(),
-            settings(configured).withMaxConnections(limit + 2 * ConnectionTable.ANSWERED_BEYOND),
+            settings(configured).withMaxConnections(limit + 2 * ConnectionSlots.BEYOND),
             protection.engines(),
             new ConnectionTable(api, protection, limit),
             api.limits());

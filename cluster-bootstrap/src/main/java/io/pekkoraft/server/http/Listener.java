@@ -108,7 +108,11 @@ final class Listener {
   }
 
   private void accept(Tcp.IncomingConnection socket) {
-    if (sockets.size() >= settings.getMaxConnections()) {
+    SharedKillSwitch drop = KillSwitches.shared("drop");
+    Runnable close = () -> drop.abort(new ConnectionDroppedException("no room for this client"));
+    ConnectionSlots.Slot slot =
+        sockets.size() < settings.getMaxConnections() ? connections.open(close).orElse(null) : null;
+    if (slot == null) {
       limits.refuse(Usage.Resource.CONNECTIONS);
       socket.handleWith(
           Flow.fromSinkAndSource(
@@ -117,8 +121,6 @@ final class Listener {
           system);
       return;
     }
-    SharedKillSwitch drop = KillSwitches.shared("drop");
-    Runnable close = () -> drop.abort(new ConnectionDroppedException("no room for this client"));
     UnparsedInput unparsed = new UnparsedInput(limits, close);
     RemoteAddress sender = RemoteAddress.create(socket.remoteAddress());
     Flow<HttpRequest, HttpResponse, ?> answers =
@@ -130,19 +132,31 @@ final class Listener {
                         .addAttribute(AttributeKeys.remoteAddress, sender)
                         .addAttribute(RequestMemory.DROP_CONNECTION, close))
             .via(noMoreRequests.flow())
-            .via(connections.each());
+            .mapAsync(1, request -> connections.answer(slot, request));
     Flow<SslTlsInbound, SslTlsOutbound, ?> http = Flow.fromGraph(unparsed).via(layer.join(answers));
     CompletableFuture<Void> input = new CompletableFuture<>();
     CompletableFuture<Void> output = new CompletableFuture<>();
     Object ticket = new Object();
     sockets.put(ticket, output);
     var unused =
-        output.thenRun(unparsed::parserEnded).runAfterBoth(input, () -> sockets.remove(ticket));
+        output
+            .thenRun(unparsed::parserEnded)
+            .runAfterBoth(
+                input,
+                () -> {
+                  slot.closed();
+                  sockets.remove(ticket);
+                });
     socket.handleWith(
         completing(input)
             .via(drop.flow())
             .via(tls().reversed().join(http))
             .via(drop.flow())
+            .map(
+                bytes -> {
+                  slot.wrote();
+                  return bytes;
+                })
             .via(completing(output)),
         system);
   }

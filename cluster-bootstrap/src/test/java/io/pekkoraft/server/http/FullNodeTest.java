@@ -51,7 +51,6 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
@@ -337,9 +336,7 @@ class FullNodeTest {
     ConnectionTable full = new ConnectionTable(api, HttpProtection.none(), 0);
     IntSupplier newcomer =
         () ->
-            Source.single(request("PUT /kv/new"))
-                .via(full.each())
-                .runWith(Sink.head(), SYSTEM)
+            full.answer(full.open(() -> {}).orElseThrow(), request("PUT /kv/new"))
                 .toCompletableFuture()
                 .join()
                 .status()

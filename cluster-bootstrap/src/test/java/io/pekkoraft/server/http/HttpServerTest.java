@@ -19,8 +19,10 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.server.http.security.HttpProtection;
+import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -314,29 +316,72 @@ class HttpServerTest {
   }
 
   @Test
-  void beyond_the_limit_of_connections_each_is_refused_at_once_and_probes_are_answered()
+  void beyond_the_limit_of_busy_connections_requests_are_refused_and_probes_are_answered()
       throws IOException {
     List<Socket> clients = new ArrayList<>();
     ActorSystem<Void> small = withLimit(2);
     try {
       port = serve(small, Duration.ofMinutes(1));
-      connect(clients, port, 2 + ConnectionTable.ANSWERED_BEYOND + 20);
-      List<String> answers = new ArrayList<>();
-      for (Socket client : clients.subList(2, clients.size())) {
-        answers.add(answered(client, "PUT /kv/k", "v"));
+      for (int i = 0; i < 2; i++) {
+        assertThat(begin(clients, "GET /watch/m")).isEqualTo("HTTP/1.1 200");
       }
+      connect(clients, port, 2 * ConnectionSlots.BEYOND + 20);
       for (String probe : List.of("/alive", "/ready", "/status")) {
-        assertThat(ask("GET " + probe, "")).startsWith("HTTP/1.1 200");
+        assertThat(awaitAnswer("GET " + probe, "HTTP/1.1 ")).startsWith("HTTP/1.1 200");
       }
-      answers.add(answered(clients.get(0), "PUT /kv/k", "v"));
-      answers.add(answered(clients.get(1), "PUT /kv/k", "v"));
-      assertThat(answers).filteredOn(answer -> answer.startsWith("HTTP/1.1 204")).hasSize(2);
-      assertThat(answers)
-          .filteredOn(answer -> !answer.startsWith("HTTP/1.1 204"))
-          .allMatch(answer -> answer.isEmpty() || answer.contains("\r\nRetry-After: "))
-          .anyMatch(answer -> answer.startsWith("HTTP/1.1 503"));
+      assertThat(ask("PUT /kv/k", "v")).startsWith("HTTP/1.1 503").contains("\r\nRetry-After: ");
     } finally {
       end(small, clients);
+    }
+  }
+
+  @Test
+  void watches_idle_clients_and_unfinished_headers_leave_room_for_requests() throws IOException {
+    List<Socket> clients = new ArrayList<>();
+    ActorSystem<Void> small = withLimit(8);
+    try {
+      port = serve(small, Duration.ofMinutes(1));
+      for (int i = 0; i < 6; i++) {
+        assertThat(begin(clients, "GET /watch/m")).isEqualTo("HTTP/1.1 200");
+      }
+      assertThat(begin(clients, "GET /watch/m")).isEqualTo("HTTP/1.1 503");
+      assertThat(begin(clients, "GET /alive")).isEqualTo("HTTP/1.1 200");
+      for (int i = 0; i < ConnectionSlots.BEYOND; i++) {
+        connect(clients, port, 3);
+        byte[] unfinished = "GET /kv/k HTTP/1.1\r\nX: ".getBytes(UTF_8);
+        clients.get(clients.size() - 1).getOutputStream().write(unfinished);
+      }
+      awaitAnswer("GET /alive", "HTTP/1.1 200");
+      awaitAnswer("GET /kv/k", "HTTP/1.1 404");
+      awaitAnswer("DELETE /kv/k", "HTTP/1.1 204");
+      awaitAnswer("PUT /map/m/seen", "HTTP/1.1 204");
+      for (Socket watch : clients.subList(0, 6)) {
+        BufferedReader lines =
+            new BufferedReader(new InputStreamReader(watch.getInputStream(), UTF_8));
+        assertThat(lines.lines().anyMatch(line -> line.contains("\"seen\""))).isTrue();
+      }
+    } finally {
+      end(small, clients);
+    }
+  }
+
+  /** Sends a request on a connection that stays open, and returns the start of the answer. */
+  private String begin(List<Socket> clients, String line) throws IOException {
+    Socket client = connect(clients, port, 1).get(clients.size() - 1);
+    client.getOutputStream().write((line + " HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(UTF_8));
+    return new String(client.getInputStream().readNBytes(12), UTF_8);
+  }
+
+  /** Repeats a request, but not for so long that idle connections would time out meanwhile. */
+  private String awaitAnswer(String line, String start) {
+    long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+    while (true) {
+      String answer = asked(line, "");
+      if (answer.startsWith(start)) {
+        return answer;
+      }
+      assertThat(System.nanoTime() - deadline).as("%s: %s", line, answer).isNegative();
+      LockSupport.parkNanos(50_000_000);
     }
   }
 
@@ -430,14 +475,5 @@ class HttpServerTest {
     byte[] bytes = body.getBytes(UTF_8);
     socket.getOutputStream().write((head + bytes.length + "\r\n\r\n" + body).getBytes(UTF_8));
     return new String(socket.getInputStream().readAllBytes(), UTF_8);
-  }
-
-  /** Nothing if the connection is closed without an answer. */
-  private static String answered(Socket client, String line, String body) {
-    try {
-      return ask(client, line, body);
-    } catch (IOException closed) {
-      return "";
-    }
   }
 }

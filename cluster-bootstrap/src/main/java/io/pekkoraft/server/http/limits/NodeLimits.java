@@ -127,11 +127,15 @@ public final class NodeLimits {
 
   /** Counts a refusal, warns of it once in a while, and returns the explanation for the client. */
   public String refuse(Resource resource) {
+    return refuse(resource, usage(resource).explanation());
+  }
+
+  /** The same with another explanation, for a part of the resource that is used up. */
+  public String refuse(Resource resource, String explanation) {
     Refusals counted = refusals(resource);
     long now = nanos.getAsLong();
     counted.count.incrementAndGet();
     counted.lastNanos = now;
-    String explanation = usage(resource).explanation();
     long warned = counted.warnedNanos.get();
     if (now - warned >= BETWEEN_WARNINGS.toNanos()
         && counted.warnedNanos.compareAndSet(warned, now)) {

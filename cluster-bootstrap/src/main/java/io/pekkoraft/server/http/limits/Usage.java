@@ -34,7 +34,7 @@ public record Usage(Resource resource, long used, long limit, boolean isFull, lo
     CONNECTIONS(
         "connections",
         "all connections are in use",
-        "new connections are refused. Close idle ones, or raise"
+        "idle connections are closed, and new ones are refused if none is idle. Use fewer, or raise"
             + " pekko.http.server.max-connections and the heap (-Xmx)"),
     LOCKS(
         "locks",

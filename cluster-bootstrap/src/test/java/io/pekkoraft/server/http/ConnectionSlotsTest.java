@@ -1,0 +1,76 @@
+package io.pekkoraft.server.http;
+
+import static io.pekkoraft.server.http.ConnectionSlots.LongRequest.LOCK_WAIT;
+import static io.pekkoraft.server.http.ConnectionSlots.LongRequest.WATCH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.server.http.ConnectionSlots.Slot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ConnectionSlotsTest {
+  private final AtomicLong nanos = new AtomicLong();
+  private final AtomicInteger used = new AtomicInteger();
+  private final ConnectionSlots slots = new ConnectionSlots(8, used, nanos::get);
+  private final List<Integer> closed = new ArrayList<>();
+  private final List<Slot> table = IntStream.range(0, 8).mapToObj(this::open).toList();
+
+  private Slot open(int number) {
+    nanos.incrementAndGet();
+    return slots.open(() -> closed.add(number)).orElseThrow();
+  }
+
+  @Test
+  void a_request_replaces_the_longest_idle_connection_but_no_busy_one_or_watch() {
+    table.get(0).requested();
+    table.get(1).answered(true);
+    Slot newcomer = open(8);
+    assertThat(newcomer.isServed()).isFalse();
+    assertThat(newcomer.replaceIdle()).as("none has been idle long enough").isFalse();
+
+    nanos.addAndGet(ConnectionSlots.IDLE.toNanos());
+    table.get(2).wrote();
+    assertThat(newcomer.replaceIdle()).isTrue();
+    assertThat(closed).containsExactly(3);
+    assertThat(used).hasValue(8);
+  }
+
+  @Test
+  void silent_connections_beyond_the_limit_replace_only_each_other() {
+    nanos.addAndGet(ConnectionSlots.IDLE.toNanos());
+    open(100).requested();
+    IntStream.rangeClosed(1, ConnectionSlots.BEYOND).forEach(i -> open(100 + i));
+    assertThat(closed).containsExactly(101);
+  }
+
+  @Test
+  void a_connection_is_refused_only_if_all_beyond_the_limit_are_busy() {
+    IntStream.range(0, ConnectionSlots.BEYOND).forEach(i -> open(100 + i).requested());
+    assertThat(slots.open(() -> {})).isEmpty();
+  }
+
+  @Test
+  void a_place_that_becomes_free_is_taken_without_closing_a_connection() {
+    Slot newcomer = open(8);
+    table.get(0).closed();
+    assertThat(used).hasValue(7);
+    assertThat(newcomer.isServed()).isTrue();
+    assertThat(closed).isEmpty();
+  }
+
+  @Test
+  void watches_leave_room_for_lock_waits_and_both_leave_room_for_other_requests() {
+    assertThat(table.subList(0, 6)).allMatch(slot -> slot.beginLong(WATCH));
+    assertThat(table.get(6).beginLong(WATCH)).isFalse();
+    assertThat(table.get(6).beginLong(LOCK_WAIT)).isTrue();
+    assertThat(table.get(7).beginLong(LOCK_WAIT)).isFalse();
+
+    table.get(6).answered(false);
+    table.get(0).closed();
+    assertThat(table.get(7).beginLong(WATCH)).isTrue();
+  }
+}
