@@ -84,6 +84,32 @@ class LocalClusterIT {
     assertThat(unansweredLoad.said()).contains("nobody answers at 127.0.0.1:", "running?");
   }
 
+  @Test
+  void with_json_it_reports_each_event_as_an_object() throws Exception {
+    List<Integer> free = FreePorts.take(2);
+    try (Tool cluster =
+        Tool.start(
+            LocalCluster.class,
+            "--json",
+            "--nodes",
+            1,
+            "--data",
+            data,
+            "--port",
+            free.get(0),
+            "--http-port",
+            free.get(1))) {
+      cluster.awaitSaid("{\"event\":\"status\",\"leader\":\"a\"");
+      long pid = new NodeClient("127.0.0.1:" + free.get(1)).status().orElseThrow().pid();
+      cluster.awaitSaid("\"pid\":" + pid + ",\"role\":\"leader\",\"url\":\"http://127.0.0.1:");
+      ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+      cluster.awaitSaid("\"event\":\"ended\",\"id\":\"a\"");
+      cluster.stop();
+      assertThat(cluster.awaitEnd()).as(cluster.said()).isZero();
+      assertThat(cluster.said()).endsWith("{\"event\":\"stopped\"}");
+    }
+  }
+
   private void assertRefused(List<Integer> ports, long pid) throws Exception {
     try (Tool second = runCluster(ports)) {
       assertThat(second.awaitEnd()).as(second.said()).isEqualTo(WRONG_USE);

@@ -122,7 +122,7 @@ final class DemoCluster {
       for (ChildNode child : children) {
         boolean hasEnded = !child.isAlive() && !ended.contains(child);
         if (hasEnded && !mayBeOutsider && !statuses.isNoMember(child.id())) {
-          ended.add(child);
+          noteEnd(child, child.howItEnded());
           console.say("");
           console.say(child.id() + " " + child.howItEnded() + child.why());
           console.say("The others go on. To start it again: " + commands.runNode(child.id()));
@@ -185,11 +185,11 @@ final class DemoCluster {
         }
         boolean removed = statuses.status(child.id()).map(NodeStatus::removed).orElse(false);
         if (!child.isAlive()) {
-          ended.add(child);
+          noteEnd(child, child.howItEnded());
           console.say("");
           console.say(child.id() + " " + child.howItEnded() + ". " + whatNext(child, statuses));
         } else if (removed && outsiders.contains(child)) {
-          ended.add(child);
+          noteEnd(child, "was removed from the group");
           child.stop();
           console.say(child.id() + " is stopped: it was removed from the group before");
         }
@@ -197,6 +197,27 @@ final class DemoCluster {
       report(statuses);
     }
     return 0;
+  }
+
+  private void noteEnd(ChildNode child, String how) {
+    ended.add(child);
+    event(Map.of("event", "ended", "id", child.id(), "detail", how));
+  }
+
+  /** Prints a line of JSON with {@code --json}, and nothing without. */
+  private void event(Map<String, Object> fields) {
+    console.result(fields, List.of());
+  }
+
+  private record Row(String id, long pid, String url, String role) {}
+
+  private static Row row(Node node, Survey statuses) {
+    String role = node.status().map(NodeStatus::role).orElse("down");
+    return new Row(
+        node.id(),
+        pid(statuses, node.id()),
+        node.client().url(),
+        statuses.isNoMember(node.id()) ? "no member" : role);
   }
 
   private String whatNext(ChildNode child, Survey statuses) {
@@ -213,17 +234,13 @@ final class DemoCluster {
             leader.isEmpty()
                 ? "no leader"
                 : "leader: " + leader + " (pid " + pid(statuses, leader) + ")");
-    for (Node node : statuses.named()) {
-      String role = node.status().map(NodeStatus::role).orElse("down");
-      line.append("  ")
-          .append(node.id())
-          .append(' ')
-          .append(statuses.isNoMember(node.id()) ? "no member" : role);
-    }
+    List<Row> rows = statuses.named().stream().map(node -> row(node, statuses)).toList();
+    rows.forEach(row -> line.append("  ").append(row.id()).append(' ').append(row.role()));
     String reason = leader.isEmpty() ? statuses.reason() : "";
     if (!line.toString().equals(told)) {
       told = line.toString();
       console.say("==> " + line + (reason.isEmpty() ? "" : "  (" + reason + ")"));
+      event(Map.of("event", "status", "leader", leader, "reason", reason, "nodes", rows));
     }
   }
 
@@ -311,6 +328,7 @@ final class DemoCluster {
       Thread.currentThread().interrupt();
     }
     console.say("stopped." + whoStillRuns());
+    event(Map.of("event", "stopped"));
     Runtime.getRuntime().halt(exitCode);
   }
 }

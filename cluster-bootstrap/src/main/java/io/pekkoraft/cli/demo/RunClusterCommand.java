@@ -40,9 +40,6 @@ public final class RunClusterCommand extends Subcommand {
 
   @Override
   protected int run(Console console) throws IOException, InterruptedException {
-    if (console.isJson()) {
-      throw new IllegalArgumentException("there is no JSON here; use raft status --json");
-    }
     requireAtMost(MAX_NODES, "--nodes", nodes);
     requireAtMost(MAX_PORT, "--port", port);
     requireAtMost(MAX_PORT, "--http-port", httpPort);
