@@ -4,6 +4,7 @@ import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Launcher;
 import io.pekkoraft.cli.group.BackupCommand;
 import io.pekkoraft.cli.group.HealthCommand;
+import io.pekkoraft.cli.group.IgnoredLearnerOption;
 import io.pekkoraft.cli.group.IncidentCommand;
 import io.pekkoraft.cli.group.MemberChanges;
 import io.pekkoraft.cli.group.MembersCommand;
@@ -30,6 +31,7 @@ import picocli.CommandLine.HelpCommand;
 @Command(
     name = "raft",
     versionProvider = ServerCommand.Version.class,
+    modelTransformer = IgnoredLearnerOption.class,
     mixinStandardHelpOptions = true,
     customSynopsis = "raft COMMAND [OPTIONS]",
     description = {

@@ -25,8 +25,8 @@ class GroupCommandsTest {
   }
 
   @Test
-  void one_address_shows_all_members() {
-    assertThat(raft("status").done().lines())
+  void one_address_is_enough_to_show_all_members() {
+    assertThat(raft("status --all").done().lines())
         .containsExactly(
             "a  leader  term 2  leader a",
             "b  follower  term 2  leader a",
@@ -120,7 +120,7 @@ class GroupCommandsTest {
     nodes.leader = "c";
     nodes.on("a GET /status", before, nodes.status("a", ""));
     nodes.on("c GET /status", cBefore, nodes.status("c", ""));
-    assertThat(raft("transfer --wait 5").done()).isEqualTo("c leads\n");
+    assertThat(raft("transfer --wait 5").done()).endsWith("c leads\n");
   }
 
   @Test
@@ -133,14 +133,14 @@ class GroupCommandsTest {
         problem(504, "Indeterminate", "unknown"),
         problem(503, "NoLiveMajority", "no"));
     Run run = raft("remove c").endsWith(1);
-    assertThat(run.out()).isEqualTo("outcome unknown (see raft members): because\n");
-    assertThat(run.err()).isEqualTo("waiting: because\n");
+    assertThat(run.out().lines())
+        .containsExactly("waiting: because", "outcome unknown (see raft members): because");
 
     nodes.on(
         "DELETE /members/c",
         problem(504, "Indeterminate", "unknown"),
         problem(404, "NotFound", "no"));
-    assertThat(raft("remove c").done()).isEqualTo("c is no member any more\n");
+    assertThat(raft("remove c").done()).endsWith("c is no member any more\n");
   }
 
   @Test

@@ -111,8 +111,10 @@ final class MockNodes implements AutoCloseable {
     }
     return switch (route) {
       case "GET /status" -> status(id, "");
-      case "GET /members" -> "200 {'members':" + members() + "}";
-      case "GET /why" -> "200 {'node':'%s','summary':'%<s explains'}".formatted(id);
+      case "GET /members" -> "200 {'changing':false,'members':" + members() + "}";
+      case "GET /why" ->
+          "200 {'node':'%s','summary':'%<s explains','members':[],'requests':[],'refusedVotes':[],'changes':[]}"
+              .formatted(id);
       default -> problem(404, "NotFound", "no");
     };
   }
@@ -125,7 +127,7 @@ final class MockNodes implements AutoCloseable {
         .formatted(
             id,
             id.equals(leader) ? "LEADER" : "FOLLOWER",
-            leader.isEmpty() ? "null" : "{'id':'" + leader + "'}",
+            leader.isEmpty() ? "null" : "{'id':'" + leader + "','http':'" + address(leader) + "'}",
             members(),
             more);
   }
@@ -134,7 +136,7 @@ final class MockNodes implements AutoCloseable {
     return servers.keySet().stream()
         .map(
             id ->
-                "{'id':'%s','http':'%s','address':'pekko://s@%1$s:1','votes':true,'leads':%s,'answers':true,'lacks':0}"
+                "{'id':'%s','http':'%s','address':'pekko://s@%1$s:1','votes':true,'leads':%s,'answers':true,'lacks':0,'snapshotBytes':0}"
                     .formatted(id, address(id), id.equals(leader)))
         .collect(Collectors.joining(",", "[", "]"));
   }

@@ -134,7 +134,7 @@ class StoreCommandsTest {
     nodes.on("b DELETE /kv/k", "204 ");
     raft("delete k").done();
     assertThat(nodes.requests("DELETE")).extracting(Request::node).containsExactly("a", "a");
-    assertThat(raft("status").done()).contains("b  is not at " + nodes.address("b"));
+    assertThat(raft("status --all").done()).contains("b  is not at " + nodes.address("b"));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.pekkoraft.cli.admin;
 
+import io.pekkoraft.observe.StatusTexts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,13 +46,21 @@ public final class Group {
 
   /** The same, but returns as soon as a node that answers is good enough. */
   public Survey surveyUntil(Predicate<Node> enough) {
+    return surveyUntil(enough, NodeClient.TIMEOUT.plus(grace));
+  }
+
+  /**
+   * @param firstAnswer how long to wait if no node answers at all
+   */
+  public Survey surveyUntil(Predicate<Node> enough, Duration firstAnswer) {
     Map<String, Node> byAddress = new LinkedHashMap<>();
     known.forEach(
         node ->
             byAddress.put(node.admin().address(), new Node(node.id(), node.admin(), node.named())));
     BlockingQueue<CompletableFuture<AdminReply<NodeStatus>>> answers = new LinkedBlockingQueue<>();
     Set<String> asked = new HashSet<>();
-    Deadline deadline = Deadline.in(NodeClient.TIMEOUT.plus(grace));
+    Deadline deadline = Deadline.in(firstAnswer);
+    Set<String> ended = new HashSet<>();
     boolean anyAnswered = false;
     for (int received = 0; received < byAddress.size(); received++) {
       for (Node node : byAddress.values()) {
@@ -62,9 +71,14 @@ public final class Group {
       }
       CompletableFuture<AdminReply<NodeStatus>> next = deadline.poll(answers);
       if (next == null) {
+        if (!anyAnswered) {
+          byAddress.replaceAll(
+              (address, node) -> ended.contains(address) ? node : frozen(node, firstAnswer));
+        }
         break;
       }
       AdminReply<NodeStatus> answer = unlessForeign(next.join());
+      ended.add(answer.node().admin().address());
       Node node =
           byAddress.merge(
               answer.node().admin().address(), answer.node(), (now, before) -> now.with(answer));
@@ -79,6 +93,18 @@ public final class Group {
     }
     known = List.copyOf(byAddress.values());
     return Survey.of(byAddress.values());
+  }
+
+  private static Node frozen(Node node, Duration waited) {
+    String advice =
+        "%s was silent for %s, so it may be frozen or cut off: ask another node, or raise --timeout"
+            .formatted(node.admin().address(), StatusTexts.duration(waited));
+    return new Node(
+        node.id(),
+        node.admin(),
+        node.named(),
+        Optional.empty(),
+        RequestFailedException.noAnswer(false, advice));
   }
 
   /**

@@ -30,12 +30,18 @@ public final class RequestFailedException extends RuntimeException {
 
   private final String outcome;
   private final String done;
+  private final String advice;
 
   /** The arguments are those of a {@link MembersResponse}. */
   public RequestFailedException(String outcome, String done, String detail) {
+    this(outcome, done, detail, detail);
+  }
+
+  private RequestFailedException(String outcome, String done, String detail, String advice) {
     super(detail, null, false, false);
     this.outcome = outcome;
     this.done = done;
+    this.advice = advice;
   }
 
   /** Returns a failure that certainly had no effect. */
@@ -50,7 +56,8 @@ public final class RequestFailedException extends RuntimeException {
     return new RequestFailedException(
         NO_ANSWER,
         wasSent ? MembersResponse.MAY_BE_DONE : MembersResponse.NOT_DONE,
-        "does not answer" + (advice.isEmpty() ? "" : "; " + advice));
+        "does not answer" + (advice.isEmpty() ? "" : "; " + advice),
+        advice);
   }
 
   /** Returns the failure of a wait that was interrupted, and keeps the thread's flag set. */
@@ -71,6 +78,11 @@ public final class RequestFailedException extends RuntimeException {
 
   public String detail() {
     return String.valueOf(getMessage());
+  }
+
+  /** Returns what is known beyond the fact that a node is silent; empty if it is just down. */
+  public String advice() {
+    return advice;
   }
 
   public boolean is(String expected) {

@@ -91,7 +91,24 @@ public record Survey(List<Node> nodes) {
 
   /** Returns what to say of a node that gave no status. */
   public String silence(Node node) {
-    return node.failure().detail() + (isNoMember(node.id()) ? ", and is no member" : "");
+    return isNoMember(node.id())
+        ? advised("does not answer, and is no member", List.of(node))
+        : node.failure().detail();
+  }
+
+  /** Appends to the words what is known of why these nodes are silent. */
+  public static String advised(String words, List<Node> nodes) {
+    return nodes.stream()
+        .map(node -> node.failure().advice())
+        .filter(advice -> !advice.isEmpty())
+        .reduce(words, (said, advice) -> said + "; " + advice);
+  }
+
+  /** Returns {@link #noAnswer} in the released words, which do not list the nodes. */
+  public RequestFailedException briefNoAnswer() {
+    boolean isOneAddress = nodes.size() == 1 && nodes.get(0).id().isEmpty();
+    return noAnswer()
+        .withDetail(advised(isOneAddress ? "no node answers there" : "no node answers", nodes));
   }
 
   /** Returns the failure of a command to which no node has answered. */

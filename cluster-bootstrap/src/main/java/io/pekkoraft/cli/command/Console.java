@@ -29,6 +29,7 @@ public final class Console {
   private final InputStream in;
   private final PrintStream out;
   private final PrintStream err;
+  private PrintStream progressStream;
   private boolean json;
   private boolean printsData;
   private String progress = "";
@@ -39,11 +40,13 @@ public final class Console {
     this.in = in;
     this.out = new PrintStream(out, true, UTF_8);
     this.err = new PrintStream(err, true, UTF_8);
+    this.progressStream = this.err;
   }
 
-  synchronized Console forCommand(boolean asJson, boolean withData) {
-    json = asJson;
-    printsData = withData;
+  synchronized Console forCommand(Subcommand command) {
+    json = command.json;
+    printsData = command.printsData();
+    progressStream = command.printsProgress() && !json ? out : err;
     return this;
   }
 
@@ -88,26 +91,37 @@ public final class Console {
     (json || printsData ? err : out).println(line);
   }
 
+  /** Prints a line for people on standard error, where it does not disturb scripts. */
+  public synchronized void note(String line) {
+    clearProgress();
+    err.println(line);
+  }
+
   /** Reports a failure after a few words of introduction, and returns the usual exit code. */
   public synchronized int fail(String verdict, RequestFailedException failure) {
+    return fail(failure, List.of(verdict + ": " + failure.detail()));
+  }
+
+  /** Reports a failure as JSON, or else in exactly these lines. */
+  public synchronized int fail(RequestFailedException failure, List<String> lines) {
     if (json) {
       result(
           Map.of("outcome", failure.outcome(), "done", failure.done(), "detail", failure.detail()),
           List.of());
     } else {
-      say(verdict + ": " + failure.detail());
+      lines.forEach(this::say);
     }
     return Subcommand.NOT_DONE;
   }
 
-  /** Shows on standard error how far the work is. On a terminal it replaces the last such line. */
+  /** Shows how far the work is. On a terminal it replaces the last such line. */
   public synchronized void progress(String line) {
     if (line.equals(progress)) {
       return;
     }
     clearProgress();
-    err.print(terminal ? line : line + System.lineSeparator());
-    err.flush();
+    progressStream.print(terminal ? line : line + System.lineSeparator());
+    progressStream.flush();
     progress = line;
   }
 
@@ -145,8 +159,8 @@ public final class Console {
   /** Removes the line of progress from a terminal. */
   public synchronized void clearProgress() {
     if (terminal && !progress.isEmpty()) {
-      err.print("\r" + " ".repeat(progress.length()) + "\r");
-      err.flush();
+      progressStream.print("\r" + " ".repeat(progress.length()) + "\r");
+      progressStream.flush();
     }
     progress = "";
   }

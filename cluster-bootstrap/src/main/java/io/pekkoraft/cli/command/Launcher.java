@@ -56,8 +56,8 @@ public final class Launcher {
       if (chosen.userObject() instanceof Subcommand subcommand) {
         return run(
             subcommand,
-            chosen.qualifiedName(),
-            console.forCommand(subcommand.json, subcommand.printsData()));
+            subcommand.nameInErrors(chosen.qualifiedName()),
+            console.forCommand(subcommand));
       }
       console.err().print(line.getUsageMessage());
     } catch (ParameterException wrong) {

@@ -39,4 +39,14 @@ public abstract class Subcommand {
   protected boolean printsData() {
     return false;
   }
+
+  /** Returns whether progress is part of standard output, because it was released that way. */
+  protected boolean printsProgress() {
+    return false;
+  }
+
+  /** Returns the name that introduces a message about wrong use. */
+  protected String nameInErrors(String qualifiedName) {
+    return qualifiedName;
+  }
 }

@@ -96,9 +96,10 @@ public final class BackupCommand extends GroupCommand {
     if (stale) {
       console.say("It is possibly stale: no majority has confirmed that it holds all writes.");
     } else if (!node.says(NodeStatus::leads)) {
-      console.say(
-          "It is of a member that does not lead. If that runs an older build, later writes may be"
-              + " missing.");
+      console.say("It is of a member that does not lead: later writes may be missing.");
+      console.note(
+          "Writes that were confirmed before the backup began are missing only if that member runs"
+              + " an older build.");
     }
   }
 }

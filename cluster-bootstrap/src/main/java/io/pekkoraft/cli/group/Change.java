@@ -89,7 +89,7 @@ final class Change {
     do {
       Survey survey = group.survey();
       if (survey.answering().isEmpty()) {
-        failure = survey.noAnswer().after(failure);
+        failure = survey.briefNoAnswer().after(failure);
       }
       for (Node node : survey.leaderFirst()) {
         try {

@@ -62,12 +62,37 @@ abstract class GroupCommand extends Subcommand {
       if (!groupName.isEmpty() || config != null) {
         throw new IllegalArgumentException("--group and --config go with --member HOST:PORT");
       }
-      return run(console, nodes.group(console));
+      return run(console, nodes.group(console, usualTimeout()));
     }
     try (ArteryConnection connection = ArteryConnection.open(member, config, wait)) {
       Node named = new Node("", connection.find(member, groupName), true);
       return run(console, new Group(List.of(named), nodes.timeout(ARTERY_TIMEOUT)));
     }
+  }
+
+  /** Returns how long the other nodes have after the first has answered over HTTP. */
+  Duration usualTimeout() {
+    return Duration.ofSeconds(1);
+  }
+
+  @Override
+  protected String nameInErrors(String qualifiedName) {
+    return "raft";
+  }
+
+  /** Returns whether the user has named one node by its HTTP address. */
+  boolean isOneNode() {
+    return member.isEmpty() && nodes.isOneNode();
+  }
+
+  /** Returns whether the group is named in a way that release f2333219 did not have. */
+  boolean isAddressList(Console console) {
+    return member.isEmpty() && !nodes.isOneNode() && !nodes.addresses(console).isEmpty();
+  }
+
+  /** Returns the named nodes, or those of the local cluster, or all members of an application. */
+  List<Node> listed(Survey survey) {
+    return member.isEmpty() ? survey.named() : survey.nodes();
   }
 
   /**
@@ -78,7 +103,7 @@ abstract class GroupCommand extends Subcommand {
   static Survey survey(Group group) {
     Survey survey = group.survey();
     if (survey.answering().isEmpty()) {
-      throw survey.noAnswer();
+      throw survey.briefNoAnswer();
     }
     return survey;
   }

@@ -21,6 +21,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -38,6 +39,9 @@ import picocli.CommandLine.Parameters;
 public final class IncidentCommand extends GroupCommand {
   /** The test kit draws the picture. Production code does not depend on it. */
   private static final String DRAWING_TOOL = "pekko-raft-incident";
+
+  private static final String DOWN =
+      "it is down, or wants a token or a certificate; see raft --help";
 
   private final Path directory =
       Path.of(
@@ -58,12 +62,15 @@ public final class IncidentCommand extends GroupCommand {
 
   @Override
   int run(Console console, Group group) throws IOException {
-    Survey survey = survey(group);
+    Survey survey = group.survey();
     List<Path> records = new ArrayList<>();
+    Map<String, RequestFailedException> failures = new TreeMap<>();
     survey.nodes().stream()
         .filter(node -> !node.answers() && !survey.isNoMember(node.id()))
         .forEach(
-            node -> console.say(node.name() + " gives no record: it " + node.failure().detail()));
+            node ->
+                failures.put(
+                    isOneNode() && node.id().isEmpty() ? "it" : node.name(), node.failure()));
     List<Node> members =
         survey.answering().stream().filter(node -> !survey.isNoMember(node.id())).toList();
     for (AdminReply<String> answer : AdminReply.ofAll(members, Admin::record)) {
@@ -73,11 +80,18 @@ public final class IncidentCommand extends GroupCommand {
                 .resolve(NodeId.of(answer.node().id()).value() + ".record");
         records.add(Files.writeString(file, answer.value().get()));
       } else {
-        console.say(answer.node().name() + " gives no record: " + answer.error());
+        failures.put(answer.node().name(), answer.failure().orElseThrow());
       }
     }
+    failures.forEach(
+        (id, failure) ->
+            console.say(
+                id
+                    + " gives no record: "
+                    + (failure.advice().isEmpty() ? DOWN : failure.advice())));
     if (records.isEmpty()) {
-      throw RequestFailedException.refused("NoRecord", "there is no record to draw");
+      return console.fail(
+          RequestFailedException.refused("NoRecord", "there is no record to draw"), List.of());
     }
     return draw(console, records);
   }

@@ -18,6 +18,13 @@ public final class MemberChanges {
 
   private MemberChanges() {}
 
+  abstract static class ChangeCommand extends GroupCommand {
+    @Override
+    protected boolean printsProgress() {
+      return true;
+    }
+  }
+
   /** {@code raft add}. */
   @Command(
       name = "add",
@@ -26,7 +33,7 @@ public final class MemberChanges {
         "Start the node so that it joins. This command waits until it has caught up and votes."
       },
       footer = {"  raft add d", "  raft add d --learner"})
-  public static final class Add extends GroupCommand {
+  public static final class Add extends ChangeCommand {
     @Parameters(paramLabel = "ID", description = "The new member.")
     String id = "";
 
@@ -44,7 +51,7 @@ public final class MemberChanges {
       name = "remove",
       description = "Remove a member from the group.",
       footer = "  raft remove d")
-  public static final class Remove extends GroupCommand {
+  public static final class Remove extends ChangeCommand {
     @Parameters(paramLabel = "ID", description = "The member.")
     String id = "";
 
@@ -59,7 +66,7 @@ public final class MemberChanges {
       name = "replace",
       description = "Wait until a new member votes, then remove an old one.",
       footer = "  raft replace a e")
-  public static final class Replace extends GroupCommand {
+  public static final class Replace extends ChangeCommand {
     @Parameters(index = "0", paramLabel = "OLD", description = "The member to remove.")
     String old = "";
 
@@ -88,7 +95,7 @@ public final class MemberChanges {
       name = "transfer",
       description = "Hand the leadership to another member.",
       footer = {"  raft transfer", "  raft transfer b"})
-  public static final class Transfer extends GroupCommand {
+  public static final class Transfer extends ChangeCommand {
     @Parameters(
         arity = "0..1",
         paramLabel = "ID",

@@ -37,14 +37,18 @@ public final class MembersCommand extends GroupCommand {
 
   @Override
   int run(Console console, Group group) {
-    Survey survey = survey(group);
-    Membership members =
-        survey
-            .members()
-            .orElseThrow(
-                () ->
-                    RequestFailedException.refused(
-                        "NoGroup", "no node that answers is a member: see raft status"));
+    Survey survey = group.survey();
+    Membership members = survey.members().orElse(null);
+    if (members == null) {
+      String line =
+          Survey.advised(
+              "no node answers, or none that is a member: see raft status", listed(survey));
+      return console.fail(
+          survey.answering().isEmpty()
+              ? survey.noAnswer()
+              : RequestFailedException.refused("NoGroup", line),
+          List.of(line));
+    }
     boolean overHttp = member.isEmpty();
     List<Row> rows = new ArrayList<>();
     List<String> lines = new ArrayList<>();

@@ -2,10 +2,12 @@ package io.pekkoraft.cli.group;
 
 import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.admin.NodeStatus;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +29,17 @@ public final class SnapshotCommand extends GroupCommand {
    */
   private record Row(String id, @Nullable Long index, String error) {}
 
+  /** A node that is only slow must not be left out. */
+  @Override
+  Duration usualTimeout() {
+    return NodeClient.TIMEOUT;
+  }
+
   @Override
   int run(Console console, Group group) {
-    Survey survey = survey(group);
+    Survey survey = group.surveyUntil(node -> isOneNode());
     List<Row> rows = new ArrayList<>();
-    for (Node node : survey.named()) {
+    for (Node node : listed(survey)) {
       // One at a time, so that the others keep their full speed.
       rows.add(
           node.answers()
@@ -43,7 +51,7 @@ public final class SnapshotCommand extends GroupCommand {
         rows.stream()
             .map(
                 row ->
-                    row.id()
+                    (isOneNode() ? "it" : row.id())
                         + "  "
                         + (row.index() == null
                             ? row.error()

@@ -19,15 +19,21 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description = {
-      "Show the role, the term and the leader of each member; --json adds its version.",
+      "Show the role, the term and the leader of nodes; --json adds their versions.",
+      "It shows the one node that --node names, or the nodes of the local cluster.",
       "The exit code is 0 if any node answers. With --check it is 0 only if a write can succeed."
     },
-    footer = {"  raft status --node 10.0.0.1:8080", "  raft status --check --json"})
+    footer = {"  raft status --all --node 10.0.0.1:8080", "  raft status --check --json"})
 public final class StatusCommand extends GroupCommand {
   @Option(
       names = "--check",
       description = "Add the verdict of raft health, and exit with 1 if no write can succeed.")
   boolean check;
+
+  @Option(
+      names = "--all",
+      description = "Show all members, sorted by id. So do --check, --json and several addresses.")
+  boolean all;
 
   /**
    * @param status null if the member gave none
@@ -50,14 +56,26 @@ public final class StatusCommand extends GroupCommand {
 
   @Override
   int run(Console console, Group group) {
-    Survey survey = group.survey();
-    Map<String, Row> rows = new TreeMap<>();
-    for (Node node : survey.nodes()) {
-      String error = node.answers() ? "" : survey.silence(node);
-      rows.put(
-          node.name(),
-          new Row(node.name(), node.admin().address(), node.status().orElse(null), error));
+    return all || check || console.isJson() || isAddressList(console)
+        ? showAll(console, group.survey())
+        : showListed(console, group.surveyUntil(node -> isOneNode()));
+  }
+
+  private static Row row(String id, Node node, Survey survey) {
+    String error = node.answers() ? "" : survey.silence(node);
+    return new Row(id, node.admin().address(), node.status().orElse(null), error);
+  }
+
+  private int showListed(Console console, Survey survey) {
+    for (Node node : listed(survey)) {
+      console.say(row(isOneNode() ? "it" : node.name(), node, survey).inWords());
     }
+    return survey.answering().isEmpty() ? NOT_DONE : DONE;
+  }
+
+  private int showAll(Console console, Survey survey) {
+    Map<String, Row> rows = new TreeMap<>();
+    survey.nodes().forEach(node -> rows.put(node.name(), row(node.name(), node, survey)));
     survey.leaderFirst().stream()
         .limit(1)
         .flatMap(node -> node.status().orElseThrow().members().stream())

@@ -4,15 +4,17 @@ import io.pekkoraft.cli.admin.Admin;
 import io.pekkoraft.cli.admin.AdminReply;
 import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.admin.Why;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.observe.StatusTexts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -22,39 +24,55 @@ import picocli.CommandLine.Parameters;
     description = {
       "Explain what members and clients wait for, and what has changed.",
       "It asks the leader, or all members if there is none. If a single --node is given, it asks"
-          + " that node."
+          + " that node.",
+      "It gives up if no node answers within 2 seconds, or within a longer --timeout."
     },
     footer = {"  raft why", "  raft why b"})
 public final class WhyCommand extends GroupCommand {
   private static final int EVENTS_SHOWN = 20;
+  private static final Duration FIRST_ANSWER = Duration.ofSeconds(2);
 
   @Parameters(arity = "0..1", paramLabel = "ID", description = "Ask this member instead.")
   String id = "";
 
   @Override
   int run(Console console, Group group) {
-    Survey survey = survey(group);
-    List<Node> asked = asked(console, survey);
+    boolean showsAll = console.isJson() || isAddressList(console);
+    Survey survey =
+        member.isEmpty()
+            ? group.surveyUntil(
+                node -> !showsAll && isOneNode() && id.isEmpty(),
+                Collections.max(List.of(FIRST_ANSWER, nodes.timeout(FIRST_ANSWER))))
+            : group.survey();
+    List<Node> shown = showsAll ? survey.nodes() : listed(survey);
+    if (survey.answering().isEmpty() && survey.node(id).isEmpty()) {
+      return fail(console, survey.briefNoAnswer());
+    }
+    List<Node> asked = asked(console, survey, shown);
+    if (!asked.get(0).answers()) {
+      return fail(console, asked.get(0).failure().at(asked.get(0)));
+    }
     List<AdminReply<Why>> answers = AdminReply.ofAll(asked, Admin::why);
     List<Why> explanations = AdminReply.values(answers);
     if (explanations.isEmpty()) {
-      throw answers.get(0).failure().orElseThrow().at(asked.get(0));
+      return fail(console, answers.get(0).failure().orElseThrow().at(asked.get(0)));
     }
     List<String> silent =
-        survey.nodes().stream()
+        shown.stream()
             .filter(node -> !node.answers() && isMember(node, survey))
             .map(Node::name)
             .toList();
     // The leader sees only the others' logs, and not a state machine that has stopped.
-    Map<String, String> complaints = new TreeMap<>();
-    survey.answering().stream()
+    Map<String, String> complaints = new LinkedHashMap<>();
+    shown.stream()
         .filter(node -> id.isEmpty() && !asked.contains(node))
         .flatMap(node -> node.status().stream())
         .filter(status -> !status.removed() && !status.reason().isEmpty())
         .forEach(status -> complaints.put(status.node(), status.reason()));
 
     List<String> lines = new ArrayList<>();
-    if (!silent.isEmpty()
+    if (id.isEmpty()
+        && !silent.isEmpty()
         && survey.statuses().stream().allMatch(status -> status.leader().isEmpty())) {
       lines.add(
           "no answer from "
@@ -69,27 +87,25 @@ public final class WhyCommand extends GroupCommand {
     return DONE;
   }
 
-  private List<Node> asked(Console console, Survey survey) {
+  private static int fail(Console console, RequestFailedException failure) {
+    return console.fail(failure, List.of(failure.detail()));
+  }
+
+  private List<Node> asked(Console console, Survey survey, List<Node> shown) {
     if (!id.isEmpty()) {
-      Node node =
+      List<String> ids = (isOneNode() ? survey.nodes() : shown).stream().map(Node::name).toList();
+      return List.of(
           survey
               .node(id)
               .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          "there is no "
-                              + id
-                              + " among "
-                              + survey.nodes().stream().map(Node::name).toList()));
-      if (!node.answers()) {
-        throw node.failure().at(node);
-      }
-      return List.of(node);
+                  () -> new IllegalArgumentException("there is no " + id + " among " + ids)));
     }
     if (member.isEmpty() && nodes.addresses(console).size() == 1) {
       return survey.named();
     }
-    return survey.leader().isEmpty() ? survey.answering() : survey.leaderFirst().subList(0, 1);
+    return survey.leader().isEmpty()
+        ? shown.stream().filter(Node::answers).toList()
+        : survey.leaderFirst().subList(0, 1);
   }
 
   private static boolean isMember(Node node, Survey survey) {

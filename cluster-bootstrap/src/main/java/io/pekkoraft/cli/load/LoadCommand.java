@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Option;
 public final class LoadCommand extends Subcommand {
   private static final int BAR = 30;
   private static final Duration FIRST_ANSWER = Duration.ofSeconds(10);
+  private static final Duration QUIET_WAIT = Duration.ofSeconds(2);
   private static final Duration CATCHING_UP = Duration.ofSeconds(60);
 
   @Option(
@@ -54,6 +56,11 @@ public final class LoadCommand extends Subcommand {
   @Mixin NodeOptions nodes = new NodeOptions();
 
   @Override
+  protected boolean printsProgress() {
+    return true;
+  }
+
+  @Override
   protected int run(Console console) throws IOException, InterruptedException {
     Group group = nodes.group(console, NodeClient.TIMEOUT);
     Survey survey = awaitAnswer(console, group);
@@ -63,7 +70,8 @@ public final class LoadCommand extends Subcommand {
         String.format(
             Locale.ROOT, "loading %,d keys from %s, %d at a time", pairs.size(), keys, inFlight));
     Loader loader =
-        new Loader(survey.nodes().stream().map(Node::client).toList(), Math.max(1, inFlight));
+        new Loader(
+            targets(console, survey).stream().map(Node::client).toList(), Math.max(1, inFlight));
     long start = System.nanoTime();
     try {
       console.during(
@@ -78,6 +86,7 @@ public final class LoadCommand extends Subcommand {
           new RequestFailedException(
               "NotWritten", MembersResponse.MAY_BE_DONE, String.valueOf(failed.getMessage())));
     }
+    console.progress(progress(loader, pairs.size(), start));
     double seconds = secondsSince(start);
     console.say(
         String.format(
@@ -92,27 +101,38 @@ public final class LoadCommand extends Subcommand {
     return verify(console, group.survey(), pairs, loader.lastIndex());
   }
 
+  /** Returns the nodes of the local cluster, or all members of the named nodes' group. */
+  private List<Node> targets(Console console, Survey survey) {
+    return nodes.addresses(console).isEmpty()
+        ? survey.named()
+        : survey.nodes().stream().sorted(Comparator.comparing(Node::name)).toList();
+  }
+
   private Survey awaitAnswer(Console console, Group group) throws IOException {
     String runCluster = new Commands(nodes.data()).runCluster();
     Deadline deadline = Deadline.in(FIRST_ANSWER);
+    Deadline quiet = Deadline.in(QUIET_WAIT);
     while (true) {
       Survey survey = group.survey();
       if (!survey.answering().isEmpty()) {
         return survey;
       }
-      String nobody =
-          "nobody answers at "
-              + survey.nodes().stream()
-                  .map(node -> node.admin().address())
-                  .collect(Collectors.joining(", "));
-      console.progress(nobody + ": is " + runCluster + " running? Asking again ...");
-      if (!deadline.pause()) {
+      if (nodes.isOneNode()) {
         throw new IOException(
-            nobody
-                + " ("
-                + survey.nodes().get(0).failure().detail()
-                + "). Start the cluster with: "
-                + runCluster);
+            Survey.advised(
+                "no member answers at " + nodes.addresses(console).get(0), survey.nodes()));
+      }
+      String nobody =
+          Survey.advised(
+              survey.nodes().stream()
+                  .map(node -> node.admin().address())
+                  .collect(Collectors.joining(", ", "nobody answers at ", "")),
+              survey.nodes());
+      if (quiet.hasPassed()) {
+        console.progress(nobody + ": is " + runCluster + " running? Asking again ...");
+      }
+      if (!deadline.pause()) {
+        throw new IOException(nobody + ". Start the cluster with: " + runCluster);
       }
     }
   }
@@ -159,7 +179,7 @@ public final class LoadCommand extends Subcommand {
     console.say("looking for them on every node ...");
     List<String> good = new ArrayList<>();
     List<String> bad = new ArrayList<>();
-    for (Node node : survey.nodes()) {
+    for (Node node : targets(console, survey)) {
       String name = "  " + node.name();
       if (survey.isNoMember(node.id())) {
         console.say(name + ": is no member of the group");

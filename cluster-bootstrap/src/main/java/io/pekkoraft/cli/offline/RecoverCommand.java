@@ -60,7 +60,7 @@ public final class RecoverCommand extends RebuildCommand {
       }
       lost.describe().forEach(console::say);
       console.say("");
-      console.say("plan: '" + lost.node() + "' recovers these groups, as their only member");
+      console.say("plan: '" + lost.node() + "' starts these groups anew, as their only member");
       console.say(
           target == null
               ? "  its present data directory is kept as " + lost.kept()
@@ -70,8 +70,8 @@ public final class RecoverCommand extends RebuildCommand {
               + " that still run");
       if (!yes && !isConfirmed(console)) {
         return console.fail(
-            "nothing was changed",
-            RequestFailedException.refused("NotConfirmed", "the answer was not yes"));
+            RequestFailedException.refused("NotConfirmed", "the answer was not yes"),
+            List.of("nothing was changed"));
       }
       console.progress("writing the new data directory");
       SecureRandom random = new SecureRandom();
@@ -81,7 +81,8 @@ public final class RecoverCommand extends RebuildCommand {
         lost.startAnew(target, random::nextLong);
       }
       console.say("");
-      console.say(OLD_HOLDERS);
+      console.note(OLD_HOLDERS);
+      console.note("If the state is in a database, give each joining member an empty store.");
       console.result(
           Map.of(
               "node",
@@ -93,7 +94,7 @@ public final class RecoverCommand extends RebuildCommand {
               + "', which leads at once"
               + (target == null ? "" : ", with " + target + " as its data directory")
               + ". Then let the others join, each with an empty data directory"
-              + " (bin/run-node ID --join), and with an empty store if its state is in a database");
+              + " (bin/run-node ID --join)");
       return DONE;
     }
   }

@@ -74,7 +74,7 @@ public final class RestoreCommand extends RebuildCommand {
           return into;
         });
     kept.ifPresent(before -> console.say("the data directory before is kept as " + before));
-    console.say(OLD_HOLDERS);
+    console.note(OLD_HOLDERS);
     console.result(
         Map.of("node", id, "directory", into.toString()),
         "done: start '%s' with %s as its data directory. It leads at once, alone; the others join"

@@ -10,7 +10,6 @@ import io.pekkoraft.cli.demo.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,14 +22,13 @@ public final class NodeOptions {
   @Option(
       names = "--node",
       order = 50,
-      split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "Where nodes serve HTTP; put https:// before each for HTTPS. One node is enough: it names"
-              + " the others. Default: "
+          "Where nodes serve HTTP, separated by commas; put https:// before each for HTTPS."
+              + " One node is enough: it names the others. Default: "
               + VARIABLE
               + ".")
-  List<String> nodes = new ArrayList<>();
+  String nodes = "";
 
   @Option(
       names = "--data",
@@ -82,10 +80,19 @@ public final class NodeOptions {
 
   /** Returns the addresses that the user gave; none if the local cluster is meant. */
   public List<String> addresses(Console console) {
-    Stream<String> given =
-        nodes.isEmpty() && data == null
-            ? Stream.of(console.variables().getOrDefault(VARIABLE, "").split(",", -1))
-            : nodes.stream();
-    return given.map(String::strip).filter(address -> !address.isEmpty()).toList();
+    return split(
+        nodes.isEmpty() && data == null ? console.variables().getOrDefault(VARIABLE, "") : nodes);
+  }
+
+  /** Returns whether {@code --node} names exactly one node. */
+  public boolean isOneNode() {
+    return split(nodes).size() == 1;
+  }
+
+  private static List<String> split(String addresses) {
+    return Stream.of(addresses.split(",", -1))
+        .map(String::strip)
+        .filter(address -> !address.isEmpty())
+        .toList();
   }
 }
