@@ -10,7 +10,9 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.MachineAdapter;
 import io.pekkoraft.machine.SessionUsage;
+import io.pekkoraft.machine.SnapshotFileAccess;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
@@ -315,7 +317,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
   /** The application's state machine, as the applier needs it. */
   private record Machine(StateMachine stateMachine, int version, SnapshotPace pace)
-      implements Applier.Machine {
+      implements MachineAdapter {
 
     @Override
     public long stateHash() {
@@ -395,10 +397,10 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
-  private record Files(SnapshotFiles files) implements Applier.Files {
+  private record Files(SnapshotFiles files) implements SnapshotFileAccess {
 
     @Override
-    public SnapshotFile write(long index, Applier.Content state) throws IOException {
+    public SnapshotFile write(long index, SnapshotFileAccess.Content state) throws IOException {
       try (SnapshotWriter writer = files.create(index)) {
         state.writeTo(writer.stream());
         return writer.commit();

@@ -1,9 +1,6 @@
 package io.pekkoraft.machine;
 
-import io.pekkoraft.api.CapturedState;
-import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
-import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.callback.UserCode;
@@ -19,13 +16,10 @@ import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,86 +36,6 @@ import org.slf4j.LoggerFactory;
 public final class Applier {
   private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
-  /** The state machine, and who looks on. */
-  public interface Machine {
-
-    /** The newest that it knows; always the same. */
-    int version();
-
-    /** Of the state; 0 if there is none. */
-    default long stateHash() {
-      return 0;
-    }
-
-    /** This one is in force from here on. */
-    void useVersion(int version);
-
-    /**
-     * @return the answer to the command, not null
-     */
-    byte[] apply(CommandContext context, LogEntry command);
-
-    /** A timer's time has come. */
-    void timer(CommandContext context, String name);
-
-    void sessionEnded(CommandContext context, long session);
-
-    /** Begins to do what the state machine wants done. */
-    CompletionStage<?> carryOut(Effect effect);
-
-    /**
-     * @return the answer to a read, not null
-     */
-    byte[] query(byte[] query);
-
-    void writeSnapshot(OutputStream out) throws IOException;
-
-    /**
-     * @return null if the state is in memory alone
-     */
-    default @Nullable DurableState store() {
-      return null;
-    }
-
-    /** An entry went by whose effect the store holds since an earlier run. */
-    default void held(LogEntry entry) {}
-
-    /**
-     * @return null if the state can only be written while nothing is applied
-     */
-    default @Nullable CapturedState capture() throws IOException {
-      return null;
-    }
-
-    /**
-     * @param index up to where the state goes
-     */
-    void restore(long index, InputStream in) throws IOException;
-
-    /** See {@link SessionUsage}. */
-    default void sessionsUse(long bytes, Predicate<String> knowsKey) {}
-
-    /** An entry has had its effect, if it has one; nobody was answered yet. */
-    default void applied(LogEntry entry, byte[] result) {}
-  }
-
-  /** Where snapshots are kept. */
-  public interface Files {
-
-    /** Makes a file of what the state machine writes. */
-    SnapshotFile write(long index, Content state) throws IOException;
-
-    /**
-     * @throws IOException if the file is not what it was
-     */
-    InputStream open(SnapshotFile file) throws IOException;
-  }
-
-  /** Writes a state. */
-  public interface Content {
-    void writeTo(OutputStream out) throws IOException;
-  }
-
   /** In place of a {@link #storedIndex}: the state is in memory alone. */
   public static final long NO_STORE = -1;
 
@@ -131,32 +45,29 @@ public final class Applier {
   private static final byte[] NOTHING = {};
   private static final int[] NO_RESULTS = {};
 
-  private final Machine machine;
-  private final Files files;
+  private final MachineAdapter machine;
+  private final SnapshotFileAccess files;
   private final StateWriting writing;
-  private final GroupIdentity group;
-  private final @Nullable DurableState store;
+
+  /** Null if the state is in memory alone. */
+  private final @Nullable OwnStore store;
+
   private EffectRunner carryingOut = new EffectRunner();
   private ProtocolState own = new ProtocolState();
   private long appliedIndex;
   private long appliedHash = ChainHash.EMPTY;
-
-  /** What the store has; null as long as it was not asked. */
-  private @Nullable StatePosition stored;
-
-  private volatile long storedIndex = UNKNOWN;
 
   /** The state before any command, for the case that there is no snapshot to go back to. */
   private byte @Nullable [] first;
 
   private @Nullable String stopped;
 
-  public Applier(Machine machine, Files files, GroupIdentity group) {
+  public Applier(MachineAdapter machine, SnapshotFileAccess files, GroupIdentity group) {
     this.machine = machine;
     this.files = files;
     this.writing = new StateWriting(machine, files);
-    this.group = group;
-    this.store = machine.store();
+    DurableState durable = machine.store();
+    this.store = durable == null ? null : new OwnStore(durable, machine, group);
   }
 
   /** The last entry that was applied; the state may hold more, if it is in a store of its own. */
@@ -166,7 +77,7 @@ public final class Applier {
 
   /** The last entry whose effect the state holds. */
   public long stateIndex() {
-    return Math.max(appliedIndex, stored == null ? 0 : stored.index());
+    return Math.max(appliedIndex, store == null ? 0 : store.index());
   }
 
   /**
@@ -174,7 +85,7 @@ public final class Applier {
    * #UNKNOWN} otherwise. For any thread: a state machine that hangs in a command tells nothing.
    */
   public long storedIndex() {
-    return store == null ? NO_STORE : storedIndex;
+    return store == null ? NO_STORE : store.usableIndex();
   }
 
   /** The newest version that the state machine knows. */
@@ -196,7 +107,7 @@ public final class Applier {
   public @Nullable NodeCommand apply(
       List<LogEntry> entries, List<@Nullable ClientRequest> requests) {
     NodeCommand failure = null;
-    if (stopped == null && store != null && stored == null) {
+    if (stopped == null && store != null && !store.isOpen()) {
       failure = open(store, entries);
     } else if (stopped == null && store == null && appliedIndex == 0 && first == null) {
       first = writing.inMemory(own);
@@ -206,14 +117,14 @@ public final class Applier {
     boolean hasResults = skipped.isEmpty(); // else they are of two histories
     for (int i = 0; i < entries.size(); i++) {
       LogEntry entry = entries.get(i);
-      if (stopped == null && store != null && stored != null) {
-        String wrong = contradiction(stored, entry);
+      if (stopped == null && store != null && store.isOpen()) {
+        String wrong = store.contradiction(entry);
         if (wrong != null) {
           stopped = wrong;
-          storedIndex = UNKNOWN;
+          store.markUnusable();
           failure =
               new NodeCommand.StateMachineFailed(entry.index(), new StateLostException(wrong));
-        } else if (entry.index() <= stored.index()) {
+        } else if (entry.index() <= store.index()) {
           passBy(entry, requests.get(i));
           hasResults = false;
           continue;
@@ -272,7 +183,7 @@ public final class Applier {
   // --- a state in a store of its own
 
   /** Before the first entry, if there is no snapshot. */
-  private @Nullable NodeCommand open(DurableState of, List<LogEntry> entries) {
+  private @Nullable NodeCommand open(OwnStore of, List<LogEntry> entries) {
     try {
       goBack(of, 0, ChainHash.EMPTY);
       return null;
@@ -282,43 +193,12 @@ public final class Applier {
     }
   }
 
-  /**
-   * The state is that of the last commit now. A store of another incarnation of the group is
-   * accepted only if it stands exactly at the given entry of the committed log.
-   */
-  private StatePosition goBack(DurableState of, long index, long hash) throws IOException {
-    byte[] place = of.rollback();
-    StatePosition found = place == null ? StatePosition.before(group) : StatePosition.read(place);
-    if (!found.group().hasSameNames(group)) {
-      throw new IOException(
-          "the state machine's store belongs to the group %s, not to %s: give each member of each"
-                  .formatted(found.group(), group)
-              + " group a store of its own, or empty this one");
-    }
-    if (!found.group().equals(group) && (found.index() != index || found.hash() != hash)) {
-      throw new UnprovenStoreException(found.group(), found.index(), found.hash());
-    }
-    UnknownVersionException.check(found.own().version(), machine);
-    machine.useVersion(found.own().version());
-    stored = found;
-    storedIndex = found.index();
+  /** The state is that of the store's last commit now. See {@link OwnStore#rollBack}. */
+  private StatePosition goBack(OwnStore of, long index, long hash) throws IOException {
+    StatePosition found = of.rollBack(index, hash);
     own = found.own();
     carryingOut = new EffectRunner();
     return found;
-  }
-
-  /** Why the store's state cannot be the one of this log; null if it can. */
-  private static @Nullable String contradiction(StatePosition stored, LogEntry entry) {
-    if (entry.index() == stored.index() && entry.hash() != stored.hash()) {
-      return "the state machine's store holds another history than the log, at " + entry.index();
-    }
-    if (entry.kind() == LogEntry.Kind.SKIP && entry.index() > stored.index()) {
-      long skipped = SkippedEntry.ofPayload(entry.payload()).index();
-      if (skipped <= stored.index()) {
-        return "entry " + skipped + " is skipped, and the state machine's store holds it";
-      }
-    }
-    return null;
   }
 
   /** The store has this entry already. Its request was made before this start, or in a lost log. */
@@ -331,18 +211,10 @@ public final class Applier {
     }
   }
 
-  private NodeCommand commit(DurableState to) {
+  private NodeCommand commit(OwnStore to) {
     try {
       if (appliedIndex == stateIndex()) {
-        StatePosition place = new StatePosition(group, appliedIndex, appliedHash, own);
-        byte[] bytes = place.toBytes();
-        StateWriting.guarded(
-            () -> {
-              to.commit(bytes);
-              return bytes;
-            });
-        stored = place;
-        storedIndex = place.index();
+        to.commit(appliedIndex, appliedHash, own);
       }
       return new NodeCommand.SnapshotTaken(appliedIndex, "", 0, "");
     } catch (IOException e) {
@@ -352,7 +224,7 @@ public final class Applier {
     }
   }
 
-  private NodeCommand restore(DurableState from, SnapshotDescriptor snapshot) {
+  private NodeCommand restore(OwnStore from, SnapshotDescriptor snapshot) {
     long index = snapshot.index();
     try {
       StatePosition found = goBack(from, index, snapshot.chainHash());
@@ -361,7 +233,7 @@ public final class Applier {
         appliedHash = snapshot.chainHash();
         stopped = null;
         // A proven store is marked as this group's now: the proof may be cut from the log later.
-        NodeCommand marked = found.group().equals(group) ? null : commit(from);
+        NodeCommand marked = from.isOfThisGroup() ? null : commit(from);
         return marked instanceof NodeCommand.StateMachineFailed ? marked : applied(NO_RESULTS);
       }
       if (!snapshot.hasState()) {
@@ -377,7 +249,7 @@ public final class Applier {
     NodeCommand report = restoreFile(snapshot);
     if (report instanceof NodeCommand.Applied) {
       appliedHash = snapshot.chainHash();
-      stored = StatePosition.before(group);
+      from.forgetCommit();
       NodeCommand committed = commit(from);
       if (!(committed instanceof NodeCommand.SnapshotTaken)) {
         return committed instanceof NodeCommand.SnapshotNotTaken failed
@@ -437,7 +309,7 @@ public final class Applier {
 
   private NodeCommand.Applied applied(int[] results) {
     machine.sessionsUse(own.sessions().bytes(), own.sessions()::knowsKey);
-    StatePosition ahead = stored != null && stored.index() > appliedIndex ? stored : null;
+    StatePosition ahead = store == null ? null : store.commitAfter(appliedIndex);
     return new NodeCommand.Applied(
         appliedIndex,
         own.logTimeNanos(),
@@ -558,7 +430,9 @@ public final class Applier {
   }
 
   private NodeCommand failed(long index, Throwable cause) {
-    storedIndex = UNKNOWN;
+    if (store != null) {
+      store.markUnusable();
+    }
     stopped = "the state machine cannot restore the state of entry " + index + ": " + cause;
     return new NodeCommand.StateMachineFailed(index, cause);
   }

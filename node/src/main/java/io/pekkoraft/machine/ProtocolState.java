@@ -123,7 +123,7 @@ public final class ProtocolState {
    *
    * @return its answer
    */
-  byte[] applyCommand(LogEntry entry, Applier.Machine machine) {
+  byte[] applyCommand(LogEntry entry, MachineAdapter machine) {
     Call call = new Call(machine, entry, false);
     byte[] result = machine.apply(call, entry);
     call.isOver = true;
@@ -137,7 +137,7 @@ public final class ProtocolState {
    * @param isSkipped the state machine is called for nothing that happens at this entry
    * @return the answer to the caller
    */
-  public Outcome apply(LogEntry entry, boolean isSkipped, Applier.Machine machine) {
+  public Outcome apply(LogEntry entry, boolean isSkipped, MachineAdapter machine) {
     SessionEntry asked = SessionEntry.ofPayload(entry.payload());
     boolean saysTime = asked.logTimeNanos() != SessionEntry.UNKNOWN;
     Call call = new Call(isSkipped ? null : machine, entry, saysTime);
@@ -194,7 +194,7 @@ public final class ProtocolState {
 
   /** The state machine, as one entry has it called. */
   private final class Call implements CommandContext, SessionTable.Calls {
-    private final Applier.@Nullable Machine machine;
+    private final @Nullable MachineAdapter machine;
     private final LogEntry entry;
     private final boolean saysTime;
     private long session;
@@ -203,7 +203,7 @@ public final class ProtocolState {
     /**
      * @param machine null if it is to notice nothing
      */
-    Call(Applier.@Nullable Machine machine, LogEntry entry, boolean saysTime) {
+    Call(@Nullable MachineAdapter machine, LogEntry entry, boolean saysTime) {
       this.machine = machine;
       this.entry = entry;
       this.saysTime = saysTime;

@@ -2,7 +2,7 @@ package io.pekkoraft.machine;
 
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.callback.UserCode;
-import io.pekkoraft.machine.Applier.Content;
+import io.pekkoraft.machine.SnapshotFileAccess.Content;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import java.io.ByteArrayOutputStream;
@@ -28,13 +28,13 @@ final class StateWriting {
     @Nullable T run() throws IOException;
   }
 
-  private final Applier.Machine machine;
-  private final Applier.Files files;
+  private final MachineAdapter machine;
+  private final SnapshotFileAccess files;
 
   /** A captured state is not closed yet. */
   private final AtomicBoolean writesBeside = new AtomicBoolean();
 
-  StateWriting(Applier.Machine machine, Applier.Files files) {
+  StateWriting(MachineAdapter machine, SnapshotFileAccess files) {
     this.machine = machine;
     this.files = files;
   }

@@ -8,7 +8,7 @@ public final class UnknownVersionException extends RuntimeException {
     super(message);
   }
 
-  static void check(int inForce, Applier.Machine machine) {
+  static void check(int inForce, MachineAdapter machine) {
     if (inForce > machine.version()) {
       throw new UnknownVersionException(
           "from here on version %d of the state machine is in force, and the one here knows %d"

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  * The empty state machine and snapshot files of a witness. They let it compact its log like any
  * other member, with snapshots that consist of a descriptor only.
  */
-public class Witness implements Applier.Machine, Applier.Files {
+public class Witness implements MachineAdapter, SnapshotFileAccess {
   private static final byte[] NOTHING = {};
 
   /** The file of a snapshot that has none. */
@@ -56,7 +56,7 @@ public class Witness implements Applier.Machine, Applier.Files {
   public void restore(long index, InputStream in) {}
 
   @Override
-  public SnapshotFile write(long index, Applier.Content state) {
+  public SnapshotFile write(long index, SnapshotFileAccess.Content state) {
     return NO_FILE;
   }
 

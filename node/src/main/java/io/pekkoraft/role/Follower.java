@@ -9,10 +9,8 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
@@ -39,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 @InternalApi
 public final class Follower extends Role {
   private final ElectionTimer timer;
+  private final FollowerReplies replies;
   private final FollowerReads reads;
   private final Applying applying;
   private final LeaderStickiness stickiness;
@@ -51,6 +50,7 @@ public final class Follower extends Role {
     this.applying = subsystems.applying;
     this.stickiness = subsystems.stickiness;
     this.timer = new ElectionTimer(node, stickiness, this::randomElectionNanos);
+    this.replies = new FollowerReplies(subsystems);
     this.reads = new FollowerReads(node, subsystems.reads);
   }
 
@@ -117,7 +117,7 @@ public final class Follower extends Role {
       return holdsBack(accept.append()) ? this : accept(header, append, accept);
     }
     if (verdict instanceof AppendRule.Refuse refuse) {
-      answer(from, append, false, refuse.index(), refuse.term());
+      replies.answer(from, append, false, refuse.index(), refuse.term());
       return this;
     }
     return alarm("the log of leader " + from + " contradicts this one: " + verdict);
@@ -144,26 +144,12 @@ public final class Follower extends Role {
     node.contact().matched(matched);
     subsystems.requests.forwards().told(append, PeerCheck.namesBootId(header));
     applying.commitTo(Math.min(append.commitIndex(), matched));
-    answer(header.from(), append, true, matched, 0);
+    replies.answer(header.from(), append, true, matched, 0);
     return this;
   }
 
   private List<LogEntry> kept(List<LogEntry> entries) {
     return node.isWitness() ? entries.stream().map(LogEntry::forWitness).toList() : entries;
-  }
-
-  private void answer(
-      NodeId leader, AppendEntries append, boolean success, long index, long conflictTerm) {
-    node.send(
-        leader,
-        new AppendReply(
-            state().term(),
-            append.sentNanos(),
-            success,
-            append.slice().previous().index(),
-            index,
-            conflictTerm,
-            success ? stickiness.promisedOnceDurableNanos() : stickiness.promisedNanos()));
   }
 
   // --- heartbeats, which are answered without waiting for the disk
@@ -187,33 +173,10 @@ public final class Follower extends Role {
       subsystems.reads.provenFresh(heartbeat.commitIndex(), heartbeat.provenNanos());
     }
     subsystems.results.compare(from, heartbeat);
-    node.send(
-        from,
-        new HeartbeatReply(
-            state().term(),
-            heartbeat.sentNanos(),
-            durablyMatched(matched),
-            matched,
-            stickiness.promisedNanos(),
-            applying.appliedIndex(),
-            applying.awaitsStateAt(),
-            node.isWitness() ? 0 : subsystems.compaction.toldIndex(), // it holds no command
-            node.monotonicNanos(),
-            node.version(),
-            subsystems.results.hashes().hashAt(applying.appliedIndex()),
-            subsystems.results.hashes().differsAt(from)));
+    replies.answer(from, heartbeat, matched);
     subsystems.forwarding.repeatLost(from);
     reads.heard(from);
     return this;
-  }
-
-  /**
-   * How much of the match would survive a crash now. Nothing would while the term is not on disk,
-   * because the leader of the older term could still replace the entries.
-   */
-  private long durablyMatched(long matched) {
-    boolean termDurable = node.durableHardState().term() == state().term();
-    return termDurable ? Math.min(matched, node.durableIndex()) : 0;
   }
 
   // --- InstallSnapshot (Raft 7)

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Which ids effects have, in a log that goes through several epochs. */
 class EffectIdTest {
 
-  private final Applier.Machine mailer =
+  private final MachineAdapter mailer =
       new Witness() {
         @Override
         public byte[] apply(CommandContext context, LogEntry command) {

@@ -41,7 +41,7 @@ class SessionTableTest {
     return table.apply(entry, isSkipped, machine(this::apply));
   }
 
-  private static Applier.Machine machine(Function<LogEntry, byte[]> apply) {
+  private static MachineAdapter machine(Function<LogEntry, byte[]> apply) {
     return new Witness() {
       @Override
       public byte[] apply(CommandContext context, LogEntry command) {

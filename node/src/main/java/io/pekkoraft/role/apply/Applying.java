@@ -1,14 +1,12 @@
 package io.pekkoraft.role.apply;
 
 import io.pekkoraft.api.StoppedApplying;
-import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.StateLostException;
-import io.pekkoraft.machine.UnknownVersionException;
 import io.pekkoraft.machine.UnprovenStoreException;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
@@ -24,9 +22,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands what is committed to the state machine, as {@link ApplyRule} says, and knows where that has
- * stopped. A state machine that threw may have applied a half of the command: it goes on only after
- * its state was restored. Belongs to the node's actor.
+ * Hands what is committed to the state machine, as {@link ApplyRule} says. A state machine that
+ * threw may have applied a half of the command: it goes on only after its state was restored, and
+ * {@link ApplyFailure} says why it has stopped meanwhile. Belongs to the node's actor.
  */
 public final class Applying {
 
@@ -48,14 +46,6 @@ public final class Applying {
   }
 
   /**
-   * After each exception of the own state machine the member asks for help half as often, unless it
-   * went on for longer than it would wait.
-   */
-  private static final int PAUSE_ELECTION_TIMEOUTS = 10;
-
-  private static final int MOST_DOUBLINGS = 10;
-
-  /**
    * So much of the log waits at the state machine, where it takes heap once more; the rest follows
    * when it has done that. After a start all of the log may be committed at once: to hand it over
    * in one go would take so long that a leader says nothing meanwhile, and is given up.
@@ -66,6 +56,7 @@ public final class Applying {
   private final NodePorts ports;
   private final PendingRequests requests;
   private final LogLoader loader;
+  private final ApplyFailure failure;
 
   /** What the state machine's own store holds: a later leader may know of fewer commits. */
   private long heldIndex;
@@ -94,17 +85,8 @@ public final class Applying {
   private Listener listener = new Listener() {};
   private @Nullable Runnable beforeStateGoesBack;
 
-  private @Nullable StoppedApplying stopped;
-  private long awaitsStateAt;
-  private long threw;
-  private long threwNanos;
-  private long goesOnNanos;
-
   /** In force, as far as the state machine is. */
   private int version = 1;
-
-  /** No state of another member helps: it takes a newer state machine, or another store. */
-  private boolean needsOperator;
 
   /** Set while nothing is handed over because the log may yet prove the state machine's store. */
   private @Nullable UnprovenStoreException unproven;
@@ -114,6 +96,7 @@ public final class Applying {
     this.ports = ports;
     this.requests = requests;
     this.loader = new LogLoader(node, ports, this::skips);
+    this.failure = new ApplyFailure(node);
   }
 
   /** Of the state machine's behaviour, that is in force for what comes next. */
@@ -137,27 +120,12 @@ public final class Applying {
 
   /** Why nothing more is applied here; null if all is well. */
   public @Nullable StoppedApplying stopped() {
-    return stopped;
+    return failure.why();
   }
 
-  /**
-   * A state of this entry or a later one, from another member, lets this one go on; 0 if none is
-   * needed. A state machine that threw by itself is helped too, but less and less often, or when
-   * the log is full of what it has not applied.
-   */
+  /** A state of this entry or a later one, from another member, lets this one go on; 0 if none. */
   public long awaitsStateAt() {
-    if (awaitsStateAt > 0 || stopped == null || stopped.index() <= base || needsOperator) {
-      return awaitsStateAt;
-    }
-    boolean isDue = node.monotonicNanos() - threwNanos >= pauseNanos(threw);
-    return isDue || !listener.logHasRoom() ? stopped.index() : 0;
-  }
-
-  private long pauseNanos(long exceptions) {
-    long doublings = Math.min(exceptions - 1, MOST_DOUBLINGS);
-    return ((1L << doublings) - 1)
-        * PAUSE_ELECTION_TIMEOUTS
-        * node.settings().electionTimeoutNanos();
+    return failure.awaitsStateAt(base, listener);
   }
 
   /** True if the state of this snapshot is what is waited for. */
@@ -198,7 +166,7 @@ public final class Applying {
     List<LogEntry> skips = skips();
     boolean mayBeSkipped =
         !skips.isEmpty() && skips.get(skips.size() - 1).index() > node.state().commitIndex();
-    return mayBeSkipped || unproven != null || (stopped != null && !needsOperator);
+    return mayBeSkipped || unproven != null || (failure.exists() && !failure.needsOperator());
   }
 
   // --- states
@@ -210,14 +178,8 @@ public final class Applying {
     answered = index - 1;
     aheadBytes = 0;
     refused = index;
-    awaitsStateAt = 0;
-    needsOperator = false;
     unproven = null;
-    goesOnNanos = node.monotonicNanos();
-    if (stopped != null) {
-      stopped = null;
-      node.observer().appliesAgain(index);
-    }
+    failure.restored(index);
   }
 
   /** The log stays: only the state is replaced, by one that was sent for that. */
@@ -236,7 +198,7 @@ public final class Applying {
     SnapshotDescriptor own = node.state().snapshot();
     ports.restore(own == null ? beforeAnyCommand() : own);
     restored(node.state().snapshotIndex());
-    threw = 0; // what it threw at is skipped: that was no fault of this member
+    failure.skipped();
     appliedIndex = Math.max(0, base - 1); // until it reports the restored state
   }
 
@@ -277,44 +239,9 @@ public final class Applying {
       advance();
       return;
     }
-    threwNanos = node.monotonicNanos();
-    threw = threwNanos - goesOnNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
-    needsOperator = cause instanceof UnknownVersionException;
-    boolean isLost = cause instanceof StateLostException;
-    if (isLost && index == base) {
-      awaitsStateAt = Math.max(1, index);
-    }
-    String how = index == base ? "the state machine cannot restore the state of it: " : "";
-    stop(
-        new StoppedApplying(
-            index,
-            node.state().log().hashAt(index),
-            needsOperator ? String.valueOf(cause.getMessage()) : how + cause,
-            advice(isLost, index)),
-        cause);
+    failure.threw(index, base, cause);
     stoppedAfter(Math.max(0, index - 1));
     advance();
-  }
-
-  private String advice(boolean isLost, long index) {
-    if (needsOperator) {
-      return "start this member with a state machine that does; the others go on";
-    }
-    if (isLost) {
-      return isAlone()
-          ? "no other member has the state: put back a store that belongs to this log, or name the"
-              + " data directory that belongs to this store to bin/raft recover"
-          : "it waits for the state of another member";
-    }
-    return index == base
-        ? "start this member with a state machine that can"
-        : "start the members with a state machine that applies it, or have it skipped on all of"
-            + " them by both numbers, with RaftGroup.skip or POST /skip"
-            + " (docs/operations/poisoned-command.md)";
-  }
-
-  private boolean isAlone() {
-    return node.state().configuration().others(node.self()).isEmpty();
   }
 
   /**
@@ -323,7 +250,9 @@ public final class Applying {
    */
   public void requireLogOfStore() {
     long last = node.state().log().lastIndex();
-    if (stopped == null && heldIndex > last && isAlone()) {
+    if (!failure.exists()
+        && heldIndex > last
+        && node.state().configuration().others(node.self()).isEmpty()) {
       String why = "the state machine's store holds entries to %d, and the log ends at %d";
       threw(handed, new StateLostException(why.formatted(heldIndex, last)));
     }
@@ -337,12 +266,8 @@ public final class Applying {
       restored(proof.index());
     } else if (!store.mayBeProvenLater(state)) {
       unproven = null;
-      needsOperator = true;
       long index = Math.max(1, base);
-      stop(
-          new StoppedApplying(
-              index, state.log().hashAt(index), store.reason(state), UnprovenStoreException.ADVICE),
-          store);
+      failure.storeNotProven(index, store);
       stoppedAfter(index - 1);
     }
   }
@@ -350,11 +275,6 @@ public final class Applying {
   private void stoppedAfter(long index) {
     appliedIndex = index;
     listener.stopped(index);
-  }
-
-  private void stop(StoppedApplying why, @Nullable Throwable cause) {
-    stopped = why;
-    node.observer().stoppedApplying(why, cause);
   }
 
   // --- what is committed
@@ -387,28 +307,29 @@ public final class Applying {
     }
     ApplyRule.Verdict verdict = decide(state);
     if (verdict.restores()) {
-      if (stopped == null && answered < handed) {
+      if (!failure.exists() && answered < handed) {
         return; // what it still says would be taken for the new state's
       }
       restoreOwn();
       verdict = decide(state);
     }
-    if (stopped == null) {
+    if (!failure.exists()) {
       if (handed < state.log().unloadedIndex()) {
         handUnloaded(state, verdict.through());
       } else {
         hand(state, verdict.through(), state.log()::entry);
       }
       if (verdict.awaits() > 0 && handed >= verdict.through()) {
-        await(state, verdict);
+        failure.awaitState(verdict);
       }
     }
-    if (stopped != null) {
+    if (failure.exists()) {
       refuse(state);
     }
   }
 
   private ApplyRule.Verdict decide(NodeState state) {
+    StoppedApplying stopped = failure.why();
     return ApplyRule.decide(
         skips(),
         state.snapshotIndex(),
@@ -472,22 +393,9 @@ public final class Applying {
     return entries;
   }
 
-  private void await(NodeState state, ApplyRule.Verdict verdict) {
-    LogEntry first = state.log().entry(verdict.through() + 1);
-    awaitsStateAt = verdict.awaits();
-    stop(
-        new StoppedApplying(
-            first.index(),
-            first.hash(),
-            "entry %d is skipped, and the newest snapshot of this member holds it"
-                .formatted(
-                    SkippedEntry.ofPayload(state.log().entry(verdict.awaits()).payload()).index()),
-            "it waits for the state of a member that has skipped it"),
-        null);
-  }
-
   /** What is committed behind the place where applying has stopped has no result here. */
   private void refuse(NodeState state) {
+    StoppedApplying stopped = failure.why();
     if (refused >= state.commitIndex() || stopped == null) {
       return;
     }

@@ -1,23 +1,16 @@
 package io.pekkoraft.role.replication;
 
-import io.pekkoraft.layout.SharedRun;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.EntrySlice;
-import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.ResultHashes;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand.LogRead;
 import io.pekkoraft.message.NodeCommand.SnapshotPartRead;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
-import io.pekkoraft.message.PeerMessage.OtherLife;
 import io.pekkoraft.message.PeerMessage.Placed;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.identity.PeerCheck;
@@ -28,29 +21,29 @@ import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's side of replication: one {@link Progress} per follower, and what to send next (Raft
- * 5.3, thesis 10.2.1).
+ * A leader's side of replication: one {@link Progress} per follower, which entries to send next,
+ * and what the answers say (Raft 5.3, thesis 10.2.1).
+ *
+ * <p>Entries in memory are sent from here. {@link JournalSender} sends those that are only on disk,
+ * {@link SnapshotSender} the snapshots, and {@link HeartbeatSender} the heartbeats.
  */
 public final class Replication {
-  /** So many appends are read back from the journal at a time. */
-  private static final int APPENDS_READ = 8;
-
   private final NodeContext node;
   private final PeerCheck peers;
   private final Placements placements;
-  private final ResultHashes results;
   private final LogCompaction compaction;
-  private final StallDetector stalls;
   private final List<Progress> followers = new ArrayList<>();
   private final long electedNanos;
   private final long neverNanos;
   private final LeaderClock clock;
+  private final HeartbeatSender heartbeats;
+  private final JournalSender journal;
   private final SnapshotSender snapshots;
+  private final WitnessLimit witnessLimit;
 
   /** What was just sent to a follower, and may go to the next one too. */
   private final List<EntrySlice> runs = new ArrayList<>();
@@ -70,11 +63,12 @@ public final class Replication {
     this.node = node;
     this.peers = peers;
     this.placements = placements;
-    this.results = results;
     this.compaction = compaction;
-    this.stalls = stalls;
     this.clock = clock;
+    this.heartbeats = new HeartbeatSender(node, peers, results, clock, this);
+    this.journal = new JournalSender(node, compaction, this);
     this.snapshots = new SnapshotSender(node, compaction, clock, this);
+    this.witnessLimit = new WitnessLimit(node, stalls, this);
     this.electedNanos = node.monotonicNanos();
     this.neverNanos = electedNanos - 2 * node.settings().electionTimeoutNanos();
     follow(nextIndex);
@@ -195,7 +189,7 @@ public final class Replication {
    * A follower that lacks the present configuration may not know this leader; nor may any, once the
    * leader has left.
    */
-  private void introduceTo(Progress progress) {
+  void introduceTo(Progress progress) {
     NodeState state = node.state();
     if (progress.matchIndex() < state.configurationPosition().index()
         || !state.configuration().isVoter(node.self())) {
@@ -220,32 +214,12 @@ public final class Replication {
     }
   }
 
-  /**
-   * Up to where this follower may have the log now. A witness votes for nobody whose log is shorter
-   * than its own, so it gets only what is on the disk of every full voter that keeps up, this
-   * leader included, and never what is on the disk of none.
-   */
-  private long mayHave(Progress progress) {
-    long last = node.state().log().lastIndex();
-    if (!progress.isWitness()) {
-      return last;
-    }
-    long now = node.monotonicNanos();
-    long patience = node.settings().electionTimeoutNanos();
-    long storedByOne = node.durableIndex();
-    long storedByAll = stalls.canVoteInTime() ? node.durableIndex() : last;
-    for (Progress other : followers) {
-      if (!other.isWitness() && node.state().configuration().isVoter(other.follower)) {
-        storedByOne = Math.max(storedByOne, durableMatch(other.follower));
-        if (other.keepsUp(now, last, patience)) {
-          storedByAll = Math.min(storedByAll, other.matchIndex());
-        }
-      }
-    }
-    return Math.min(storedByOne, storedByAll);
+  /** Up to where this follower may have the log now. */
+  long mayHave(Progress progress) {
+    return progress.isWitness() ? witnessLimit.lastIndex() : node.state().log().lastIndex();
   }
 
-  private void send(Progress progress) {
+  void send(Progress progress) {
     sendRuns(progress);
     runs.clear();
   }
@@ -273,7 +247,7 @@ public final class Replication {
     }
   }
 
-  private void append(Progress progress, EntrySlice slice) {
+  void append(Progress progress, EntrySlice slice) {
     long now = clock.stampAfter(progress.appendSentNanos());
     node.send(
         progress.follower,
@@ -286,100 +260,6 @@ public final class Replication {
             node.settings().electionTimeoutNanos(),
             placed(progress, slice)));
     progress.sent(slice.lastIndex(), now);
-  }
-
-  // --- what is no longer in memory
-
-  /** From the journal if it has the log from there on, else by a snapshot. */
-  private void sendFromDisk(Progress progress, long previous) {
-    long from = position(progress, previous) == null ? previous : previous + 1;
-    if (!compaction.retention().hasLogFrom(from)) {
-      snapshots.startSnapshot(progress);
-    } else if (previous >= mayHave(progress)) {
-      return; // a witness that may have no more yet: each read would only lead to the next one
-    } else if (progress.readFrom() != from && hasRoomForARead(progress)) {
-      progress.readFrom(from);
-      compaction.readLog(from, APPENDS_READ * (long) node.settings().maxAppendBytes());
-    }
-  }
-
-  /** Of an entry before those that are read; null if it has to be read too. */
-  private @Nullable LogPosition position(Progress progress, long index) {
-    RaftLog log = node.state().log();
-    SnapshotDescriptor had = compaction.retention().of(progress.follower);
-    if (log.reaches(index)) {
-      return new LogPosition(log.termAt(index), index);
-    }
-    return had != null && had.index() == index ? had.position() : null;
-  }
-
-  /** Entries that are read and cannot be sent at once would have to be read again. */
-  private boolean hasRoomForARead(Progress progress) {
-    return progress.maySend(Math.max(1, node.settings().maxInflightAppends() - APPENDS_READ));
-  }
-
-  public void onLogRead(LogRead read) {
-    List<LogEntry> entries = read.entries();
-    boolean isGone = entries.isEmpty() && read.firstIndex() <= node.state().snapshotIndex();
-    if (isGone) {
-      compaction.retention().lacks(read.firstIndex());
-    }
-    boolean isOfThisLog = !entries.isEmpty() && isOfThisLog(entries.get(entries.size() - 1));
-    for (Progress progress : followers) {
-      if (progress.readFrom() == read.firstIndex()) {
-        progress.readFrom(0);
-        if (isOfThisLog) {
-          appendRead(progress, entries);
-        }
-        if (isOfThisLog || isGone) { // else when it answers the next heartbeat
-          send(progress);
-        }
-      }
-    }
-  }
-
-  /** An entry that was asked for in an earlier term may have been replaced since. */
-  private boolean isOfThisLog(LogEntry entry) {
-    RaftLog log = node.state().log();
-    return entry.index() < log.base().index() || log.holds(entry);
-  }
-
-  private void appendRead(Progress progress, List<LogEntry> entries) {
-    LogPosition previous =
-        Objects.requireNonNullElse(position(progress, progress.nextIndex() - 1), LogPosition.ZERO);
-    int end = (int) Math.min(entries.size(), mayHave(progress) - entries.get(0).index() + 1);
-    int at = 0;
-    if (progress.nextIndex() == entries.get(0).index() + 1) {
-      previous = entries.get(0).position();
-      at = 1;
-    }
-    while (at < end
-        && progress.nextIndex() == previous.index() + 1
-        && progress.nextIndex() == entries.get(at).index()
-        && progress.maySend(node.settings().maxInflightAppends())) {
-      int next = endOfAppend(entries, at, end);
-      EntrySlice slice =
-          new EntrySlice(
-              previous, entries.get(at).previousHash(), new SharedRun(entries.subList(at, next)));
-      append(progress, progress.isWitness() ? slice.forWitness() : slice);
-      previous = entries.get(next - 1).position();
-      at = next;
-    }
-  }
-
-  /** As many entries as one append may have, one at least. */
-  private int endOfAppend(List<LogEntry> entries, int first, int end) {
-    int most = Math.min(end, first + node.settings().maxAppendEntries());
-    long bytes = entries.get(first).payload().length;
-    int next = first + 1;
-    while (next < most) {
-      bytes += entries.get(next).payload().length;
-      if (bytes > node.settings().maxAppendBytes()) {
-        break;
-      }
-      next++;
-    }
-    return next;
   }
 
   private EntrySlice slice(Progress progress, long previous, long through) {
@@ -406,64 +286,34 @@ public final class Replication {
     return placements.of(to, node.bootIdOf(to), progress.matchIndex(), slice);
   }
 
-  /**
-   * A heartbeat says how far the log is committed also to those that lack a part of it: they vote
-   * for nobody who lacks it. So that they know the entry's term, it is one of this leader's.
-   */
+  // --- what is no longer in memory
+
+  /** From the journal if it has the log from there on, else by a snapshot. */
+  private void sendFromDisk(Progress progress, long previous) {
+    long from = journal.firstToRead(progress, previous);
+    if (!compaction.retention().hasLogFrom(from)) {
+      snapshots.startSnapshot(progress);
+    } else if (previous < mayHave(progress)) {
+      // For a witness that may have no more yet, each read would only lead to the next one.
+      journal.read(progress, from);
+    }
+  }
+
+  /** {@link JournalSender#onLogRead}. */
+  public void onLogRead(LogRead read) {
+    journal.onLogRead(read);
+  }
+
+  // --- heartbeats
+
+  /** {@link HeartbeatSender#sendToAll}. */
   public void sendHeartbeats() {
-    long now = clock.stamp();
-    for (Progress progress : followers) {
-      if (peers.doubts(progress.follower)) {
-        progress.forget(node.state().log().lastIndex() + 1);
-      }
-      introduceTo(progress);
-      if (!peers.knowsStartOf(progress.follower)) {
-        node.send(progress.follower, new OtherLife(node.state().term()));
-      }
-      node.send(progress.follower, heartbeat(progress, now));
-      progress.beat(now);
-      SnapshotDelivery delivery = progress.delivery();
-      if (delivery != null) {
-        delivery.repeatLost();
-      }
-    }
+    heartbeats.sendToAll();
   }
 
-  private Heartbeat heartbeat(Progress progress, long nowNanos) {
-    NodeState state = node.state();
-    LogPosition committed = state.committed();
-    boolean knowsCommitted = committed.term() == state.term();
-    Long heard = progress.clockNanos();
-    boolean compares =
-        progress.differsAt() == 0 && node.isUnderstoodBy(progress.follower, Feature.RESULTS);
-    long differsBy = compares ? progress.differsBy() : 0;
-    return new Heartbeat(
-        state.term(),
-        knowsCommitted ? committed.index() : 0,
-        nowNanos,
-        clock.transferId(),
-        node.settings().electionTimeoutNanos(),
-        knowsCommitted && heard != null
-            ? heard - (nowNanos - ledUntilNanos()) // what was heard of its clock, it showed before
-            : Heartbeat.NOTHING_PROVEN,
-        differsBy,
-        differsBy == 0 ? List.of() : results.since(progress.agreedIndex(), differsBy),
-        node.durableIndex());
-  }
-
-  /**
-   * Sends the voters a heartbeat at once.
-   *
-   * @return what it shows: more than all that was sent before
-   */
+  /** {@link HeartbeatSender#askWhetherLeading}. */
   public long askWhetherLeading() {
-    long now = clock.stampAfter(clock.newestNanos());
-    for (Progress progress : followers) {
-      if (node.state().configuration().isVoter(progress.follower)) {
-        node.send(progress.follower, heartbeat(progress, now));
-      }
-    }
-    return now;
+    return heartbeats.askWhetherLeading();
   }
 
   // --- answers
@@ -478,7 +328,7 @@ public final class Replication {
           progress.applied(reply.appliedIndex());
           progress.clock(reply.ownNanos());
           progress.version(reply.version());
-          compare(progress, reply);
+          heartbeats.compareResults(progress, reply);
           progress.snapshotIndex(reply.snapshotIndex());
           if (progress.lostSomething(reply.sentNanos(), reply.lastIndex())) {
             progress.probeAt(
@@ -491,17 +341,6 @@ public final class Replication {
             snapshots.sendState(progress, reply.awaitsStateAt());
           }
         });
-  }
-
-  private void compare(Progress progress, HeartbeatReply reply) {
-    int own = results.hashAt(reply.appliedIndex());
-    if (own != 0 && reply.resultHash() != 0) {
-      progress.compared(reply.appliedIndex(), own == reply.resultHash());
-    }
-    if (reply.differsAt() > 0 && reply.differsAt() != progress.differsAt()) {
-      node.observer().resultsDiffer(reply.differsAt(), progress.follower);
-    }
-    progress.differsAt(reply.differsAt());
   }
 
   public void onAppendReply(NodeId from, AppendReply reply) {

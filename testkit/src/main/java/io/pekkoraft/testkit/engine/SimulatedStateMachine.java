@@ -7,6 +7,8 @@ import io.pekkoraft.api.Effect;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.MachineAdapter;
+import io.pekkoraft.machine.SnapshotFileAccess;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
@@ -246,11 +248,11 @@ final class SimulatedStateMachine {
   }
 
   /** The member's disk; what is written is there once that has taken its time. */
-  private final class Files implements Applier.Files {
+  private final class Files implements SnapshotFileAccess {
     private byte[] written = {};
 
     @Override
-    public SnapshotFile write(long index, Applier.Content content) throws IOException {
+    public SnapshotFile write(long index, SnapshotFileAccess.Content content) throws IOException {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       content.writeTo(out);
       DiskTrouble trouble = node.disk().trouble();
@@ -275,7 +277,7 @@ final class SimulatedStateMachine {
   }
 
   /** The member's state, and the invariants that look on. */
-  private final class Machine implements Applier.Machine {
+  private final class Machine implements MachineAdapter {
 
     private @Nullable LogEntry called;
 

@@ -1,0 +1,118 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.api.DurableState;
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.LogEntry;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store in which a state machine keeps its state ({@link DurableState}): which entry its last
+ * commit has reached, and whether that commit belongs to this group and this log. Used by the thread
+ * of the {@link Applier}.
+ */
+final class OwnStore {
+  private final DurableState state;
+  private final MachineAdapter machine;
+  private final GroupIdentity group;
+
+  /** The last commit; null as long as the store was not asked. */
+  private @Nullable StatePosition stored;
+
+  private volatile long usableIndex = Applier.UNKNOWN;
+
+  OwnStore(DurableState state, MachineAdapter machine, GroupIdentity group) {
+    this.state = state;
+    this.machine = machine;
+    this.group = group;
+  }
+
+  /** Whether the store has said what it holds. */
+  boolean isOpen() {
+    return stored != null;
+  }
+
+  /** The last entry that the store holds; 0 if it is not open. */
+  long index() {
+    return stored == null ? 0 : stored.index();
+  }
+
+  /** The same for any thread; {@link Applier#UNKNOWN} if the store is not open, or of no use. */
+  long usableIndex() {
+    return usableIndex;
+  }
+
+  /** The store is of no use until it is rolled back or committed again. */
+  void markUnusable() {
+    usableIndex = Applier.UNKNOWN;
+  }
+
+  /** False if the last commit was made by another incarnation of the group. */
+  boolean isOfThisGroup() {
+    return stored != null && stored.group().equals(group);
+  }
+
+  /** The last commit if it holds entries after this one, else null. */
+  @Nullable StatePosition commitAfter(long index) {
+    return stored != null && stored.index() > index ? stored : null;
+  }
+
+  /**
+   * Takes the state back to the last commit. A store of another incarnation of the group is
+   * accepted only if it stands exactly at the given entry of the committed log.
+   */
+  StatePosition rollBack(long index, long hash) throws IOException {
+    byte[] place = state.rollback();
+    StatePosition found = place == null ? StatePosition.before(group) : StatePosition.read(place);
+    if (!found.group().hasSameNames(group)) {
+      throw new IOException(
+          "the state machine's store belongs to the group %s, not to %s: give each member of each"
+                  .formatted(found.group(), group)
+              + " group a store of its own, or empty this one");
+    }
+    if (!found.group().equals(group) && (found.index() != index || found.hash() != hash)) {
+      throw new UnprovenStoreException(found.group(), found.index(), found.hash());
+    }
+    UnknownVersionException.check(found.own().version(), machine);
+    machine.useVersion(found.own().version());
+    stored = found;
+    usableIndex = found.index();
+    return found;
+  }
+
+  /** Why the store's state cannot be the one of this log; null if it can. */
+  @Nullable String contradiction(LogEntry entry) {
+    if (stored == null) {
+      return null;
+    }
+    if (entry.index() == stored.index() && entry.hash() != stored.hash()) {
+      return "the state machine's store holds another history than the log, at " + entry.index();
+    }
+    if (entry.kind() == LogEntry.Kind.SKIP && entry.index() > stored.index()) {
+      long skipped = SkippedEntry.ofPayload(entry.payload()).index();
+      if (skipped <= stored.index()) {
+        return "entry " + skipped + " is skipped, and the state machine's store holds it";
+      }
+    }
+    return null;
+  }
+
+  /** The state was replaced by that of a snapshot, so the last commit says nothing about it. */
+  void forgetCommit() {
+    stored = StatePosition.before(group);
+  }
+
+  /** Commits the present state, which is that after the given entry. */
+  void commit(long index, long hash, ProtocolState own) throws IOException {
+    StatePosition place = new StatePosition(group, index, hash, own);
+    byte[] bytes = place.toBytes();
+    StateWriting.guarded(
+        () -> {
+          state.commit(bytes);
+          return bytes;
+        });
+    stored = place;
+    usableIndex = place.index();
+  }
+}

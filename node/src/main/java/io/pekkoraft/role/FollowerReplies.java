@@ -1,0 +1,84 @@
+package io.pekkoraft.role;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.role.apply.Applying;
+import io.pekkoraft.role.apply.ResultCheck;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.leadership.LeaderStickiness;
+import io.pekkoraft.role.snapshot.LogCompaction;
+
+/**
+ * What a {@link Follower} answers to its leader: how much of the log it has, for how long it votes
+ * for nobody else, and how far its state machine is.
+ */
+final class FollowerReplies {
+  private final NodeContext node;
+  private final LeaderStickiness stickiness;
+  private final Applying applying;
+  private final ResultCheck results;
+  private final LogCompaction compaction;
+
+  FollowerReplies(Subsystems subsystems) {
+    this.node = subsystems.node;
+    this.stickiness = subsystems.stickiness;
+    this.applying = subsystems.applying;
+    this.results = subsystems.results;
+    this.compaction = subsystems.compaction;
+  }
+
+  /**
+   * Answers an append. If it was accepted, the answer leaves when its entries are durable.
+   *
+   * @param index the last entry that matches; for a refusal, where the leader should try next
+   * @param conflictTerm for a refusal, the term of this follower's entry at that index
+   */
+  void answer(
+      NodeId leader, AppendEntries append, boolean success, long index, long conflictTerm) {
+    node.send(
+        leader,
+        new AppendReply(
+            node.state().term(),
+            append.sentNanos(),
+            success,
+            append.slice().previous().index(),
+            index,
+            conflictTerm,
+            success ? stickiness.promisedOnceDurableNanos() : stickiness.promisedNanos()));
+  }
+
+  /**
+   * Answers a heartbeat at once, without waiting for the disk.
+   *
+   * @param matched up to where this log is known to equal the leader's
+   */
+  void answer(NodeId leader, Heartbeat heartbeat, long matched) {
+    node.send(
+        leader,
+        new HeartbeatReply(
+            node.state().term(),
+            heartbeat.sentNanos(),
+            durablyMatched(matched),
+            matched,
+            stickiness.promisedNanos(),
+            applying.appliedIndex(),
+            applying.awaitsStateAt(),
+            node.isWitness() ? 0 : compaction.toldIndex(), // it holds no command
+            node.monotonicNanos(),
+            node.version(),
+            results.hashes().hashAt(applying.appliedIndex()),
+            results.hashes().differsAt(leader)));
+  }
+
+  /**
+   * How much of the match would survive a crash now. Nothing would while the term is not on disk,
+   * because the leader of the older term could still replace the entries.
+   */
+  private long durablyMatched(long matched) {
+    boolean termDurable = node.durableHardState().term() == node.state().term();
+    return termDurable ? Math.min(matched, node.durableIndex()) : 0;
+  }
+}

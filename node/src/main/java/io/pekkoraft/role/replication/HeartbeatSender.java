@@ -1,0 +1,111 @@
+package io.pekkoraft.role.replication;
+
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.machine.ResultHashes;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.PeerMessage.OtherLife;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.identity.PeerCheck;
+import io.pekkoraft.state.NodeState;
+import java.util.List;
+
+/**
+ * Builds and sends a leader's heartbeats. Besides keeping the followers from standing for election
+ * (Raft 5.2), a heartbeat tells them the commit index, proves how fresh their state is, and carries
+ * the hashes by which the results of commands are compared.
+ */
+final class HeartbeatSender {
+  private final NodeContext node;
+  private final PeerCheck peers;
+  private final ResultHashes results;
+  private final LeaderClock clock;
+  private final Replication replication;
+
+  HeartbeatSender(
+      NodeContext node,
+      PeerCheck peers,
+      ResultHashes results,
+      LeaderClock clock,
+      Replication replication) {
+    this.node = node;
+    this.peers = peers;
+    this.results = results;
+    this.clock = clock;
+    this.replication = replication;
+  }
+
+  /**
+   * A heartbeat says how far the log is committed also to those that lack a part of it: they vote
+   * for nobody who lacks it. So that they know the entry's term, it is one of this leader's.
+   */
+  void sendToAll() {
+    long now = clock.stamp();
+    for (Progress progress : replication.followers()) {
+      if (peers.doubts(progress.follower)) {
+        progress.forget(node.state().log().lastIndex() + 1);
+      }
+      replication.introduceTo(progress);
+      if (!peers.knowsStartOf(progress.follower)) {
+        node.send(progress.follower, new OtherLife(node.state().term()));
+      }
+      node.send(progress.follower, heartbeat(progress, now));
+      progress.beat(now);
+      SnapshotDelivery delivery = progress.delivery();
+      if (delivery != null) {
+        delivery.repeatLost();
+      }
+    }
+  }
+
+  private Heartbeat heartbeat(Progress progress, long nowNanos) {
+    NodeState state = node.state();
+    LogPosition committed = state.committed();
+    boolean knowsCommitted = committed.term() == state.term();
+    Long heard = progress.clockNanos();
+    boolean compares =
+        progress.differsAt() == 0 && node.isUnderstoodBy(progress.follower, Feature.RESULTS);
+    long differsBy = compares ? progress.differsBy() : 0;
+    return new Heartbeat(
+        state.term(),
+        knowsCommitted ? committed.index() : 0,
+        nowNanos,
+        clock.transferId(),
+        node.settings().electionTimeoutNanos(),
+        // The follower's clock showed this time before the leader heard it.
+        knowsCommitted && heard != null
+            ? heard - (nowNanos - replication.ledUntilNanos())
+            : Heartbeat.NOTHING_PROVEN,
+        differsBy,
+        differsBy == 0 ? List.of() : results.since(progress.agreedIndex(), differsBy),
+        node.durableIndex());
+  }
+
+  /**
+   * Sends the voters a heartbeat at once.
+   *
+   * @return what it shows: more than all that was sent before
+   */
+  long askWhetherLeading() {
+    long now = clock.stampAfter(clock.newestNanos());
+    for (Progress progress : replication.followers()) {
+      if (node.state().configuration().isVoter(progress.follower)) {
+        node.send(progress.follower, heartbeat(progress, now));
+      }
+    }
+    return now;
+  }
+
+  /** Notes whether the follower's results equal the leader's. The next heartbeat depends on it. */
+  void compareResults(Progress progress, HeartbeatReply reply) {
+    int own = results.hashAt(reply.appliedIndex());
+    if (own != 0 && reply.resultHash() != 0) {
+      progress.compared(reply.appliedIndex(), own == reply.resultHash());
+    }
+    if (reply.differsAt() > 0 && reply.differsAt() != progress.differsAt()) {
+      node.observer().resultsDiffer(reply.differsAt(), progress.follower);
+    }
+    progress.differsAt(reply.differsAt());
+  }
+}

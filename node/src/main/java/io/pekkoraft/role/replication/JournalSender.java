@@ -1,0 +1,129 @@
+package io.pekkoraft.role.replication;
+
+import io.pekkoraft.layout.SharedRun;
+import io.pekkoraft.log.EntrySlice;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.NodeCommand.LogRead;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.snapshot.LogCompaction;
+import io.pekkoraft.state.RaftLog;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a follower the entries that the leader no longer has in memory. They are read back from the
+ * journal, several appends at a time, and sent as soon as they have been read.
+ */
+final class JournalSender {
+  /** So many appends are read back from the journal at a time. */
+  private static final int APPENDS_READ = 8;
+
+  private final NodeContext node;
+  private final LogCompaction compaction;
+  private final Replication replication;
+
+  JournalSender(NodeContext node, LogCompaction compaction, Replication replication) {
+    this.node = node;
+    this.compaction = compaction;
+    this.replication = replication;
+  }
+
+  /**
+   * The first entry that has to be read for a follower which needs those after {@code previous}. An
+   * append names the term of the entry before it, so that one is read too if its term is unknown.
+   */
+  long firstToRead(Progress progress, long previous) {
+    return position(progress, previous) == null ? previous : previous + 1;
+  }
+
+  /** Asks the journal, unless it was asked already or the entries could not be sent at once. */
+  void read(Progress progress, long from) {
+    if (progress.readFrom() != from && hasRoomForARead(progress)) {
+      progress.readFrom(from);
+      compaction.readLog(from, APPENDS_READ * (long) node.settings().maxAppendBytes());
+    }
+  }
+
+  /** Of an entry before those that are read; null if it has to be read too. */
+  private @Nullable LogPosition position(Progress progress, long index) {
+    RaftLog log = node.state().log();
+    SnapshotDescriptor had = compaction.retention().of(progress.follower);
+    if (log.reaches(index)) {
+      return new LogPosition(log.termAt(index), index);
+    }
+    return had != null && had.index() == index ? had.position() : null;
+  }
+
+  /** Entries that are read and cannot be sent at once would have to be read again. */
+  private boolean hasRoomForARead(Progress progress) {
+    return progress.maySend(Math.max(1, node.settings().maxInflightAppends() - APPENDS_READ));
+  }
+
+  /** The journal has answered: the followers that wait for these entries get them. */
+  void onLogRead(LogRead read) {
+    List<LogEntry> entries = read.entries();
+    boolean isGone = entries.isEmpty() && read.firstIndex() <= node.state().snapshotIndex();
+    if (isGone) {
+      compaction.retention().lacks(read.firstIndex());
+    }
+    boolean isOfThisLog = !entries.isEmpty() && isOfThisLog(entries.get(entries.size() - 1));
+    for (Progress progress : replication.followers()) {
+      if (progress.readFrom() == read.firstIndex()) {
+        progress.readFrom(0);
+        if (isOfThisLog) {
+          appendRead(progress, entries);
+        }
+        if (isOfThisLog || isGone) { // else when it answers the next heartbeat
+          replication.send(progress);
+        }
+      }
+    }
+  }
+
+  /** An entry that was asked for in an earlier term may have been replaced since. */
+  private boolean isOfThisLog(LogEntry entry) {
+    RaftLog log = node.state().log();
+    return entry.index() < log.base().index() || log.holds(entry);
+  }
+
+  private void appendRead(Progress progress, List<LogEntry> entries) {
+    LogPosition previous =
+        Objects.requireNonNullElse(position(progress, progress.nextIndex() - 1), LogPosition.ZERO);
+    int end = (int) Math.min(entries.size(), replication.mayHave(progress) - entries.get(0).index() + 1);
+    int at = 0;
+    if (progress.nextIndex() == entries.get(0).index() + 1) {
+      previous = entries.get(0).position();
+      at = 1;
+    }
+    while (at < end
+        && progress.nextIndex() == previous.index() + 1
+        && progress.nextIndex() == entries.get(at).index()
+        && progress.maySend(node.settings().maxInflightAppends())) {
+      int next = endOfAppend(entries, at, end);
+      EntrySlice slice =
+          new EntrySlice(
+              previous, entries.get(at).previousHash(), new SharedRun(entries.subList(at, next)));
+      replication.append(progress, progress.isWitness() ? slice.forWitness() : slice);
+      previous = entries.get(next - 1).position();
+      at = next;
+    }
+  }
+
+  /** As many entries as one append may have, one at least. */
+  private int endOfAppend(List<LogEntry> entries, int first, int end) {
+    int most = Math.min(end, first + node.settings().maxAppendEntries());
+    long bytes = entries.get(first).payload().length;
+    int next = first + 1;
+    while (next < most) {
+      bytes += entries.get(next).payload().length;
+      if (bytes > node.settings().maxAppendBytes()) {
+        break;
+      }
+      next++;
+    }
+    return next;
+  }
+}
