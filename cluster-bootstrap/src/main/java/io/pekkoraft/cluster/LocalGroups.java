@@ -35,8 +35,8 @@ final class LocalGroups {
   private final Map<String, LocalMember> members = new ConcurrentHashMap<>();
   private final Set<String> beingDeleted = new HashSet<>();
 
-  /** Says which other process has this node's id; empty if none is known. */
-  private String duplicateProcess = "";
+  /** Says which other process has this node's id; null if none is known. */
+  private @Nullable String duplicateProcess;
 
   LocalGroups(ProcessContext here, @Nullable DataDirectory data) {
     this.here = here;
@@ -67,7 +67,7 @@ final class LocalGroups {
     if (directory == null) {
       throw notAMember(group, "started");
     }
-    if (!duplicateProcess.isEmpty()) {
+    if (duplicateProcess != null) {
       throw OperatorException.configuration(duplicateProcess + ".");
     }
     requireFresh(group, setup.stateMachine());
@@ -128,7 +128,7 @@ final class LocalGroups {
           "the actor system is ending: no group is " + verb + " any more");
     }
     LocalMember member = members.get(group);
-    String obstacle = "";
+    String obstacle = null;
     if (beingDeleted.contains(group)) {
       obstacle = "is being deleted. Wait until that is done";
     } else if (member != null && !member.isStopped()) {
@@ -136,7 +136,7 @@ final class LocalGroups {
     } else if (member != null && !member.isReleased()) {
       obstacle = "is still stopping. Wait until that is done";
     }
-    if (!obstacle.isEmpty()) {
+    if (obstacle != null) {
       throw new IllegalStateException("the group '" + group + "' " + obstacle);
     }
   }

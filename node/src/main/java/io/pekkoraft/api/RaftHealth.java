@@ -2,6 +2,7 @@ package io.pekkoraft.api;
 
 import java.time.Duration;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a member does its work, for whoever starts it, stops it and sends it requests.
@@ -23,10 +24,11 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
 
   public static RaftHealth of(RaftStatus status) {
     String why = whyNotReady(status);
-    return new RaftHealth(status.role() != RaftStatus.Role.FAILED, why.isEmpty(), why);
+    return why == null ? GOOD : new RaftHealth(status.role() != RaftStatus.Role.FAILED, false, why);
   }
 
-  private static String whyNotReady(RaftStatus status) {
+  /** Null if the member is ready. */
+  private static @Nullable String whyNotReady(RaftStatus status) {
     boolean serves =
         status.role() == RaftStatus.Role.LEADER
             || (status.role() == RaftStatus.Role.FOLLOWER && status.leader() != null);
@@ -45,7 +47,7 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
             + age.toMillis()
             + " ms old, or older"
             + (status.reason().isEmpty() ? "" : ": " + status.reason())
-        : "";
+        : null;
   }
 
   /** Of both together. */

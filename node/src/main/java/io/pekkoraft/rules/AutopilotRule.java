@@ -4,7 +4,9 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
@@ -41,7 +43,7 @@ public final class AutopilotRule {
 
   /** The verdict. */
   public sealed interface Decision {
-    /** For people; empty if there is nothing to say. The same as long as nothing changes. */
+    /** For people. The same as long as nothing changes. */
     String reason();
   }
 
@@ -51,28 +53,29 @@ public final class AutopilotRule {
   /** This member is to lead. */
   public record HandOver(NodeId to, String reason) implements Decision {}
 
-  /** Nothing is to be done, or can be, for this reason. */
+  /** Something should be done, but cannot be done now, for this reason. */
   public record Leave(String reason) implements Decision {}
 
   /**
    * @param self the leader
    * @param seen asked of others alone
+   * @return null if nothing needs to be done
    */
-  public static Decision decide(
+  public static @Nullable Decision decide(
       AutopilotSettings settings, NodeId self, Configuration members, Function<NodeId, Seen> seen) {
     if (members.isJoint()) {
-      return new Leave("");
+      return null;
     }
-    String obstacle = "";
+    Decision firstObstacle = null;
     for (NodeId other : members.others(self)) {
       Decision decision = gone(settings, self, members, other, seen);
       if (decision instanceof Change) {
         return decision;
       }
-      obstacle = obstacle.isEmpty() ? decision.reason() : obstacle;
+      firstObstacle = firstObstacle == null ? decision : firstObstacle;
     }
     Decision preferred = preferred(settings, self, members, seen);
-    return preferred instanceof HandOver || obstacle.isEmpty() ? preferred : new Leave(obstacle);
+    return preferred instanceof HandOver || firstObstacle == null ? preferred : firstObstacle;
   }
 
   /** Whether a process that joins is to be a standby, as enough others vote. */
@@ -94,7 +97,7 @@ public final class AutopilotRule {
 
   // --- who is gone
 
-  private static Decision gone(
+  private static @Nullable Decision gone(
       AutopilotSettings settings,
       NodeId self,
       Configuration members,
@@ -106,7 +109,7 @@ public final class AutopilotRule {
     boolean remove = isOver(settings.removeAfter(), silentNanos);
     Member member = members.member(id);
     if (member == null || !(replace || remove)) {
-      return new Leave("");
+      return null;
     }
     Member standby = replace ? standby(settings, members, member, seen) : null;
     Change change;
@@ -129,8 +132,8 @@ public final class AutopilotRule {
               + (replace && remove ? ", and " : "")
               + (remove ? settings.voters() + " voters are wanted" : ""));
     }
-    String witnesses = change.wanted().tooManyWitnesses();
-    if (!witnesses.isEmpty()) {
+    if (change.wanted().hasTooManyWitnesses()) {
+      String witnesses = change.wanted().tooManyWitnesses();
       return new Leave(silent(id, settings.removeAfter()) + ", and stays: " + witnesses);
     }
     boolean live =
@@ -174,9 +177,9 @@ public final class AutopilotRule {
 
   // --- who is preferred
 
-  private static Decision preferred(
+  private static @Nullable Decision preferred(
       AutopilotSettings settings, NodeId self, Configuration members, Function<NodeId, Seen> seen) {
-    String obstacle = "";
+    List<String> obstacles = new ArrayList<>();
     for (NodeId preferred : settings.preferredLeaders()) {
       if (preferred.equals(self)) {
         break;
@@ -187,16 +190,16 @@ public final class AutopilotRule {
               : members.isVoter(preferred)
                   ? whyNot(settings.preferAfter(), seen.apply(preferred))
                   : "does not vote";
-      if (why.isEmpty()) {
+      if (why == null) {
         return new HandOver(preferred, preferred + " is preferred, and steady: it is to lead");
       }
-      obstacle += (obstacle.isEmpty() ? "" : "; ") + preferred + " is preferred, and " + why;
+      obstacles.add(preferred + " is preferred, and " + why);
     }
-    return new Leave(obstacle);
+    return obstacles.isEmpty() ? null : new Leave(String.join("; ", obstacles));
   }
 
-  /** Why this member does not get the leadership; empty if it does. */
-  private static String whyNot(Duration after, Seen seen) {
+  /** Why this member does not get the leadership; null if it does. */
+  private static @Nullable String whyNot(Duration after, Seen seen) {
     if (!seen.answers()) {
       return "does not answer";
     }
@@ -205,7 +208,7 @@ public final class AutopilotRule {
     }
     Duration least = waitOf(after, seen.handedOver());
     return seen.steadyNanos() >= Math.max(1, least.toNanos())
-        ? ""
+        ? null
         : "has yet to answer for " + text(least) + " without a break, with the log";
   }
 

@@ -107,7 +107,7 @@ public final class MembershipRule {
     if (wanted.isJoint()) {
       return new Refuse(Refusal.IMPOSSIBLE, "a joint configuration is none that can be wanted");
     }
-    if (!wanted.tooManyWitnesses().isEmpty()) {
+    if (wanted.hasTooManyWitnesses()) {
       return new Refuse(Refusal.IMPOSSIBLE, wanted.tooManyWitnesses());
     }
     if (!isAimedAt && ((present.isJoint() && !makesRoom) || !isExpected)) {

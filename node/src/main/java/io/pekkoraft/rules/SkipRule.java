@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 
 /** Whether a leader appends an entry that has a command skipped on all members. */
 @InternalApi
@@ -23,9 +24,9 @@ public final class SkipRule {
    * leader included, can leave it out by itself: the others take the state of one of these.
    *
    * @param withoutIt whether this voter, as far as is known, has a state from before the command
-   * @return why not, for people; empty if it may
+   * @return why not, for people; null if it may
    */
-  public static String obstacle(
+  public static @Nullable String obstacle(
       NodeState leader, NodeId self, SkippedEntry skip, Predicate<NodeId> withoutIt) {
     RaftLog log = leader.log();
     long index = skip.index();
@@ -67,9 +68,9 @@ public final class SkipRule {
     return "%s entry %d; %s".formatted(holder, index, whoCould(leader, withoutIt));
   }
 
-  private static String withoutMajority(NodeState leader, long index, Predicate<NodeId> withoutIt) {
+  private static @Nullable String withoutMajority(NodeState leader, long index, Predicate<NodeId> withoutIt) {
     return leader.configuration().isMajority(withoutIt)
-        ? ""
+        ? null
         : "as far as is known now, only %s could leave out entry %d without help: no majority"
             .formatted(names(voters(leader, withoutIt)), index);
   }

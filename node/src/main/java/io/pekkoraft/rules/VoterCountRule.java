@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Steers the number of voters towards {@link AutopilotSettings#voters}, one member at a time: a
@@ -30,8 +31,9 @@ public final class VoterCountRule {
    * @param self the leader, which is never demoted
    * @param seen asked only about other members
    * @param unchangedNanos for how long this leader has seen the present number of voters
+   * @return null if nothing needs to be done, or no member is fit for it
    */
-  public static Decision decide(
+  public static @Nullable Decision decide(
       AutopilotSettings settings,
       NodeId self,
       Configuration members,
@@ -40,16 +42,16 @@ public final class VoterCountRule {
     Duration after = settings.replaceAfter();
     int voters = members.voterCount();
     if (after == null || members.isJoint() || voters == settings.voters()) {
-      return new Leave("");
+      return null;
     }
     boolean tooFew = voters < settings.voters();
     if (!tooFew && !settings.demoteExtraVoters()) {
-      return new Leave("");
+      return null;
     }
     Optional<Member> chosen =
         tooFew ? toPromote(settings, members, seen) : toDemote(settings, self, members, seen);
     if (chosen.isEmpty()) {
-      return new Leave("");
+      return null;
     }
     Member member = chosen.get();
     String reason =
@@ -68,7 +70,7 @@ public final class VoterCountRule {
   private static Optional<Member> toPromote(
       AutopilotSettings settings, Configuration members, Function<NodeId, Seen> seen) {
     return AutopilotRule.standbys(settings, members, seen)
-        .filter(standby -> members.withVoter(standby).tooManyWitnesses().isEmpty())
+        .filter(standby -> !members.withVoter(standby).hasTooManyWitnesses())
         .max(
             Comparator.comparing((Member standby) -> !standby.witness())
                 .thenComparingLong(standby -> seen.apply(standby.id()).steadyNanos()));
@@ -79,7 +81,7 @@ public final class VoterCountRule {
       AutopilotSettings settings, NodeId self, Configuration members, Function<NodeId, Seen> seen) {
     return members.members().stream()
         .filter(member -> members.isVoter(member.id()) && !member.id().equals(self))
-        .filter(voter -> members.withLearner(voter).tooManyWitnesses().isEmpty())
+        .filter(voter -> !members.withLearner(voter).hasTooManyWitnesses())
         .min(
             Comparator.comparing((Member voter) -> seen.apply(voter.id()).answers())
                 .thenComparing(voter -> !voter.witness())

@@ -1,5 +1,7 @@
 package io.pekkoraft.transport;
 
+import org.jspecify.annotations.Nullable;
+
 /** Carries frames in both directions, each whole, in their order, until it breaks. */
 public interface Connection {
 
@@ -19,11 +21,11 @@ public interface Connection {
   long waitingBytes();
 
   /**
-   * Why the other end cannot be the process at this Artery address, by what it has proved; empty if
+   * Why the other end cannot be the process at this Artery address, by what it has proved; null if
    * it can.
    */
-  default String objection(String process) {
-    return "";
+  default @Nullable String objection(String process) {
+    return null;
   }
 
   /** Ends it in both directions; its listener hears no more. */

@@ -202,7 +202,7 @@ final class PeerChannel {
     public void opened() {
       if (connection != null) {
         String objection = connection.objection(process);
-        if (objection.isEmpty()) {
+        if (objection == null) {
           connection.send(transport.hello(process, traffic, place.secret()));
         } else {
           end(objection);

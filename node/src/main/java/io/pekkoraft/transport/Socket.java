@@ -93,8 +93,8 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
   }
 
   @Override
-  public String objection(String process) {
-    return protection == null ? "" : protection.objection(process);
+  public @Nullable String objection(String process) {
+    return protection == null ? null : protection.objection(process);
   }
 
   @Override

@@ -345,7 +345,7 @@ public final class TcpTransport {
 
     private void greeted(Hello hello) {
       String refusal = whyRefused(hello, connection);
-      if (!refusal.isEmpty()) {
+      if (refusal != null) {
         LOG.debug("a connection of {} is refused: {}", hello.from(), refusal);
         connection.send(Frames.refusal(refusal));
         sendAway();
@@ -369,7 +369,8 @@ public final class TcpTransport {
     }
   }
 
-  private String whyRefused(Hello hello, Connection connection) {
+  /** Null if the connection is admitted. */
+  private @Nullable String whyRefused(Hello hello, Connection connection) {
     if (!hello.to().equals(self)) {
       return "this is " + self + ", not " + hello.to();
     }

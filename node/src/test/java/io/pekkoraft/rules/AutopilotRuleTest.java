@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,8 +80,12 @@ class AutopilotRuleTest {
         decision instanceof Change change
             ? name(change.wanted())
             : decision instanceof HandOver handOver ? "to " + handOver.to() : "-";
-    assertThat(decided).as(decision.reason()).isEqualTo(wanted);
-    assertThat(decision.reason()).isEqualTo(why);
+    assertThat(decided).as("%s", decision).isEqualTo(wanted);
+    if (why.isEmpty()) {
+      assertThat(decision).isNull();
+    } else {
+      assertThat(decision).isNotNull().extracting(Decision::reason).isEqualTo(why);
+    }
   }
 
   private static String name(Configuration members) {
@@ -231,11 +236,11 @@ class AutopilotRuleTest {
     Decision first =
         AutopilotRule.decide(settings, NodeId.of("a"), present, id -> seen.getOrDefault(id, WELL));
     assertThat(first).isInstanceOf(Change.class);
-    Configuration joint = present.jointWith(((Change) first).wanted());
+    Configuration joint = present.jointWith(((Change) Objects.requireNonNull(first)).wanted());
     assertThat(
             AutopilotRule.decide(
                 settings, NodeId.of("a"), joint, id -> seen.getOrDefault(id, WELL)))
-        .isEqualTo(new AutopilotRule.Leave(""));
+        .isNull();
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,9 +222,8 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
    * to lead when one is lost.
    */
   public String tooManyWitnesses() {
-    long witnesses = voters.stream().filter(Member::witness).count();
-    long full = voters.size() - witnesses;
-    return witnesses == 0 || witnesses < full
+    long witnesses = votingWitnesses();
+    return !hasTooManyWitnesses()
         ? ""
         : "of the voters %s, %d %s: there must be fewer of them than of the others, which keep the"
                 .formatted(
@@ -231,6 +231,17 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
                     witnesses,
                     witnesses == 1 ? "is a witness" : "are witnesses")
             + " commands and can lead";
+  }
+
+  /** Whether {@link #tooManyWitnesses} has an objection. */
+  @InternalApi
+  public boolean hasTooManyWitnesses() {
+    long witnesses = votingWitnesses();
+    return witnesses > 0 && witnesses >= voters.size() - witnesses;
+  }
+
+  private long votingWitnesses() {
+    return voters.stream().filter(Member::witness).count();
   }
 
   /** Whether witnesses alone are a majority: then nobody might have what is committed. */

@@ -145,7 +145,7 @@ public final class RecoveryCheck {
   /** Addresses may change; whose votes count in the group may not. */
   private void checkIdentity(Founded found) {
     String differs = expected == null ? otherId(found) : difference(found, expected);
-    if (!differs.isEmpty()) {
+    if (differs != null) {
       throw new JournalRefusedException(
           Reason.FOREIGN,
           "journal '"
@@ -157,15 +157,15 @@ public final class RecoveryCheck {
     }
   }
 
-  private String otherId(Founded found) {
+  private @Nullable String otherId(Founded found) {
     return JournalSettings.persistenceId(found).equals(persistenceId)
             || JournalSettings.idWithIncarnation(found).equals(persistenceId)
-        ? ""
+        ? null
         : "node " + found.node() + " of group " + found.group();
   }
 
-  private static String difference(Founded found, Founded expected) {
-    String differs = "";
+  private static @Nullable String difference(Founded found, Founded expected) {
+    String differs = null;
     if (!found.group().equals(expected.group())) {
       differs = "group " + found.group() + ", not " + expected.group();
     } else if (!found.node().equals(expected.node())) {

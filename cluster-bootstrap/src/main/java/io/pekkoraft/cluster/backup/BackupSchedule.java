@@ -20,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -155,7 +156,7 @@ public final class BackupSchedule {
                     group
                         .status()
                         .thenComposeAsync(status -> backUp(status.group(), group), mayBlock)
-                        .handle((warning, failure) -> ended(name, warning, failure))
+                        .handle((warning, failure) -> ended(name, failure == null ? warning.orElse(null) : null, failure))
                         .toCompletableFuture());
               }
             });
@@ -193,15 +194,15 @@ public final class BackupSchedule {
   }
 
   private boolean ended(String group, @Nullable String warning, @Nullable Throwable failure) {
-    String reason = warning == null ? "" : warning;
-    if (failure != null) {
-      reason = "no backup was written to " + settings.directory() + ": " + text(failure);
-    }
-    String before = told.put(group, reason);
-    if (failure != null || (!reason.isEmpty() && !reason.equals(before))) {
+    String reason =
+        failure == null
+            ? warning
+            : "no backup was written to " + settings.directory() + ": " + text(failure);
+    String before = reason == null ? told.remove(group) : told.put(group, reason);
+    if (reason != null && (failure != null || !reason.equals(before))) {
       LOG.warn("{}: {}", group, reason);
     }
-    listener.troubled(group, reason);
+    listener.troubled(group, reason == null ? "" : reason);
     return underWay.remove(group);
   }
 
@@ -210,15 +211,15 @@ public final class BackupSchedule {
     return String.valueOf((cause == null ? failure : cause).getMessage());
   }
 
-  /** Completes with a warning about the directory, which may be empty. */
-  private CompletionStage<String> backUp(GroupIdentity identity, RaftGroup group) {
+  /** Completes with a warning about the directory, if there is one. */
+  private CompletionStage<Optional<String>> backUp(GroupIdentity identity, RaftGroup group) {
     String name = identity.group();
     try {
       Instant now = Instant.EPOCH.plus(timeOfDayMicros.getAsLong(), ChronoUnit.MICROS);
       Path file = file(name, now);
       Path before = file(name, now.minus(settings.every()));
       List<StoredBackup> present = backups(name);
-      String warning = checkOthers(identity, present);
+      Optional<String> warning = checkOthers(identity, present);
       boolean isThere =
           own(identity, present).stream()
               .anyMatch(one -> one.compareTo(before) > 0 && one.compareTo(file) <= 0);
@@ -245,11 +246,11 @@ public final class BackupSchedule {
    * A group writes only beside its own backups and those of the groups that it has replaced. Beside
    * any others its backups could be mistaken for theirs.
    *
-   * @return a warning if there are backups of a replaced group, else an empty string
+   * @return a warning if there are backups of a replaced group
    * @throws IOException if there are backups of another group
    */
-  private String checkOthers(GroupIdentity own, List<StoredBackup> present) throws IOException {
-    String warning = "";
+  private Optional<String> checkOthers(GroupIdentity own, List<StoredBackup> present) throws IOException {
+    String warning = null;
     for (StoredBackup backup : present) {
       GroupIdentity other = backup.group();
       if (!other.cluster().equals(own.cluster())) {
@@ -262,13 +263,13 @@ public final class BackupSchedule {
             "it has backups of another group of this name, such as %s; this group is %s. If this one was formed or started by mistake, stop it and restore them. Otherwise move them to another directory"
                 .formatted(backup, own));
       }
-      if (!other.equals(own) && warning.isEmpty()) {
+      if (!other.equals(own) && warning == null) {
         warning =
             "%s has backups from before a restore or recovery, such as %s. They are never deleted: move them to another directory"
                 .formatted(settings.directory(), backup);
       }
     }
-    return warning;
+    return Optional.ofNullable(warning);
   }
 
   /** Their order is that of the times. */

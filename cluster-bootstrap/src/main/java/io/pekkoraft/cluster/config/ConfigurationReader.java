@@ -294,7 +294,7 @@ public final class ConfigurationReader {
       throw wrongMembers("'" + host + "' is not a host");
     }
     String unfit = OwnAddress.whyUnfit(host);
-    if (!unfit.isEmpty()) {
+    if (unfit != null) {
       throw wrongMembers(unfit);
     }
     return host;

@@ -41,7 +41,7 @@ public record OwnAddress(String text) {
               + "': members talk over Artery, which needs 'remote' or 'cluster'.");
     }
     String unfit = whyUnfit(own.getHost().orElse(""));
-    if (!unfit.isEmpty()) {
+    if (unfit != null) {
       throw OperatorException.configuration(
           "pekko.remote.artery.canonical.hostname: " + unfit + ".");
     }
@@ -49,13 +49,13 @@ public record OwnAddress(String text) {
   }
 
   /**
-   * Why messages to a host would never leave, for people; empty if they do. Pekko takes the host
+   * Why messages to a host would never leave, for people; null if they do. Pekko takes the host
    * from an address as {@link URI} does, and finds none in {@code my_host}.
    */
-  static String whyUnfit(String host) {
+  static @Nullable String whyUnfit(String host) {
     try {
       if (new URI("pekko://system@" + NodeConfiguration.hostAndPort(host, 1)).getHost() != null) {
-        return "";
+        return null;
       }
     } catch (URISyntaxException malformed) {
       // Said below.

@@ -229,9 +229,9 @@ public final class BootstrapDecider {
       long incarnation = statement == null ? self.incarnation() : statement.sender().incarnation();
       members.add(new Member(entry.id(), incarnation, entry.address(), entry.witness()));
     }
-    String tooMany = new Configuration(members).tooManyWitnesses();
-    if (!tooMany.isEmpty()) {
-      return new Refuse("pekko-raft.node.members cannot form a group: " + tooMany);
+    Configuration listed = new Configuration(members);
+    if (listed.hasTooManyWitnesses()) {
+      return new Refuse("pekko-raft.node.members cannot form a group: " + listed.tooManyWitnesses());
     }
     for (Statement statement : heard.values()) {
       if (list.address(statement.sender().node()) == null) {

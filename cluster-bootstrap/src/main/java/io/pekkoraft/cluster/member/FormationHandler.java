@@ -173,7 +173,7 @@ final class FormationHandler implements FormationListener {
 
   @Override
   public void isJoining() {
-    if (comesBack() && membership.whyNotVoting().isEmpty()) {
+    if (comesBack() && !membership.waitsToVote()) {
       membership.whyNotVoting("this member comes back as a new one, and does not vote yet");
     }
   }
@@ -181,8 +181,8 @@ final class FormationHandler implements FormationListener {
   @Override
   public void isMember() {
     rejoin.succeeded();
-    if (!membership.whyNotVoting().isEmpty()) {
-      membership.whyNotVoting("");
+    if (membership.waitsToVote()) {
+      membership.waitsNoLonger();
       LOG.info("{}: this member is whole", group());
     }
   }

@@ -16,6 +16,8 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +41,7 @@ final class LocalMembership {
   /** Empty until the log is read. */
   private volatile List<Member> loggedMembers = List.of();
 
-  private volatile String whyNotVoting = "";
+  private volatile @Nullable String whyNotVoting;
 
   /** Blocks. */
   LocalMembership(ProcessContext here, DataDirectory data, String group) {
@@ -93,11 +95,20 @@ final class LocalMembership {
 
   /** Why this member does not vote yet; empty if it votes, or is not meant to. */
   String whyNotVoting() {
-    return whyNotVoting;
+    return Objects.requireNonNullElse(whyNotVoting, "");
   }
 
   void whyNotVoting(String reason) {
     whyNotVoting = reason;
+  }
+
+  /** Whether this member is meant to vote, and does not yet. */
+  boolean waitsToVote() {
+    return whyNotVoting != null;
+  }
+
+  void waitsNoLonger() {
+    whyNotVoting = null;
   }
 
   /** Stores whether the group has other voters. Blocks. */

@@ -7,10 +7,12 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +33,7 @@ final class SecondGroup {
   private final Map<GroupIdentity, Heard> others = new ConcurrentHashMap<>();
   private final LongSupplier clock;
   private final long warnsForNanos;
-  private String warning = "";
+  private @Nullable String warning;
   private long heardNanos;
 
   SecondGroup(LongSupplier monotonicNanos, Duration askAgainAfter) {
@@ -96,7 +98,7 @@ final class SecondGroup {
 
   /** The other group is the mistake, or a person has to decide which one is. */
   synchronized void heard(NodeId teller, GroupIdentity other) {
-    boolean isNews = warning().isEmpty();
+    boolean isNews = presentWarning() == null;
     heardNanos = clock.getAsLong();
     warning =
         ("'%s' is a member of another group of this name, %s, which has this node as a member too."
@@ -110,6 +112,10 @@ final class SecondGroup {
 
   /** For the status; empty if no other group is heard. */
   synchronized String warning() {
-    return clock.getAsLong() - heardNanos < warnsForNanos ? warning : "";
+    return Objects.requireNonNullElse(presentWarning(), "");
+  }
+
+  private @Nullable String presentWarning() {
+    return clock.getAsLong() - heardNanos < warnsForNanos ? warning : null;
   }
 }

@@ -213,6 +213,6 @@ final class JoinedLog {
         holder.snapshots(),
         false,
         false,
-        "");
+        null);
   }
 }

@@ -81,7 +81,7 @@ final class LeftSnapshots {
     try (DirectoryStorage storage = DirectoryStorage.openExisting(directory)) {
       SnapshotFileInspection.File file =
           SnapshotFileInspection.inspect(storage, String.valueOf(path.getFileName()));
-      if (file.defect().isEmpty()) {
+      if (file.defect() == null) {
         intact.put(file.index(), new Intact(directory, file, !directory.startsWith(present)));
       } else {
         err.println(path + " cannot be used: " + file.defect());

@@ -55,8 +55,8 @@ public final class LostGroup {
             .map(part -> part.owner().equals(first) ? part : part.withoutStore())
             .sorted(Comparator.comparing(Part::last).reversed())
             .toList();
-    Part best = ranked.stream().filter(part -> part.defect().isEmpty()).findFirst().orElse(null);
-    boolean isDamaged = ranked.stream().anyMatch(part -> !part.defect().isEmpty());
+    Part best = ranked.stream().filter(part -> part.defect() == null).findFirst().orElse(null);
+    boolean isDamaged = ranked.stream().anyMatch(part -> part.defect() != null);
     Part joined = isDamaged ? JoinedLog.of(ranked, others, first) : null;
     if (joined != null && (best == null || joined.last().compareTo(best.last()) > 0)) {
       best = joined;
@@ -159,7 +159,7 @@ public final class LostGroup {
                   part.newest().index(),
                   part.newest().term(),
                   part.whole() ? "" : "; it cannot take part as it is",
-                  part.defect().isEmpty() ? "" : "; it cannot be used: " + part.defect()));
+                  part.defect() == null ? "" : "; it cannot be used: " + part.defect()));
     }
     long committed =
         ranked.stream().mapToLong(part -> part.state().snapshotIndex()).max().orElse(0);

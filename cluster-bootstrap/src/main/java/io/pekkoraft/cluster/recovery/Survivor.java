@@ -64,7 +64,7 @@ public final class Survivor implements AutoCloseable {
    * @param entries all that can be read of the log, also such as were cut off, if it is damaged
    * @param whole false if it lacks what it had acknowledged, or is damaged: the member would not
    *     count if it were started
-   * @param defect why the group cannot go on from here, or empty
+   * @param defect why the group cannot go on from here, or null
    */
   public record Part(
       LocalNode owner,
@@ -76,7 +76,7 @@ public final class Survivor implements AutoCloseable {
       LeftSnapshots snapshots,
       boolean former,
       boolean whole,
-      String defect) {
+      @Nullable String defect) {
     /** False if it may be of any group of this name. */
     boolean knowsGroup() {
       return group.incarnation() != UNKNOWN;
@@ -84,7 +84,7 @@ public final class Survivor implements AutoCloseable {
 
     /** The newest entry that it knows of, also behind a gap. */
     LogPosition newest() {
-      return defect.isEmpty()
+      return defect == null
           ? last()
           : entries.stream()
               .map(LogEntry::position)
@@ -100,7 +100,7 @@ public final class Survivor implements AutoCloseable {
     /** As it is to a process that has another store. */
     Part withoutStore() {
       String why = "its state is in a store of its own, which counts only if it is named first";
-      return needsStore() && defect.isEmpty()
+      return needsStore() && defect == null
           ? new Part(
               owner, group, incarnation, founded, state, entries, snapshots, former, whole, why)
           : this;
@@ -253,7 +253,7 @@ public final class Survivor implements AutoCloseable {
                   && !stored.log().needsReadmission()
                   && !hasLostFormation(stored)
                   && ownerIs != UNKNOWN
-                  && (owner.witness() || defect.isEmpty()),
+                  && (owner.witness() || defect == null),
               defect));
     }
     return parts;
@@ -282,14 +282,14 @@ public final class Survivor implements AutoCloseable {
     return state;
   }
 
-  private static String defect(NodeState state, LeftSnapshots snapshots) {
+  private static @Nullable String defect(NodeState state, LeftSnapshots snapshots) {
     SnapshotDescriptor snapshot = state.snapshot();
     if (snapshot == null || !snapshot.hasState()) {
-      return "";
+      return null;
     }
     LeftSnapshots.Intact found = snapshots.at(snapshot.index());
     return found != null && found.file().contentHash().equals(snapshot.contentHash())
-        ? ""
+        ? null
         : "its snapshot " + snapshot.file() + " is damaged or lost";
   }
 

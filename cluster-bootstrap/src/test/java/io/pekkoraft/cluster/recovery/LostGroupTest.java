@@ -65,7 +65,7 @@ class LostGroupTest {
         new LeftSnapshots(directory, "kv", System.err),
         false,
         true,
-        isWitness ? "a witness has no commands" : "");
+        isWitness ? "a witness has no commands" : null);
   }
 
   private static LostGroup lost(Part... parts) {

@@ -24,7 +24,11 @@ public final class Autopilot {
   private final NodeContext node;
   private final Map<NodeId, HandedOver> handedOver = new HashMap<>();
   private @Nullable NodeId gaveAway;
-  private String obstacle = "";
+
+  /** Why this leader cannot do what it should; null if there is nothing to do. */
+  private AutopilotRule.@Nullable Leave obstacle;
+
+  /** What it did last, for the status. */
   private String done = "";
 
   /** How many members vote, and since when by {@link PeerLiveness#ranNanos}. */
@@ -54,7 +58,7 @@ public final class Autopilot {
 
   /** This member leads no more: others see who is gone. */
   public void leave() {
-    obstacle = "";
+    obstacle = null;
   }
 
   public void restarted(NodeId member) {
@@ -76,20 +80,22 @@ public final class Autopilot {
       return;
     }
     Decision decision = decide(settings, liveness);
-    if (decision instanceof Change wanted && change.test(wanted.wanted())) {
+    if (decision == null) {
+      obstacle = null;
+    } else if (decision instanceof Change wanted && change.test(wanted.wanted())) {
       did(decision);
     } else if (decision instanceof HandOver next && handOver.test(next.to())) {
       handedOver.put(
           next.to(), new HandedOver(timesHandedOver(next.to()) + 1, node.monotonicNanos()));
       did(decision);
-    } else if (decision instanceof AutopilotRule.Leave && !decision.reason().equals(obstacle)) {
-      obstacle = decision.reason();
-      say(decision);
+    } else if (decision instanceof AutopilotRule.Leave leave && !leave.equals(obstacle)) {
+      obstacle = leave;
+      node.observer().autopilot(leave);
     }
   }
 
   /** A member that is gone comes first, then the number of voters, then the preferred leader. */
-  private Decision decide(AutopilotSettings settings, PeerLiveness liveness) {
+  private @Nullable Decision decide(AutopilotSettings settings, PeerLiveness liveness) {
     Configuration members = node.state().configuration();
     if (members.voterCount() != voters) {
       voters = members.voterCount();
@@ -103,7 +109,7 @@ public final class Autopilot {
     Decision count =
         VoterCountRule.decide(
             settings, node.self(), members, seen, liveness.ranNanos() - votersSinceNanos);
-    return count instanceof Change || decision.reason().isEmpty() ? count : decision;
+    return count instanceof Change || decision == null ? count : decision;
   }
 
   private Seen seen(PeerLiveness liveness, NodeId member) {
@@ -120,19 +126,13 @@ public final class Autopilot {
   }
 
   private void did(Decision decision) {
-    obstacle = "";
+    obstacle = null;
     done = decision.reason();
-    say(decision);
-  }
-
-  private void say(Decision decision) {
-    if (!decision.reason().isEmpty()) {
-      node.observer().autopilot(decision);
-    }
+    node.observer().autopilot(decision);
   }
 
   /** Why it does not do what it should, or what it did last; empty if there was nothing. */
   public String decision() {
-    return obstacle.isEmpty() ? done : obstacle;
+    return obstacle == null ? done : obstacle.reason();
   }
 }

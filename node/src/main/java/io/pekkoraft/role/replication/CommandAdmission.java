@@ -84,7 +84,7 @@ public final class CommandAdmission {
             node.self(),
             skip,
             voter -> replication.snapshotIndex(voter) < skip.index());
-    return obstacle.isEmpty() ? refusalOfOld(skip) : new Outcome.Rejected(obstacle);
+    return obstacle == null ? refusalOfOld(skip) : new Outcome.Rejected(obstacle);
   }
 
   /** Members need all commands since the skipped one in their heaps at once. */

@@ -162,19 +162,19 @@ public final class Tls {
     }
 
     /**
-     * Why the other end cannot be the process at this Artery address; empty if it can. It shows a
+     * Why the other end cannot be the process at this Artery address; null if it can. It shows a
      * certificate for its host, or the one that this process shows too.
      */
-    public String objection(String process) {
+    public @Nullable String objection(String process) {
       SSLSession session = engine().getSession();
       try {
         CertificateNames other = names(session.getPeerCertificates());
         if (other.equals(names(session.getLocalCertificates()))) {
           tellOfOne(other);
-          return "";
+          return null;
         }
         return other.include(hostOf(process))
-            ? ""
+            ? null
             : "its certificate is for " + other.hosts() + ", not for the host of " + process;
       } catch (SSLPeerUnverifiedException | CertificateParsingException unfit) {
         return "its certificate cannot be read: " + unfit.getMessage();

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Looks at the files of {@link SnapshotFiles} that nobody has open, changing nothing. */
 public final class SnapshotFileInspection {
@@ -36,7 +37,7 @@ public final class SnapshotFileInspection {
    * @param bytes the size of the file
    * @param length the bytes of the content; this and the hash only if nothing is wrong
    * @param contentHash SHA-256 of the content, hexadecimal
-   * @param defect what is wrong with it, or empty; only of {@link Kind#SNAPSHOT}
+   * @param defect what is wrong with it, or null; only of {@link Kind#SNAPSHOT}
    * @param offset where that is
    * @param newer whether what is wrong is that a later version of the library wrote it
    */
@@ -47,7 +48,7 @@ public final class SnapshotFileInspection {
       long bytes,
       long length,
       String contentHash,
-      String defect,
+      @Nullable String defect,
       long offset,
       boolean newer) {
     File damaged(String what, long at) {
@@ -90,7 +91,7 @@ public final class SnapshotFileInspection {
     try (StorageFile data = storage.openForReading(name)) {
       Matcher matcher = NAME.matcher(name);
       long index = matcher.matches() ? Long.parseLong(matcher.group(1)) : 0;
-      File file = new File(name, kind, index, data.size(), 0, "", "", 0, false);
+      File file = new File(name, kind, index, data.size(), 0, "", null, 0, false);
       return kind == Kind.SNAPSHOT ? verify(data, file, matcher.group(2)) : file;
     }
   }
@@ -128,6 +129,6 @@ public final class SnapshotFileInspection {
           : file.damaged("it is whole, but another's: its name does not fit its content", 0);
     }
     return new File(
-        file.name(), file.kind(), file.index(), file.bytes(), length, hash, "", 0, false);
+        file.name(), file.kind(), file.index(), file.bytes(), length, hash, null, 0, false);
   }
 }

@@ -5,6 +5,7 @@ import io.pekkoraft.persistence.file.StorageFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Looks at the files of a {@link FileSnapshotStore} that nobody has open, changing nothing. */
 public final class SnapshotInspection {
@@ -13,13 +14,13 @@ public final class SnapshotInspection {
   /**
    * One file.
    *
-   * @param defect what is wrong with it, or empty; if something is, the fields after it say nothing
+   * @param defect what is wrong with it, or null; if something is, the fields after it say nothing
    * @param newer whether what is wrong is that a later version of the library wrote it
    */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   public record Snapshot(
       String file,
-      String defect,
+      @Nullable String defect,
       boolean newer,
       String persistenceId,
       long sequenceNr,
@@ -30,7 +31,7 @@ public final class SnapshotInspection {
     /** Whether a start takes it: it is whole, and no earlier start has put it aside. */
     public boolean isUsable() {
       StoredName name = StoredName.parse(file);
-      return defect.isEmpty() && name != null && !name.damaged();
+      return defect == null && name != null && !name.damaged();
     }
   }
 
@@ -59,7 +60,7 @@ public final class SnapshotInspection {
             && stored.sequenceNr() == name.sequenceNr();
     return new Snapshot(
         name.file(),
-        right ? "" : "it is that of [" + stored.persistenceId() + "], " + stored.sequenceNr(),
+        right ? null : "it is that of [" + stored.persistenceId() + "], " + stored.sequenceNr(),
         false,
         stored.persistenceId(),
         stored.sequenceNr(),

@@ -34,14 +34,14 @@ record StoredObject(
     byte[] bytes = new byte[(int) Math.min(file.size(), MAX_VERSION_1_BYTES)];
     file.read(0, bytes, 0, bytes.length);
     String defect = defect(bytes);
-    if (!defect.isEmpty()) {
+    if (defect != null) {
       throw new StoredObjectFile.Defect(defect, false);
     }
     return decode(bytes);
   }
 
-  /** What is wrong with a file whose header is valid, or the empty string. */
-  private static String defect(byte[] file) {
+  /** What is wrong with a file whose header is valid, or null. */
+  private static @Nullable String defect(byte[] file) {
     ByteBuffer buffer = ByteBuffer.wrap(file);
     int size = buffer.getInt(12);
     if (size != file.length - HEADER_BYTES) {
@@ -50,7 +50,7 @@ record StoredObject(
     if (buffer.getInt(16) != SnapshotTrailer.crc(file, HEADER_BYTES, size)) {
       return "its checksum is wrong";
     }
-    return lengthsAddUp(buffer) ? "" : "the lengths in it do not add up";
+    return lengthsAddUp(buffer) ? null : "the lengths in it do not add up";
   }
 
   private static boolean lengthsAddUp(ByteBuffer buffer) {

@@ -28,7 +28,7 @@ final class SnapshotCommands {
 
   int run(String command) throws IOException {
     List<Snapshot> snapshots = SnapshotInspection.inspect(storage);
-    List<Snapshot> damaged = snapshots.stream().filter(one -> !one.defect().isEmpty()).toList();
+    List<Snapshot> damaged = snapshots.stream().filter(one -> one.defect() != null).toList();
     if (command.equals("dump") || command.equals("stats")) {
       snapshots.forEach(snapshot -> out.println(line(snapshot)));
     } else {
@@ -55,7 +55,7 @@ final class SnapshotCommands {
 
   private static JsonLine line(Snapshot snapshot) {
     JsonLine line = new JsonLine().with("file", snapshot.file());
-    if (!snapshot.defect().isEmpty()) {
+    if (snapshot.defect() != null) {
       return line.with("damage", snapshot.defect());
     }
     line.with("persistenceId", snapshot.persistenceId())

@@ -47,7 +47,7 @@ final class SnapshotFileCommands {
           "snapshot files [%s]: %d, %d of them damaged%n",
           directory,
           files.stream().filter(file -> file.kind() == Kind.SNAPSHOT).count(),
-          files.stream().filter(file -> !file.defect().isEmpty() && !file.newer()).count());
+          files.stream().filter(file -> file.defect() != null && !file.newer()).count());
     }
     int worst = LogTool.OK;
     for (File file : files) {
@@ -67,7 +67,7 @@ final class SnapshotFileCommands {
 
   private static JsonLine line(File file) {
     JsonLine line = new JsonLine().with("file", file.name()).with("size", file.bytes());
-    if (!file.defect().isEmpty()) {
+    if (file.defect() != null) {
       return line.with("offset", file.offset()).with("damage", file.defect());
     }
     return switch (file.kind()) {
@@ -112,8 +112,8 @@ final class SnapshotFileCommands {
     if (file.newer()) {
       return problem(LogTool.NEWER_FORMAT, "[" + directory + "]: " + file.defect());
     }
-    String defect = file.defect().isEmpty() ? difference(file, snapshot) : file.defect();
-    if (defect.isEmpty()) {
+    String defect = file.defect() == null ? difference(file, snapshot) : file.defect();
+    if (defect == null) {
       return LogTool.OK;
     }
     String consequence;
@@ -139,15 +139,15 @@ final class SnapshotFileCommands {
             + consequence);
   }
 
-  private static String difference(File file, @Nullable NeededSnapshot snapshot) {
+  private static @Nullable String difference(File file, @Nullable NeededSnapshot snapshot) {
     if (snapshot == null) {
-      return "";
+      return null;
     }
     SnapshotDescriptor descriptor = snapshot.descriptor();
     boolean same =
         descriptor.length() == file.length() && descriptor.contentHash().equals(file.contentHash());
     return same
-        ? ""
+        ? null
         : "it has "
             + file.length()
             + " bytes and hash "

@@ -76,7 +76,7 @@ public record DurableEvents(
       Storage descriptors, NavigableMap<Long, JournalEvent> events) throws IOException {
     SnapshotInspection.Snapshot newest = null;
     for (SnapshotInspection.Snapshot stored : SnapshotInspection.inspect(descriptors)) {
-      if (stored.defect().isEmpty()
+      if (stored.defect() == null
           && (newest == null || stored.sequenceNr() >= newest.sequenceNr())) {
         newest = stored;
       }
