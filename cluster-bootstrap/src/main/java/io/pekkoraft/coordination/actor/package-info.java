@@ -3,7 +3,9 @@
  * drives the session of a process, and {@code CoordinatorActor} the leader's side. Start at {@link
  * io.pekkoraft.coordination.actor.Coordination}.
  *
- * <p>The protocol itself is in the module {@code node}, so that the test kit can simulate it.
+ * <p>The protocol itself is in the module {@code node}, so that the test kit can simulate it. These
+ * classes cannot join it there: they implement {@link io.pekkoraft.session.Session}, which is
+ * released in the jar of this module.
  */
 @InternalApi
 @NullMarked
