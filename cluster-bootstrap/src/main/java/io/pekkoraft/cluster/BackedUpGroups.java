@@ -228,7 +228,7 @@ public final class BackedUpGroups {
     Path path = LocalDirectory.requireUnambiguous(into);
     DirectoryRewrite directory = new DirectoryRewrite(path);
     if (!Files.exists(path)) {
-      directory.replace(anew -> write(node, cluster, anew, List.of(), random, time));
+      directory.replace(fresh -> write(node, cluster, fresh, List.of(), random, time));
       return;
     }
     if (DirectoryRewrite.isEmpty(path)) { // it may be a volume
@@ -254,7 +254,7 @@ public final class BackedUpGroups {
     try {
       directory.requireMovable();
       List<GroupIdentity> replaced = FormedGroups.in(path);
-      directory.replace(anew -> write(node, cluster, anew, replaced, random, time));
+      directory.replace(fresh -> write(node, cluster, fresh, replaced, random, time));
     } finally {
       present.close();
     }
@@ -284,21 +284,21 @@ public final class BackedUpGroups {
       GroupDirectory directory = data.group(before.group());
       NodeState state = state(directory, backup);
       long term = RecoveredGroup.termAfter(backup.header().last().term());
-      GroupIdentity anew =
+      GroupIdentity restored =
           RecoveredGroup.identity(
               new GroupIdentity(data.owner().cluster(), before.group(), before.incarnation()),
               term,
               time);
-      RecoveredGroup.write(directory, log, above(anew, replaced, time), state, term);
+      RecoveredGroup.write(directory, log, above(restored, replaced, time), state, term);
     }
   }
 
   /** The groups of the replaced directory have to give way even if the clock was set back. */
   private static GroupIdentity above(
-      GroupIdentity anew, List<GroupIdentity> replaced, Instant time) {
+      GroupIdentity restored, List<GroupIdentity> replaced, Instant time) {
     return replaced.stream()
         .reduce(
-            anew,
+            restored,
             (one, other) ->
                 one.equals(other) || one.isReplacedBy(other) ? other.successor(time, false) : one);
   }

@@ -245,7 +245,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     }
 
     @Override
-    public void secondSelf(Introduction other, boolean isNews) {
+    public void duplicateProcess(Introduction other, boolean isNews) {
       String reason =
           "pekko-raft.node.id is '"
               + other.node()

@@ -137,7 +137,7 @@ public final class LostMajority implements AutoCloseable {
   }
 
   /**
-   * To be called before {@link #startAnewInPlace}.
+   * To be called before {@link #recoverInPlace}.
    *
    * @throws OperatorException if the present data directory cannot get another name
    */
@@ -146,7 +146,7 @@ public final class LostMajority implements AutoCloseable {
   }
 
   /**
-   * May be called before {@link #startAnew}.
+   * May be called before {@link #recoverInto}.
    *
    * @throws OperatorException if the new data directory cannot be there
    */
@@ -159,13 +159,13 @@ public final class LostMajority implements AutoCloseable {
   }
 
   /** Puts a new data directory in the place of the present one, which is kept. Blocks. */
-  public void startAnewInPlace(LongSupplier random) throws IOException {
-    startAnewInPlace(random, RecoveredGroup.now());
+  public void recoverInPlace(LongSupplier random) throws IOException {
+    recoverInPlace(random, RecoveredGroup.now());
   }
 
   /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
-  public void startAnewInPlace(LongSupplier random, Instant time) throws IOException {
-    inPlace().replace(into -> startAnew(into, random, time));
+  public void recoverInPlace(LongSupplier random, Instant time) throws IOException {
+    inPlace().replace(into -> recoverInto(into, random, time));
   }
 
   /**
@@ -173,12 +173,12 @@ public final class LostMajority implements AutoCloseable {
    *
    * @param into does not exist yet, or is empty
    */
-  public void startAnew(Path into, LongSupplier random) throws IOException {
-    startAnew(into, random, RecoveredGroup.now());
+  public void recoverInto(Path into, LongSupplier random) throws IOException {
+    recoverInto(into, random, RecoveredGroup.now());
   }
 
   /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
-  public void startAnew(Path into, LongSupplier random, Instant time) throws IOException {
+  public void recoverInto(Path into, LongSupplier random, Instant time) throws IOException {
     LocalNode self = survivors.get(0).owner();
     DirectoryRewrite.write(
         into,
@@ -187,7 +187,7 @@ public final class LostMajority implements AutoCloseable {
         random,
         (data, log) -> {
           for (LostGroup group : groups) {
-            group.startAnew(data.group(group.name()), log, time);
+            group.recover(data.group(group.name()), log, time);
           }
           keepOthers(data.path(), log);
         });

@@ -197,7 +197,7 @@ class BadInputTest {
   }
 
   @Test
-  void what_makes_the_state_machine_throw_is_told_to_whoever_asked_and_to_the_application()
+  void what_makes_the_state_machine_throw_is_told_to_the_caller_and_to_the_application()
       throws IOException {
     try (Systems systems = new Systems(temp, "a")) {
       CompletableFuture<OperatorException> told = new CompletableFuture<>();
@@ -234,7 +234,7 @@ class BadInputTest {
 
   @Test
   @SuppressWarnings("deprecation")
-  void whoever_sees_a_leadership_can_neither_prolong_nor_end_it() throws IOException {
+  void an_application_that_sees_a_leadership_can_neither_prolong_nor_end_it() throws IOException {
     try (Systems systems = new Systems(temp, "a")) {
       RaftMember a = PekkoRaft.get(systems.start("a", "")).start("counter", new Counter());
       Systems.count(a, "one");

@@ -100,7 +100,7 @@ final class BlockingCallbackTest {
     Lease lease = LeaseProvider.get(system).getLease("lease", "pekko-raft.lease", "a");
     Session session = raft.session();
     String address = system.address().toString();
-    DistantGroup distant = DistantGroup.at(system, "counter", address);
+    DistantGroup remote = DistantGroup.at(system, "counter", address);
     Configuration members = await(group.status()).configuration();
 
     Map<String, CompletionStage<?>> stages = new LinkedHashMap<>();
@@ -109,8 +109,8 @@ final class BlockingCallbackTest {
         system,
         () -> {
           request(stages, "member", group);
-          request(stages, "distant", distant);
-          request(stages, "distant without session", distant.withoutSession());
+          request(stages, "remote", remote);
+          request(stages, "remote without session", remote.withoutSession());
           stages.put("proposeInTerm", group.proposeInTerm(1, COMMAND, TIMEOUT));
           stages.put("skip", group.skip(1, 1, TIMEOUT));
           stages.put("changeMembers", group.changeMembers(members, members, TIMEOUT));
@@ -130,7 +130,7 @@ final class BlockingCallbackTest {
           stages.put("status", group.status());
           stages.put("why", group.why());
           stages.put("health", raft.health());
-          stages.put("distant status", DistantMember.at(system, address).status("shared", TIMEOUT));
+          stages.put("remote status", DistantMember.at(system, address).status("shared", TIMEOUT));
           Thread test = Thread.currentThread();
           stages.forEach(
               (name, stage) -> {

@@ -155,7 +155,7 @@ class DamagedFileTest {
   /** Damage shows at a start, and by then each member has set its data aside. */
   @ParameterizedTest
   @ValueSource(strings = {"IDENTITY", "journal/store"})
-  void when_all_wait_to_come_back_the_groups_start_anew_from_what_is_set_aside(
+  void when_all_wait_to_come_back_the_groups_are_recovered_from_what_is_set_aside(
       String file, @TempDir Path copies) throws IOException {
     List<Path> survivors = new ArrayList<>();
     Map<String, String> sound;
@@ -173,12 +173,12 @@ class DamagedFileTest {
         survivors.add(copy(cluster, name, copies.resolve(name)));
       }
     }
-    Path anew = copies.resolve("anew");
+    Path recovered = copies.resolve("recovered");
     try (LostMajority lost = LostMajorityTest.look(survivors.toArray(Path[]::new))) {
-      lost.startAnew(anew, new Random(1)::nextLong);
+      lost.recoverInto(recovered, new Random(1)::nextLong);
     }
-    assertThat(LostMajorityTest.verified(anew)).isEmpty();
-    assertThat(DamagedEverywhereTest.ends(anew, 1)).hasSize(2).isEqualTo(sound);
+    assertThat(LostMajorityTest.verified(recovered)).isEmpty();
+    assertThat(DamagedEverywhereTest.ends(recovered, 1)).hasSize(2).isEqualTo(sound);
   }
 
   private static Path copy(ApplicationCluster cluster, String name, Path into) throws IOException {

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Ports on loopback for processes that a test starts. They are below those that the system gives to
- * connections and to whoever asks for any port, so that nobody takes them meanwhile.
+ * connections and to any process that asks for any port, so that nobody takes them meanwhile.
  */
 public final class FreePorts {
   private static final int FIRST = 10_000;

@@ -38,7 +38,7 @@ class LostFormationTest {
       systems.kill("a");
 
       try (LostMajority lost = LostMajorityTest.look(systems.data("a"))) {
-        lost.startAnewInPlace(new Random(1)::nextLong);
+        lost.recoverInPlace(new Random(1)::nextLong);
       }
       assertThat(Systems.count(start(systems), "order 4")).isEqualTo(4);
       assertThat(reason).contains("bin/raft recover").doesNotContain("empty data directory");

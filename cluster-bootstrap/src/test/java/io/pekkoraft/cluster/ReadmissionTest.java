@@ -293,7 +293,7 @@ class ReadmissionTest {
   }
 
   @Test
-  void a_group_can_be_formed_anew_where_the_log_was_damaged_once() {
+  void a_group_can_be_formed_again_where_the_log_was_damaged_once() {
     try (ApplicationCluster cluster = cluster(7)) {
       assertThat(count(cluster, "b", "counter", "one")).isEqualTo(1);
       String proposer = "a"; // of the least name
@@ -398,7 +398,7 @@ class ReadmissionTest {
     cluster.start(leader);
   }
 
-  /** As whoever joins would be a standby. */
+  /** As a member that joins would be a standby. */
   @Test
   void a_lost_voter_votes_again_also_where_the_others_would_do_and_the_leader_is_lost_too() {
     try (ApplicationCluster cluster =

@@ -64,15 +64,15 @@ class SpeakersTest {
   @ValueSource(booleans = {true, false})
   void a_client_can_speak_neither_as_a_member_nor_as_the_session_of_another_process(
       boolean connections) throws IOException {
-    String lane = "pekko-raft.lane.enabled = " + connections + "\n";
+    String tcp = "pekko-raft.lane.enabled = " + connections + "\n";
     try (Warnings warnings = new Warnings();
         Systems systems = new Systems(temp, "a")) {
-      PekkoRaft member = PekkoRaft.get(systems.start("a", lane));
+      PekkoRaft member = PekkoRaft.get(systems.start("a", tcp));
       RaftMember counter = member.start("counter", new Counter());
       member.session();
       Systems.count(counter, "first");
       ActorSystem<Void> client =
-          systems.start("client", lane + "pekko-raft.node { id = \"\", data-dir = \"\" }");
+          systems.start("client", tcp + "pekko-raft.node { id = \"\", data-dir = \"\" }");
       PekkoRaft.get(client).session(); // its pings connect the two
 
       String atA = "pekko://" + Systems.NAME + "@127.0.0.1:" + systems.port("a");

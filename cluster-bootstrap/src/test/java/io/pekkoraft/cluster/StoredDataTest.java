@@ -108,7 +108,7 @@ public class StoredDataTest {
 
   @ParameterizedTest
   @ValueSource(strings = {FIRST, SECOND})
-  void an_application_that_is_built_anew_goes_on_where_it_was(String archive) throws Exception {
+  void an_application_that_is_rebuilt_goes_on_where_it_was(String archive) throws Exception {
     unpack(archive, temp);
     Map<String, KeyValueStore> keys = new TreeMap<>();
     Map<String, KeyValueStore> stock = new TreeMap<>();
@@ -150,10 +150,10 @@ public class StoredDataTest {
 
   /** The application's own persistent actor is there, too. */
   @Test
-  void the_last_member_starts_its_groups_anew() throws Exception {
+  void the_last_member_recovers_its_groups() throws Exception {
     unpack(temp);
     try (LostMajority lost = LostMajorityTest.look(temp.resolve("a"))) {
-      lost.startAnewInPlace(new Random(1)::nextLong);
+      lost.recoverInPlace(new Random(1)::nextLong);
     }
     KeyValueStore keys = new KeyValueStore();
     KeyValueStore stock = new KeyValueStore();

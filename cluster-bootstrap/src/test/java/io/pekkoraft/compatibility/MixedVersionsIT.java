@@ -111,7 +111,7 @@ class MixedVersionsIT {
     members.start(node, version);
   }
 
-  /** Waits until all members are there again, as whoever stops the next one has to. */
+  /** Waits until all members are there again, as an operator who stops the next one has to. */
   private static void check(Clients clients, String fault) throws InterruptedException {
     clients.awaitReady(IDS.size());
     clients.awaitProgress(clients.acknowledged() + PROGRESS);

@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  *   <li>{@code ask MILLIS}: its user asks at this pace, 0 ends that
  *   <li>{@code burst COUNT}: its user asks that many questions at once
  *   <li>{@code hold MILLIS}: its user asks one question whose handler stays inside for so long
- *   <li>{@code look}: reports {@code answered} at the next answer, whoever gives it
+ *   <li>{@code look}: reports {@code answered} at the next answer, from any instance
  *   <li>{@code standing ID}: reports {@code standing} with ID, complete, leads, term
  *   <li>{@code lead ID}: this node, if it leads the others, has that one lead them
  *   <li>{@code flush ID}: reports {@code flushed} with ID

@@ -75,7 +75,7 @@ final class LargeGroup implements AutoCloseable {
             List.of(),
             UNCOLLECTED,
             DelayedPort.class,
-            all().map(member -> member.delayedPort + ":" + member.lanePort).toList(),
+            all().map(member -> member.delayedPort + ":" + member.transportPort).toList(),
             directory.resolve("links.log"),
             report -> {});
   }
@@ -158,7 +158,7 @@ final class LargeGroup implements AutoCloseable {
   final class Member {
     private final String id;
     private final int port = FreePorts.take();
-    private final int lanePort = FreePorts.take();
+    private final int transportPort = FreePorts.take();
     private final int delayedPort = FreePorts.take();
     private final BlockingQueue<Report> answers = new LinkedBlockingQueue<>();
     private @Nullable ChildProcess process;
@@ -197,7 +197,7 @@ final class LargeGroup implements AutoCloseable {
       pekko-raft.lane { port = %d, bind-port = %d }
       pekko-raft.node { id = %s, data-dir = "%s", join = %b, members = [ %s ] }
       """
-          .formatted(port, delayedPort, lanePort, id, disk().resolve(id), joins, members);
+          .formatted(port, delayedPort, transportPort, id, disk().resolve(id), joins, members);
     }
 
     /** As {@code kill -9}. */

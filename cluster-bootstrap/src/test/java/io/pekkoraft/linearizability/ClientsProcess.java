@@ -54,7 +54,7 @@ final class ClientsProcess {
   private final CheckedKeys keys;
 
   /** How often each node was killed: what it shows of itself may go back then. */
-  private final AtomicLongArray lives;
+  private final AtomicLongArray runs;
 
   private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
 
@@ -71,7 +71,7 @@ final class ClientsProcess {
     this.keys = new CheckedKeys(count);
     this.sessions =
         new SessionClients(countOfSessions, this::usedAddresses, this::answered, keys::violated);
-    this.lives = new AtomicLongArray(addresses.size());
+    this.runs = new AtomicLongArray(addresses.size());
     this.used = IntStream.range(0, addresses.size()).boxed().toList();
   }
 
@@ -120,7 +120,7 @@ final class ClientsProcess {
       } else if (line.equals("additions")) {
         Report.say("additions", sessions.additions());
       } else if (line.startsWith("restarts ")) {
-        lives.incrementAndGet(Integer.parseInt(line.substring("restarts ".length())));
+        runs.incrementAndGet(Integer.parseInt(line.substring("restarts ".length())));
         Report.say("noted");
       } else if (line.startsWith("use ")) {
         used = Stream.of(line.substring("use ".length()).split(" ")).map(Integer::valueOf).toList();
@@ -181,7 +181,7 @@ final class ClientsProcess {
     private final String name;
     private final SplittableRandom random;
     private final long[] shown = new long[addresses.size()];
-    private final long[] shownInLife = new long[addresses.size()];
+    private final long[] shownInRun = new long[addresses.size()];
     private int node;
     private long values;
 
@@ -247,13 +247,13 @@ final class ClientsProcess {
     }
 
     private void lookAt(int at, CheckedKeys.Started started) throws InterruptedException {
-      long life = lives.get(at);
+      long run = runs.get(at);
       KeyValueHttp.Local local =
           KeyValueHttp.readLocal(addresses.get(at), started.request.key(), TIMEOUT);
-      if (local == null || life != lives.get(at)) {
+      if (local == null || run != runs.get(at)) {
         return;
       }
-      if (shownInLife[at] == life && local.appliedIndex() < shown[at]) {
+      if (shownInRun[at] == run && local.appliedIndex() < shown[at]) {
         keys.violated(
             "local reads of one process went back: node "
                 + at
@@ -263,7 +263,7 @@ final class ClientsProcess {
                 + local.appliedIndex());
       }
       shown[at] = local.appliedIndex();
-      shownInLife[at] = life;
+      shownInRun[at] = run;
       started.shown(local);
     }
   }

@@ -107,7 +107,7 @@ public final class MemberProcesses implements AutoCloseable {
     return directory.resolve(ids.get(node) + ".conf");
   }
 
-  /** What the node said, from all its lives. */
+  /** What the node said, from all its runs. */
   public Path log(int node) {
     return directory.resolve(ids.get(node) + ".log");
   }

@@ -56,7 +56,7 @@ final class SessionClients {
     for (int i = 0; i < count; i++) {
       SplittableRandom own = random.split();
       String name = "session " + i;
-      CheckedCounters.Client client = i % 2 == 0 ? distant(system, members) : overHttp(own);
+      CheckedCounters.Client client = i % 2 == 0 ? remote(system, members) : overHttp(own);
       Thread thread = new Thread(() -> run(name, timed(client), own), name);
       thread.setDaemon(true);
       threads.add(thread);
@@ -84,7 +84,7 @@ final class SessionClients {
     };
   }
 
-  private static CheckedCounters.Client distant(ActorSystem<?> system, List<String> members) {
+  private static CheckedCounters.Client remote(ActorSystem<?> system, List<String> members) {
     DistantGroup group = DistantGroup.at(system, "kv", members.toArray(new String[0]));
     RaftStructures shared = RaftStructures.of(system, group, TIME_TO_LIVE);
     return ask -> {

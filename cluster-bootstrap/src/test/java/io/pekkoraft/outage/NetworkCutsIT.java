@@ -39,12 +39,12 @@ class NetworkCutsIT {
   private static final Duration MEDIAN = Duration.ofMillis(1_500);
   private static final Duration WORST = Duration.ofSeconds(3);
 
-  /** TCP doubles its pauses: without a lane, it would next try 6 s later. */
+  /** TCP doubles its pauses: without the TCP transport, it would next try 6 s later. */
   private static final Duration SHORT_CUT = Duration.ofSeconds(7);
 
   private static final Duration WITHOUT_POWER = Duration.ofSeconds(60);
 
-  /** For so long Java keeps an address: later ones ask anew. */
+  /** For so long Java keeps an address: later ones ask again. */
   private static final Duration REMEMBERED = Duration.ofSeconds(31);
 
   /** In it the others ask for the address of a member that is gone, and get the old one. */

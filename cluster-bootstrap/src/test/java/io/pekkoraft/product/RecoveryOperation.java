@@ -42,7 +42,7 @@ final class RecoveryOperation implements Operation {
     try (LostMajority lost = LostMajority.of(directories, NOWHERE)) {
       List<String> plan = lost.describe();
       run.story.tell("recover from " + survivors);
-      lost.startAnew(recovered, run.random::nextLong, run.timeOfDay());
+      lost.recoverInto(recovered, run.random::nextLong, run.timeOfDay());
       run.history.beginEra(admitsLoss(plan) ? State.EMPTY : run.history.era().confirmed);
     } catch (OperatorException refused) {
       run.story.tell("recover from " + survivors + " is refused: " + refused.getMessage());

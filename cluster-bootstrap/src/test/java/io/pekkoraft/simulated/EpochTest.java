@@ -68,17 +68,17 @@ class EpochTest {
     long id = session.id();
     long epoch = tallies.member("a").epoch();
     tallies.formAgain();
-    RaftSession namesake = tallies.client().session(MINUTE);
-    assertThat(count(add(namesake))).isEqualTo(1);
-    assertThat(namesake.id()).isEqualTo(id);
+    RaftSession sameId = tallies.client().session(MINUTE);
+    assertThat(count(add(sameId))).isEqualTo(1);
+    assertThat(sameId.id()).isEqualTo(id);
 
     assertThat(add(session)).isInstanceOf(Outcome.Rejected.class);
     assertThat(session.id()).isEqualTo(id);
-    assertThat(session.epoch()).isEqualTo(epoch).isNotEqualTo(namesake.epoch());
+    assertThat(session.epoch()).isEqualTo(epoch).isNotEqualTo(sameId.epoch());
 
     tallies.cluster.machine("d").run(session::close);
     tallies.cluster.elapse(Duration.ofSeconds(1));
-    assertThat(count(add(namesake))).isEqualTo(2);
+    assertThat(count(add(sameId))).isEqualTo(2);
   }
 
   @Test

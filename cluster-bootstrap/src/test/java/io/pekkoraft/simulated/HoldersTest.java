@@ -193,7 +193,7 @@ class HoldersTest {
 
   @Test
   void the_holder_of_a_key_learns_that_somebody_has_removed_or_overwritten_it() {
-    RaftStructures distant =
+    RaftStructures remote =
         cluster.on(
             c,
             system ->
@@ -202,7 +202,7 @@ class HoldersTest {
                     DistantGroup.at(system, "shared", "pekko://application@a:2551"),
                     TIME_TO_LIVE));
     RaftHolding removed = done(a, one -> services(one).register("removed", "a", LIMIT));
-    RaftHolding overwritten = done(c, any -> services(distant).register("put", "c", LIMIT));
+    RaftHolding overwritten = done(c, any -> services(remote).register("put", "c", LIMIT));
     RaftHolding untouched = done(a, one -> services(one).register("remove", "a", LIMIT));
     done(b, one -> services(one).step().remove("removed").put("put", "c").commit(LIMIT));
     cluster.await("a is told", SECOND, removed.lost());

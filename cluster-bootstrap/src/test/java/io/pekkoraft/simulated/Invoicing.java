@@ -233,7 +233,7 @@ final class Invoicing {
   // --- the group loses its past
 
   /** All processes are killed, their disks emptied, and they start again. */
-  void formAnew() {
+  void formAgain() {
     cluster.names().forEach(cluster::crash);
     cluster.names().forEach(name -> cluster.machine(name).disk().wipe());
     cluster.names().forEach(cluster::start);

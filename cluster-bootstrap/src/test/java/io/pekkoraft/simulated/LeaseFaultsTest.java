@@ -51,7 +51,7 @@ class LeaseFaultsTest {
     private String last = "";
 
     /**
-     * @param passing true if whoever has it gives it back after a while
+     * @param passing true if its holder gives it back after a while
      */
     Wanted(long seed, double drift, boolean passing) {
       this.passing = passing;

@@ -25,7 +25,7 @@ class SingletonSwarmTest {
 
   /** One of them ends each run, when all else is well again. */
   private static final List<String> LAST_FAULTS =
-      List.of("end in a long handler", "group formed anew", "backup put back");
+      List.of("end in a long handler", "group formed again", "backup put back");
 
   private record Result(
       Map<String, Integer> faults, int tenures, int issued, long refused, long steps, long hash) {}
@@ -45,7 +45,7 @@ class SingletonSwarmTest {
     faults.merge(LAST_FAULTS.get(last), 1, Integer::sum);
     switch (last) {
       case 0 -> invoicing.endAtWork(home, Duration.ofSeconds(5));
-      case 1 -> invoicing.formAnew();
+      case 1 -> invoicing.formAgain();
       default -> invoicing.putBack(backup);
     }
     invoicing.cluster.names().forEach(invoicing.cluster::start);

@@ -252,7 +252,7 @@ class StructuresAfterRestoreTest {
       disk.copy().writeTo(files.resolve("old"));
       PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
       try (LostMajority lost = LostMajority.of(List.of(files.resolve("old/data")), nowhere)) {
-        lost.startAnew(data, random::nextLong, TIME_OF_DAY);
+        lost.recoverInto(data, random::nextLong, TIME_OF_DAY);
       }
     }
     disk.putBack(Disk.Copy.readFrom(newDisk));

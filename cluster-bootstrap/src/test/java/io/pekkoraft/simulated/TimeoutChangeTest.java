@@ -49,7 +49,7 @@ class TimeoutChangeTest {
   }
 
   private static void cutOff(Invoicing shop, String home) {
-    shop.cluster.elapse(Duration.ofSeconds(4)); // whoever has restarted may be elected
+    shop.cluster.elapse(Duration.ofSeconds(4)); // a member that has restarted may be elected
     shop.lead(home);
     long token = shop.instances.newestToken();
     shop.cluster.isolate(home);

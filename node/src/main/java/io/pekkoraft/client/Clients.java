@@ -124,7 +124,7 @@ public final class Clients implements Extension {
   long add(ActorRef<? super ClientEnvelope> client) {
     long number;
     do {
-      number = TimeAndChance.of(system).newLife();
+      number = TimeAndChance.of(system).newBootId();
     } while (clients.putIfAbsent(number, client) != null);
     return number;
   }

@@ -362,7 +362,7 @@ public final class RaftNode {
             settings.group(),
             settings.self(),
             settings.incarnation(),
-            time.newLife(),
+            time.newBootId(),
             settings.members(),
             settings.witness());
     return new Recovering(new Subsystems(identity, settings.protocol(), ports));

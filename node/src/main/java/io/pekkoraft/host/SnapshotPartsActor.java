@@ -255,7 +255,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       try {
         open.leave();
       } catch (IOException e) {
-        LOG.warn("cannot keep what is there of a snapshot; it will be fetched anew", e);
+        LOG.warn("cannot keep what is there of a snapshot; it will be fetched again", e);
       }
     }
     return this;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The store in which a state machine keeps its state ({@link DurableState}): which entry its last
- * commit has reached, and whether that commit belongs to this group and this log. Used by the thread
- * of the {@link Applier}.
+ * commit has reached, and whether that commit belongs to this group and this log. Used by the
+ * thread of the {@link Applier}.
  */
 final class OwnStore {
   private final DurableState state;

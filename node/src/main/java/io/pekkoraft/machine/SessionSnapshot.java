@@ -18,14 +18,16 @@ import org.jspecify.annotations.Nullable;
 public final class SessionSnapshot {
   private SessionSnapshot() {}
 
-  static void write(ProtocolState own, OutputStream out, SnapshotFileAccess.Content state) throws IOException {
+  static void write(ProtocolState own, OutputStream out, SnapshotFileAccess.Content state)
+      throws IOException {
     write(own.isNew() ? null : own::write, out, state);
   }
 
   /**
    * @param own null if no entry has changed it
    */
-  static void write(SnapshotFileAccess.@Nullable Content own, OutputStream out, SnapshotFileAccess.Content state)
+  static void write(
+      SnapshotFileAccess.@Nullable Content own, OutputStream out, SnapshotFileAccess.Content state)
       throws IOException {
     if (own != null) {
       own.writeTo(out);

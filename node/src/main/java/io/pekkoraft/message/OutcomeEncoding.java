@@ -14,8 +14,8 @@ import org.apache.pekko.annotation.InternalApi;
  * ClientRequest#complete}, and for observers. Members of earlier versions use the same encoding.
  *
  * <p>This is the only place that looks into the text of a reason. The released wire has no field
- * for the kind of a refusal, so the kind is the first word of the text, and that cannot change while
- * members of earlier versions take part.
+ * for the kind of a refusal, so the kind is the first word of the text, and that cannot change
+ * while members of earlier versions take part.
  */
 @InternalApi
 public final class OutcomeEncoding {

@@ -51,7 +51,7 @@ public final class NodeObservers extends Setup {
   }
 
   /**
-   * Whoever started the member, and whoever else {@code system} was created with.
+   * Joins the observer that started the member with those that {@code system} was created with.
    *
    * @param starter hears what the member decides, first
    */

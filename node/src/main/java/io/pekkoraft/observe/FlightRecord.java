@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * What a member has said, heard and decided lately, without the content of any message.
  *
- * @param life of the member, that all of it belongs to
+ * @param bootId of the run of the member that all of it belongs to
  * @param nowNanos its monotonic clock when this was read
  * @param timeOfDayMicros its wall clock then
  * @param lines oldest first
@@ -17,7 +17,7 @@ import java.util.List;
 public record FlightRecord(
     GroupIdentity group,
     NodeId member,
-    long life,
+    long bootId,
     long nowNanos,
     long timeOfDayMicros,
     List<? extends Line> lines) {
@@ -80,7 +80,7 @@ public record FlightRecord(
         group.group(),
         Long.toHexString(group.incarnation()),
         member,
-        Long.toHexString(life),
+        Long.toHexString(bootId),
         nowNanos,
         timeOfDayMicros);
     for (Line line : lines) {

@@ -72,7 +72,7 @@ public final class FlightRecorder {
   private final Deque<Kept> decisions = new ArrayDeque<>();
   private final MessageHeaders headers = new MessageHeaders();
   private final List<NodeId> peers = new ArrayList<>();
-  private long life;
+  private long bootId;
   private Role role = Role.RECOVERING;
   private long term;
   private long commitIndex;
@@ -85,7 +85,7 @@ public final class FlightRecorder {
   }
 
   public synchronized void sent(Envelope envelope) {
-    life = envelope.header().fromLife();
+    bootId = envelope.header().fromLife();
     add(Way.SENT, envelope.header().to(), envelope.message());
   }
 
@@ -149,7 +149,7 @@ public final class FlightRecorder {
     return new FlightRecord(
         group,
         self,
-        life,
+        bootId,
         time.monotonicNanos(),
         time.timeOfDayMicros(),
         all.stream().map(Kept::line).toList());

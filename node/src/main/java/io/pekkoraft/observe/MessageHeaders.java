@@ -31,7 +31,7 @@ import io.pekkoraft.message.SnapshotWanted;
  * for every message.
  */
 final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
-  private static final int ABOUT_NAMESAKES = 15;
+  private static final int ABOUT_DUPLICATES = 15;
 
   private static final String[] KINDS = {
     "PreVoteRequest",
@@ -171,7 +171,8 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
 
   @Override
   public Boolean onNamesakes(AboutNamesakes m) {
-    return is(m instanceof PeerMessage.LivesHeard ? ABOUT_NAMESAKES : ABOUT_NAMESAKES + 1, 0, 0, 0);
+    return is(
+        m instanceof PeerMessage.LivesHeard ? ABOUT_DUPLICATES : ABOUT_DUPLICATES + 1, 0, 0, 0);
   }
 
   @Override

@@ -36,8 +36,7 @@ final class FollowerReplies {
    * @param index the last entry that matches; for a refusal, where the leader should try next
    * @param conflictTerm for a refusal, the term of this follower's entry at that index
    */
-  void answer(
-      NodeId leader, AppendEntries append, boolean success, long index, long conflictTerm) {
+  void answer(NodeId leader, AppendEntries append, boolean success, long index, long conflictTerm) {
     node.send(
         leader,
         new AppendReply(

@@ -17,7 +17,7 @@ public final class LeaderLease {
   }
 
   /**
-   * What an acknowledgement proves for a leader that counts on all voters holding off for its own
+   * What an acknowledgement proves for a leader that counts on all voters being sticky for its own
    * election timeout: of a voter that promises less it counts as sent earlier, by the difference.
    *
    * @return when that was sent, so to speak, which the voter acknowledged

@@ -68,7 +68,8 @@ public final class SkipRule {
     return "%s entry %d; %s".formatted(holder, index, whoCould(leader, withoutIt));
   }
 
-  private static @Nullable String withoutMajority(NodeState leader, long index, Predicate<NodeId> withoutIt) {
+  private static @Nullable String withoutMajority(
+      NodeState leader, long index, Predicate<NodeId> withoutIt) {
     return leader.configuration().isMajority(withoutIt)
         ? null
         : "as far as is known now, only %s could leave out entry %d without help: no majority"

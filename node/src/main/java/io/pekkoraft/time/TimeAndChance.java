@@ -78,12 +78,12 @@ public final class TimeAndChance extends Setup {
     return random;
   }
 
-  /** A random number for a start of a process or a member: never 0, which stands for none. */
-  public long newLife() {
-    long life;
+  /** A random number for one start of a process or a member. Never 0, which stands for none. */
+  public long newBootId() {
+    long bootId;
     do {
-      life = random.nextLong();
-    } while (life == 0);
-    return life;
+      bootId = random.nextLong();
+    } while (bootId == 0);
+    return bootId;
   }
 }

@@ -13,8 +13,8 @@ public interface Connection {
   void send(byte[]... frame);
 
   /** The same with a message for an actor. */
-  default void send(OutgoingMessage letter) {
-    send(letter.head(), letter.body().toArray());
+  default void send(OutgoingMessage outgoing) {
+    send(outgoing.head(), outgoing.body().toArray());
   }
 
   /** How many bytes have not left this process yet. */

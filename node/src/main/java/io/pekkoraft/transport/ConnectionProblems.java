@@ -53,7 +53,7 @@ final class ConnectionProblems {
             });
     if (now.isTold() && !before.isTold()) {
       LOG.warn(
-          "there is no connection to {}: {}. Artery carries what is said to it until that is mended"
+          "there is no connection to {}: {}. Artery carries what is said to it until that is fixed"
               + " (where a process is found: pekko-raft.lane.host and port), or for good if you"
               + " turn pekko-raft.lane.enabled off.",
           process,

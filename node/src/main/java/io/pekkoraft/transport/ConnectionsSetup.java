@@ -31,7 +31,7 @@ public final class ConnectionsSetup extends Setup {
     return port;
   }
 
-  void listen(Function<Connection, Connection.Listener> door) {
-    listen.accept(door);
+  void listen(Function<Connection, Connection.Listener> acceptor) {
+    listen.accept(acceptor);
   }
 }

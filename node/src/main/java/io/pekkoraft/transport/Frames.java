@@ -48,7 +48,7 @@ final class Frames {
    *
    * @param version the newest that it speaks
    * @param from its Artery address
-   * @param life random number of its start
+   * @param bootId the random number of this start of the process
    * @param to Artery address of the process that it means to reach
    * @param secret of that process
    * @param own where it listens itself
@@ -56,21 +56,21 @@ final class Frames {
   record Hello(
       int version,
       String from,
-      long life,
+      long bootId,
       String to,
       Traffic traffic,
       Secret secret,
       ListenAddress own) {}
 
   /** The answer: from now on both may speak. */
-  record Welcome(int version, long life) {}
+  record Welcome(int version, long bootId) {}
 
   static byte[] write(Hello hello) {
     Output output = new Output(512, -1);
     Frame.begin(output, HELLO, GREETING_LAYOUT);
     Fields.writeCounter(output, "version", hello.version());
     Fields.writeText(output, "sender", hello.from(), Limits.MAX_ADDRESS_BYTES);
-    output.writeLong(hello.life());
+    output.writeLong(hello.bootId());
     Fields.writeText(output, "receiver", hello.to(), Limits.MAX_ADDRESS_BYTES);
     Fields.writeBoolean(output, hello.traffic() == Traffic.BULK);
     output.writeBytes(hello.secret().bytes());
@@ -98,7 +98,7 @@ final class Frames {
     Output output = new Output(32, -1);
     Frame.begin(output, WELCOME, GREETING_LAYOUT);
     Fields.writeCounter(output, "version", welcome.version());
-    output.writeLong(welcome.life());
+    output.writeLong(welcome.bootId());
     Frame.seal(output);
     return output.toBytes();
   }

@@ -10,7 +10,7 @@ final class MonitoredConnection {
   private static final long ANSWERED = -1;
 
   private final Connection connection;
-  private final long life;
+  private final long bootId;
 
   /** When something was said after which nothing has been heard. */
   private long unansweredSince = ANSWERED;
@@ -19,21 +19,21 @@ final class MonitoredConnection {
   private boolean owesAnswer;
 
   /**
-   * @param life random number of the other process's start
+   * @param bootId random number of the other process's start
    */
-  MonitoredConnection(Connection connection, long life, long now) {
+  MonitoredConnection(Connection connection, long bootId, long now) {
     this.connection = connection;
-    this.life = life;
+    this.bootId = bootId;
     this.usedAt = now;
   }
 
-  long life() {
-    return life;
+  long bootId() {
+    return bootId;
   }
 
-  void send(long now, OutgoingMessage letter) {
+  void send(long now, OutgoingMessage outgoing) {
     said(now);
-    connection.send(letter);
+    connection.send(outgoing);
   }
 
   private void said(long now) {

@@ -25,9 +25,9 @@ final class OverArtery {
    * @param path with its address
    */
   static Transport.Recipient recipient(ActorSystem<?> from, String path) {
-    ActorRef distant = Adapter.toClassic(ActorRefResolver.get(from).resolveActorRef(path));
+    ActorRef remote = Adapter.toClassic(ActorRefResolver.get(from).resolveActorRef(path));
     ActorRef self = ((ExtendedActorSystem) Adapter.toClassic(from)).systemGuardian();
-    return message -> distant.tell(message, self);
+    return message -> remote.tell(message, self);
   }
 
   /**

@@ -24,9 +24,9 @@ final class PeerChannel {
   private final TcpTransport transport;
   private final String process;
   private final Traffic traffic;
-  private final List<MonitoredConnection> carriers = new ArrayList<>(2);
+  private final List<MonitoredConnection> connections = new ArrayList<>(2);
 
-  /** By which is spoken: one of {@link #carriers}. Read by any thread. */
+  /** The one of {@link #connections} that messages are sent by. Read by any thread. */
   private volatile @Nullable MonitoredConnection current;
 
   private @Nullable Attempt attempt;
@@ -48,23 +48,23 @@ final class PeerChannel {
 
   /** Whether nothing hangs on it: neither a connection nor the attempt to open one. */
   boolean isIdle() {
-    return carriers.isEmpty() && attempt == null;
+    return connections.isEmpty() && attempt == null;
   }
 
   /** Sends a message; false if there is no connection, or none for a message so large. */
   boolean send(OutgoingMessage outgoing) {
-    MonitoredConnection carrier = current;
-    if (carrier == null) {
+    MonitoredConnection monitored = current;
+    if (monitored == null) {
       return false;
     }
     if (outgoing.length() > Frames.MAX_BYTES) {
       return false;
     }
-    if (carrier.waitingBytes() > transport.settings().maxWaitingBytes()) {
+    if (monitored.waitingBytes() > transport.settings().maxWaitingBytes()) {
       transport.dropped(Transport.Drop.TOO_MUCH_WAITS);
       LOG.debug("too much waits for {}: a message is dropped", process);
     } else {
-      carrier.send(transport.now(), outgoing);
+      monitored.send(transport.now(), outgoing);
     }
     return true;
   }
@@ -91,20 +91,20 @@ final class PeerChannel {
   }
 
   /** From now on it is spoken by this one. */
-  MonitoredConnection add(Connection connection, long life) {
-    MonitoredConnection carrier = new MonitoredConnection(connection, life, transport.now());
-    removeIf(other -> other.life() != life); // of a process that is no more
-    carriers.add(carrier);
-    current = carrier;
+  MonitoredConnection add(Connection connection, long bootId) {
+    MonitoredConnection monitored = new MonitoredConnection(connection, bootId, transport.now());
+    removeIf(other -> other.bootId() != bootId); // of a process that is no more
+    connections.add(monitored);
+    current = monitored;
     transport.reached(process);
-    return carrier;
+    return monitored;
   }
 
-  void remove(MonitoredConnection carrier) {
-    carriers.remove(carrier);
-    carrier.close();
-    if (current == carrier) {
-      current = carriers.isEmpty() ? null : carriers.get(carriers.size() - 1);
+  void remove(MonitoredConnection monitored) {
+    connections.remove(monitored);
+    monitored.close();
+    if (current == monitored) {
+      current = connections.isEmpty() ? null : connections.get(connections.size() - 1);
       if (current == null) {
         LOG.debug("no connection to {} for {} any more", process, traffic);
       }
@@ -112,59 +112,59 @@ final class PeerChannel {
   }
 
   /** The other end has closed it, or it broke. */
-  void closed(MonitoredConnection carrier) {
-    remove(carrier);
-    if (carriers.isEmpty() && traffic == Traffic.URGENT) {
+  void closed(MonitoredConnection monitored) {
+    remove(monitored);
+    if (connections.isEmpty() && traffic == Traffic.URGENT) {
       transport.closedBy(process);
       open(); // it may only have thought this process silent
     }
   }
 
   private void removeIf(Predicate<MonitoredConnection> which) {
-    for (int i = carriers.size() - 1; i >= 0; i--) {
-      MonitoredConnection carrier = carriers.get(i);
-      if (which.test(carrier)) {
-        remove(carrier);
+    for (int i = connections.size() - 1; i >= 0; i--) {
+      MonitoredConnection monitored = connections.get(i);
+      if (which.test(monitored)) {
+        remove(monitored);
       }
     }
   }
 
   private void removeSilent() {
-    removeIf(carrier -> carrier.isSilent(transport.now()));
+    removeIf(monitored -> monitored.isSilent(transport.now()));
   }
 
-  void received(MonitoredConnection carrier, ByteBuffer frame) {
+  void received(MonitoredConnection monitored, ByteBuffer frame) {
     if (frame.get(frame.position()) == Frames.HEARD) {
-      carrier.heardAnswer();
+      monitored.heardAnswer();
     } else {
-      heard(carrier);
+      heard(monitored);
       transport.deliver(process, frame);
     }
   }
 
   /** The other process speaks by this one. */
-  void heard(MonitoredConnection carrier) {
-    carrier.heard(transport.now());
-    if (carrier != current && transport.follows(process)) {
-      current = carrier; // both had opened one, and one is enough
+  void heard(MonitoredConnection monitored) {
+    monitored.heard(transport.now());
+    if (monitored != current && transport.follows(process)) {
+      current = monitored; // both had opened one, and one is enough
     }
   }
 
   void tick() {
     long now = transport.now();
-    removeIf(carrier -> carrier != current && carrier.isSilent(now));
-    for (int i = 0; i < carriers.size(); i++) {
-      carriers.get(i).answer();
+    removeIf(monitored -> monitored != current && monitored.isSilent(now));
+    for (int i = 0; i < connections.size(); i++) {
+      connections.get(i).answer();
     }
     Attempt begun = attempt;
     if (begun != null && now - begun.since > begun.patience()) {
       tooSlow = Math.min(tooSlow + (begun.isThere ? 1 : 0), TcpSettings.MOST_DOUBLINGS);
       begun.end("no answer in time");
     }
-    MonitoredConnection carrier = current;
-    if (carrier != null) {
-      carrier.ask(now);
-      if (carrier.isSilent(now)) {
+    MonitoredConnection monitored = current;
+    if (monitored != null) {
+      monitored.ask(now);
+      if (monitored.isSilent(now)) {
         connect();
       }
     }
@@ -172,9 +172,9 @@ final class PeerChannel {
 
   void close() {
     if (attempt != null) {
-      attempt.end("the lane is closed");
+      attempt.end("the transport is closed");
     }
-    removeIf(carrier -> true);
+    removeIf(monitored -> true);
   }
 
   /** A connection that this process opens. */
@@ -182,7 +182,7 @@ final class PeerChannel {
     private final ListenAddress place;
     private final long since = transport.now();
     private @Nullable Connection connection;
-    private @Nullable MonitoredConnection carrier;
+    private @Nullable MonitoredConnection monitored;
     private boolean isThere;
 
     Attempt(ListenAddress place) {
@@ -212,15 +212,15 @@ final class PeerChannel {
 
     @Override
     public void arriving() {
-      if (carrier != null) {
-        heard(carrier);
+      if (monitored != null) {
+        heard(monitored);
       }
     }
 
     @Override
     public void received(ByteBuffer frame) {
-      if (carrier != null) {
-        PeerChannel.this.received(carrier, frame);
+      if (monitored != null) {
+        PeerChannel.this.received(monitored, frame);
       } else if (frame.get(frame.position()) == Frames.WELCOME) {
         welcomed(Frames.readWelcome(frame));
       } else {
@@ -236,14 +236,14 @@ final class PeerChannel {
         tooSlow = 0;
         // One that the other process opened meanwhile stays: it may speak by it.
         removeSilent();
-        carrier = add(connection, welcome.life());
+        monitored = add(connection, welcome.bootId());
       }
     }
 
     @Override
     public void closed(String reason) {
-      if (carrier != null) {
-        PeerChannel.this.closed(carrier);
+      if (monitored != null) {
+        PeerChannel.this.closed(monitored);
       } else {
         end(reason);
       }

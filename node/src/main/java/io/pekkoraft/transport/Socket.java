@@ -46,10 +46,10 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
   }
 
   @Override
-  public void send(OutgoingMessage letter) {
-    ByteBuf buffer = begin(letter.length());
-    buffer.writeBytes(letter.head());
-    letter.body().forEach(buffer::writeBytes);
+  public void send(OutgoingMessage outgoing) {
+    ByteBuf buffer = begin(outgoing.length());
+    buffer.writeBytes(outgoing.head());
+    outgoing.body().forEach(buffer::writeBytes);
     send(buffer);
   }
 

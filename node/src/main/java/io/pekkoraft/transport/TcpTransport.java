@@ -70,13 +70,13 @@ public final class TcpTransport {
     /** When it was last spoken to, or about. */
     private long usedAt;
 
-    Neighbour(TcpTransport lane, String process) {
+    Neighbour(TcpTransport transport, String process) {
       this.process = process;
-      this.urgent = new PeerChannel(lane, process, Traffic.URGENT);
-      this.bulk = new PeerChannel(lane, process, Traffic.BULK);
+      this.urgent = new PeerChannel(transport, process, Traffic.URGENT);
+      this.bulk = new PeerChannel(transport, process, Traffic.BULK);
     }
 
-    private PeerChannel line(Traffic traffic) {
+    private PeerChannel channel(Traffic traffic) {
       return traffic == Traffic.BULK ? bulk : urgent;
     }
 
@@ -93,16 +93,16 @@ public final class TcpTransport {
   private final TcpSettings settings;
   private final Surroundings surroundings;
   private final String self;
-  private final long life;
+  private final long bootId;
   private final ListenAddress own;
   private final Map<String, Neighbour> neighbours = new ConcurrentHashMap<>();
-  private final Set<Visitor> visitors = new LinkedHashSet<>();
+  private final Set<IncomingConnection> notAdmitted = new LinkedHashSet<>();
   private long now;
   private boolean closed;
 
   /**
    * @param self Artery address of this process
-   * @param life random number of its start
+   * @param bootId the random number of this start of the process
    * @param own where it listens
    */
   public TcpTransport(
@@ -110,13 +110,13 @@ public final class TcpTransport {
       TcpSettings settings,
       Surroundings surroundings,
       String self,
-      long life,
+      long bootId,
       ListenAddress own) {
     this.connections = connections;
     this.settings = settings;
     this.surroundings = surroundings;
     this.self = self;
-    this.life = life;
+    this.bootId = bootId;
     this.own = own;
     connections.every(settings.tickNanos(), this::tick);
   }
@@ -158,25 +158,25 @@ public final class TcpTransport {
 
   /** Sees to it that there will be a connection for such messages. */
   void open(String process, Traffic traffic) {
-    neighbour(process).line(traffic).open();
+    neighbour(process).channel(traffic).open();
   }
 
   /** Sends a message; false if there is no connection for it: then Artery has to carry it. */
-  public boolean send(String process, OutgoingMessage letter) {
-    return send(process, Traffic.of(letter.message()), letter);
+  public boolean send(String process, OutgoingMessage outgoing) {
+    return send(process, Traffic.of(outgoing.message()), outgoing);
   }
 
   /**
    * While the connection for such messages is not there, they go by the other one: after a cut
    * Artery may be stuck for long.
    */
-  boolean send(String process, Traffic traffic, OutgoingMessage letter) {
+  boolean send(String process, Traffic traffic, OutgoingMessage outgoing) {
     Neighbour neighbour = neighbour(process);
-    PeerChannel line = neighbour.line(traffic);
-    line.open();
+    PeerChannel channel = neighbour.channel(traffic);
+    channel.open();
     PeerChannel other = traffic == Traffic.BULK ? neighbour.urgent : neighbour.bulk;
-    boolean isByOther = !line.isOpen() && other.isOpen();
-    return isByOther ? other.send(letter) : line.send(letter);
+    boolean isByOther = !channel.isOpen() && other.isOpen();
+    return isByOther ? other.send(outgoing) : channel.send(outgoing);
   }
 
   private Neighbour neighbour(String process) {
@@ -205,8 +205,8 @@ public final class TcpTransport {
 
   private void tick() {
     now++;
-    forEachLine(PeerChannel::tick);
-    List.copyOf(visitors).forEach(Visitor::tick);
+    forEachChannel(PeerChannel::tick);
+    List.copyOf(notAdmitted).forEach(IncomingConnection::tick);
     surroundings.forEachKept(this::keep);
   }
 
@@ -217,7 +217,7 @@ public final class TcpTransport {
     neighbour.bulk.open();
   }
 
-  private void forEachLine(Consumer<PeerChannel> action) {
+  private void forEachChannel(Consumer<PeerChannel> action) {
     neighbours
         .values()
         .forEach(
@@ -230,8 +230,8 @@ public final class TcpTransport {
   /** Ends all connections; none is opened any more. */
   void close() {
     closed = true;
-    forEachLine(PeerChannel::close);
-    List.copyOf(visitors).forEach(Visitor::sendAway);
+    forEachChannel(PeerChannel::close);
+    List.copyOf(notAdmitted).forEach(IncomingConnection::reject);
   }
 
   // --- where others are
@@ -274,7 +274,7 @@ public final class TcpTransport {
   // --- what is said
 
   byte[] hello(String process, Traffic traffic, Secret secret) {
-    return Frames.write(new Hello(Frames.VERSION, self, life, process, traffic, secret, own));
+    return Frames.write(new Hello(Frames.VERSION, self, bootId, process, traffic, secret, own));
   }
 
   /** A frame has arrived that is no greeting and no answer. */
@@ -296,29 +296,29 @@ public final class TcpTransport {
 
   /** Another process has connected; it has to say who it is. */
   public Connection.Listener accept(Connection connection) {
-    Visitor visitor = new Visitor(connection);
-    visitors.add(visitor);
-    return visitor;
+    IncomingConnection incoming = new IncomingConnection(connection);
+    notAdmitted.add(incoming);
+    return incoming;
   }
 
-  private final class Visitor implements Connection.Listener {
+  private final class IncomingConnection implements Connection.Listener {
     private final Connection connection;
-    private @Nullable PeerChannel line;
-    private @Nullable MonitoredConnection carrier;
+    private @Nullable PeerChannel channel;
+    private @Nullable MonitoredConnection monitored;
     private final long since = now;
 
-    Visitor(Connection connection) {
+    IncomingConnection(Connection connection) {
       this.connection = connection;
     }
 
     void tick() {
       if (now - since > PATIENCE << TcpSettings.MOST_DOUBLINGS) {
-        sendAway();
+        reject();
       }
     }
 
-    void sendAway() {
-      visitors.remove(this);
+    void reject() {
+      notAdmitted.remove(this);
       connection.close();
     }
 
@@ -329,15 +329,15 @@ public final class TcpTransport {
 
     @Override
     public void arriving() {
-      if (line != null && carrier != null) {
-        line.heard(carrier);
+      if (channel != null && monitored != null) {
+        channel.heard(monitored);
       }
     }
 
     @Override
     public void received(ByteBuffer frame) {
-      if (line != null && carrier != null) {
-        line.received(carrier, frame);
+      if (channel != null && monitored != null) {
+        channel.received(monitored, frame);
       } else {
         greeted(Frames.readHello(frame));
       }
@@ -348,23 +348,23 @@ public final class TcpTransport {
       if (refusal != null) {
         LOG.debug("a connection of {} is refused: {}", hello.from(), refusal);
         connection.send(Frames.refusal(refusal));
-        sendAway();
+        reject();
         return;
       }
-      visitors.remove(this);
+      notAdmitted.remove(this);
       connection.send(
-          Frames.write(new Frames.Welcome(Math.min(hello.version(), Frames.VERSION), life)));
+          Frames.write(new Frames.Welcome(Math.min(hello.version(), Frames.VERSION), bootId)));
       learn(hello.from(), hello.own());
-      PeerChannel admitted = neighbour(hello.from()).line(hello.traffic());
-      line = admitted;
-      carrier = admitted.add(connection, hello.life());
+      PeerChannel admitted = neighbour(hello.from()).channel(hello.traffic());
+      channel = admitted;
+      monitored = admitted.add(connection, hello.bootId());
     }
 
     @Override
     public void closed(String reason) {
-      visitors.remove(this);
-      if (line != null && carrier != null) {
-        line.closed(carrier);
+      notAdmitted.remove(this);
+      if (channel != null && monitored != null) {
+        channel.closed(monitored);
       }
     }
   }

@@ -88,7 +88,7 @@ final class TransportExtension implements Transport, Extension {
     tolerated = patience.multipliedBy(TOLERATED);
     obstacles = new ConnectionProblems(world::monotonicNanos, tolerated.toNanos());
     quarantines = new Quarantines(system);
-    numbers = new AtomicLong(world.newLife());
+    numbers = new AtomicLong(world.newBootId());
   }
 
   // --- the beginning and the end
@@ -205,7 +205,7 @@ final class TransportExtension implements Transport, Extension {
       ListenAddressFile memory) {
     Around around = new Around(memory);
     TcpTransport tcp =
-        new TcpTransport(connections, settings, around, own.toString(), world.newLife(), place);
+        new TcpTransport(connections, settings, around, own.toString(), world.newBootId(), place);
     connections.execute(() -> memory.others().forEach(tcp::learn));
     around.places =
         start(

@@ -24,7 +24,7 @@ class CapturableMapTest {
     }
   }
 
-  /** Changes come before and between the steps of whoever reads a view. */
+  /** Changes come before and between the steps of the reader of a view. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_view_is_what_the_map_was(long seed) {

@@ -75,7 +75,7 @@ class HostileBytesTest {
   }
 
   /**
-   * Returns how many were good frames by chance, most of them because their checksum was mended.
+   * Returns how many were good frames by chance, most of them because their checksum was corrected.
    */
   private int readMutations(List<byte[]> frames, int count, long allowedBesideTwiceTheSize) {
     Random random = new Random(42);

@@ -402,7 +402,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void whoever_is_answered_by_a_quick_state_machine_may_go_on_at_once() {
+  void a_caller_that_is_answered_by_a_quick_state_machine_may_go_on_at_once() {
     QuickSum quick = new QuickSum();
     RaftGroup group = led(node(quick));
     quick.awaitMembersThread(group);

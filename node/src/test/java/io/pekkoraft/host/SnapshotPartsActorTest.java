@@ -127,7 +127,7 @@ class SnapshotPartsActorTest {
                         directory.toString(), (1L << 62) + " are to come", "free some space"));
   }
 
-  /** Whoever goes on with a transfer begins with the first part, to learn how much is there. */
+  /** A member that resumes a transfer begins with the first part, to learn how much is there. */
   @Test
   void a_part_that_comes_twice_is_stored_once() throws GeneralSecurityException {
     SnapshotDescriptor snapshot = snapshot(5);

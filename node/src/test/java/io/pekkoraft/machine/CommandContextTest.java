@@ -161,7 +161,7 @@ class CommandContextTest {
   }
 
   @Test
-  void one_that_starts_itself_anew_is_due_at_the_next_entry_that_says_the_time() {
+  void one_that_restarts_itself_is_due_at_the_next_entry_that_says_the_time() {
     command(10, "start again 0");
     machine.calls.clear();
     tick(11);

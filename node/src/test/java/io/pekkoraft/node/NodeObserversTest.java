@@ -11,7 +11,7 @@ class NodeObserversTest {
 
   /** What is not passed on is heard by nobody, the log included. */
   @Test
-  void all_that_a_node_decides_reaches_whoever_looks_on() throws NoSuchMethodException {
+  void all_that_a_node_decides_reaches_every_observer() throws NoSuchMethodException {
     Class<?> both =
         Stream.of(NodeObservers.class.getDeclaredClasses())
             .filter(NodeObserver.class::isAssignableFrom)

@@ -20,7 +20,7 @@ class FeatureTest {
 
   /** A member of this run, which understands so much, has another result of the first command. */
   private List<Integer> resultsToldTo(long bootId, long features) {
-    Header header = new Header(GROUP, B, 1, bootId, A, 1, RoleUnderTest.OWN_LIFE, features);
+    Header header = new Header(GROUP, B, 1, bootId, A, 1, RoleUnderTest.OWN_BOOT_ID, features);
     leader.deliver(
         new Envelope(
             header,

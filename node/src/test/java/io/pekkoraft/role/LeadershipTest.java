@@ -93,7 +93,7 @@ public class LeadershipTest {
     assertThat(leader.ports.leadership()).isNull();
   }
 
-  /** Whoever refuses the heartbeat of an earlier term answers too, with its newer one. */
+  /** A member that refuses the heartbeat of an earlier term answers too, with its newer one. */
   @Test
   void an_answer_to_an_earlier_leadership_of_this_node_proves_nothing() {
     RoleUnderTest leader = caughtUp();

@@ -52,7 +52,7 @@ public final class RoleUnderTest {
   public static final NodeId C = NodeId.of("c");
   public static final GroupIdentity GROUP = new GroupIdentity("cluster", "group", 1);
   public static final long MILLI = 1_000_000;
-  static final long OWN_LIFE = 1;
+  static final long OWN_BOOT_ID = 1;
 
   public static final NodeSettings SETTINGS = settings(16, 1 << 20);
 
@@ -79,7 +79,7 @@ public final class RoleUnderTest {
     this.ports = new RecordingPorts(startNanos);
     this.configuration = configuration;
     subsystems =
-        new Subsystems(new NodeIdentity(GROUP, A, 1, OWN_LIFE, configuration), settings, ports);
+        new Subsystems(new NodeIdentity(GROUP, A, 1, OWN_BOOT_ID, configuration), settings, ports);
     runtime = subsystems.node();
     role = new Recovering(subsystems);
   }
@@ -158,7 +158,8 @@ public final class RoleUnderTest {
   }
 
   public Header headerFrom(NodeId peer) {
-    return new Header(GROUP, peer, 1, bootIds.getOrDefault(peer, 100L), A, 1, OWN_LIFE, features);
+    return new Header(
+        GROUP, peer, 1, bootIds.getOrDefault(peer, 100L), A, 1, OWN_BOOT_ID, features);
   }
 
   public void restart(NodeId peer, long bootId) {

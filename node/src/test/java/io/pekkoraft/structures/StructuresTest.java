@@ -148,7 +148,7 @@ class StructuresTest {
         .containsExactly("b", "c");
   }
 
-  /** As after the group was formed anew, where indexes begin at 1 again. */
+  /** As after the group was formed again, where indexes begin at 1 again. */
   @Test
   void a_token_is_not_below_the_time_of_day_at_which_it_was_asked_for() {
     long micros = 1_700_000_000_000_000L;

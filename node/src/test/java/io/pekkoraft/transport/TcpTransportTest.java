@@ -47,7 +47,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void one_connection_serves_both_directions_whoever_opened_it() {
+  void one_connection_serves_both_directions_no_matter_which_side_opened_it() {
     connect();
     assertThat(a.say("b", "to b")).isTrue();
     assertThat(b.say("a", "to a")).isTrue();
@@ -150,7 +150,7 @@ class TcpTransportTest {
     network.cut("a", "b");
     talk(3 * PATIENCE);
     assertThat(a.isOpen("b")).isFalse();
-    assertThat(a.say("b", "not by the lane")).isFalse();
+    assertThat(a.say("b", "not by the transport")).isFalse();
   }
 
   @Test
@@ -375,7 +375,7 @@ class TcpTransportTest {
   }
 
   /** What a version that has forgotten the present one answers. */
-  private record NewerDoor(Connection connection) implements Connection.Listener {
+  private record NewerAcceptor(Connection connection) implements Connection.Listener {
     @Override
     public void opened() {}
 
@@ -394,7 +394,7 @@ class TcpTransportTest {
 
   @Test
   void who_speaks_other_versions_says_which() {
-    b.door = NewerDoor::new;
+    b.acceptor = NewerAcceptor::new;
     for (int i = 0; i < 20; i++) {
       assertThat(a.say("b", "hello")).isFalse();
       network.elapse(PATIENCE / 10);
@@ -423,9 +423,9 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_lane_that_is_closed_opens_and_admits_nothing() {
+  void a_transport_that_is_closed_opens_and_admits_nothing() {
     connect();
-    b.run(b.lane()::close);
+    b.run(b.transport()::close);
     network.elapse(ROUND_TRIP);
     assertThat(network.connections()).isZero();
     talk(3 * PATIENCE);

@@ -200,7 +200,7 @@ class TransportExtensionTest {
   }
 
   @Test
-  void where_the_lane_is_off_the_others_say_so() {
+  void where_the_tcp_transport_is_off_the_others_say_so() {
     ActorSystem<Void> a = start(0, "pekko-raft.election-timeout = 100 ms");
     ActorSystem<Void> b = start(0, "pekko-raft.lane.enabled = off");
     Transport.open(b, null);

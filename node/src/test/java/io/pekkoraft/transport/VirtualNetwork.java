@@ -174,7 +174,7 @@ final class VirtualNetwork {
           near.hear(Connection.Listener::answered);
           near.hear(Connection.Listener::opened);
         });
-    target.run(() -> far.listener = target.door.apply(far));
+    target.run(() -> far.listener = target.acceptor.apply(far));
   }
 
   /** One process's end of a connection. */

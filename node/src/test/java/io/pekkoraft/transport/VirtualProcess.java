@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** One start of a process on a {@link VirtualNetwork}: a lane, and what it hears. */
+/** One start of a process on a {@link VirtualNetwork}: a transport, and what it hears. */
 final class VirtualProcess implements Connections, TcpTransport.Surroundings {
   static final long PATIENCE = 500_000_000;
   static final long MAX_WAITING = 1 << 20;
@@ -25,7 +25,7 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
   final String name;
   final ListenAddress place;
 
-  /** What has come by the lane, as {@code sender: text}. */
+  /** What has come by the transport, as {@code sender: text}. */
   final List<String> heard = new ArrayList<>();
 
   /** Why others could not be reached. */
@@ -34,27 +34,27 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
   /** Why messages were dropped here. */
   final List<Transport.Drop> dropped = new ArrayList<>();
 
-  /** Whom the lane has asked for. */
+  /** Whom the transport has asked for. */
   final List<String> asked = new ArrayList<>();
 
   /** Names of those to whom there is to be a connection always. */
   final Set<String> kept = new TreeSet<>();
 
-  /** Of whom the lane knows nothing any more. */
+  /** Of whom the transport knows nothing any more. */
   final List<String> forgotten = new ArrayList<>();
 
   /** How often it was told that another process may have died. */
   int closed;
 
   /** Who takes connections of others. */
-  Function<Connection, Connection.Listener> door;
+  Function<Connection, Connection.Listener> acceptor;
 
   /** How many connections it has opened. */
   int connects;
 
   private final Deque<Runnable> missed = new ArrayDeque<>();
   private final Map<String, Long> askedNanos = new HashMap<>();
-  private final TcpTransport lane;
+  private final TcpTransport transport;
   private boolean paused;
   private boolean over;
 
@@ -64,9 +64,9 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
     int port = network.random().nextInt(1024, 65_536);
     this.place = new ListenAddress(name, port, Secret.random(network.random()));
     TcpSettings settings = new TcpSettings(PATIENCE, MAX_WAITING, MOST_KNOWN);
-    long life = network.random().nextLong();
-    lane = new TcpTransport(this, settings, this, address(name), life, place);
-    door = lane::accept;
+    long bootId = network.random().nextLong();
+    transport = new TcpTransport(this, settings, this, address(name), bootId, place);
+    acceptor = transport::accept;
     network.started(this);
   }
 
@@ -78,15 +78,15 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
     return address.substring("pekko://shop@".length(), address.indexOf(":2551"));
   }
 
-  TcpTransport lane() {
-    return lane;
+  TcpTransport transport() {
+    return transport;
   }
 
   boolean isOver() {
     return over;
   }
 
-  /** True if it went by the lane. */
+  /** True if it went by the transport. */
   boolean say(String to, String text) {
     return say(to, text, Traffic.URGENT);
   }
@@ -94,13 +94,14 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
   boolean say(String to, String text, Traffic traffic) {
     boolean[] sent = new boolean[1];
     Pieces body = Pieces.of(text.getBytes(UTF_8));
-    OutgoingMessage letter = new OutgoingMessage("inbox", text, new byte[] {Frames.MESSAGE}, body);
-    run(() -> sent[0] = lane.send(address(to), traffic, letter));
+    OutgoingMessage outgoing =
+        new OutgoingMessage("inbox", text, new byte[] {Frames.MESSAGE}, body);
+    run(() -> sent[0] = transport.send(address(to), traffic, outgoing));
     return sent[0];
   }
 
   boolean isOpen(String to) {
-    return lane.isOpen(address(to));
+    return transport.isOpen(address(to));
   }
 
   void run(Runnable code) {
@@ -128,7 +129,7 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
     network.ended(this, silently);
   }
 
-  // --- what the lane asks of the world
+  // --- what the transport asks of the world
 
   @Override
   public Connection connect(String host, int port, Connection.Listener listener) {
@@ -186,7 +187,7 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
   void told(VirtualProcess by, boolean question) {
     run(
         () -> {
-          lane.learn(address(by.name), by.place);
+          transport.learn(address(by.name), by.place);
           if (question) {
             tellPlace(by.name, false);
           }

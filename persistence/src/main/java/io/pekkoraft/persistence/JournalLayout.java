@@ -65,7 +65,7 @@ final class JournalLayout {
   private static final int HAS_SNAPSHOT = 2;
   private static final int HAS_TRUNCATION = 4;
   private static final int HAS_ENTRIES = 8;
-  private static final int HAS_HOLD_OFF = 16;
+  private static final int HAS_STICKINESS = 16;
   private static final int NEEDS_READMISSION = 32;
   private static final int HAS_STARTS = 64;
   private static final int FLAGS_OF_VERSION_1 = 15;
@@ -192,7 +192,7 @@ final class JournalLayout {
             | (snapshot == null ? 0 : HAS_SNAPSHOT)
             | (batch.truncateFrom() == 0 ? 0 : HAS_TRUNCATION)
             | (entries.isEmpty() ? 0 : HAS_ENTRIES)
-            | (hardState.holdOffNanos() == 0 ? 0 : HAS_HOLD_OFF)
+            | (hardState.holdOffNanos() == 0 ? 0 : HAS_STICKINESS)
             | (hardState.needsReadmission() ? NEEDS_READMISSION : 0)
             | (hardState.starts().isEmpty() ? 0 : HAS_STARTS));
     Fields.writeCounter(output, "term", hardState.term());
@@ -209,7 +209,7 @@ final class JournalLayout {
       writeEntries(output, entries);
     }
     if (hardState.holdOffNanos() != 0) {
-      Fields.writeCounter(output, "hold-off", hardState.holdOffNanos());
+      Fields.writeCounter(output, "stickiness", hardState.holdOffNanos());
     }
     if (!hardState.starts().isEmpty()) {
       writeStarts(output, hardState.starts());
@@ -227,10 +227,11 @@ final class JournalLayout {
         (flags & HAS_SNAPSHOT) != 0 ? LogValues.readSnapshot(input) : null;
     long truncateFrom = (flags & HAS_TRUNCATION) != 0 ? Fields.readCounter(input, "truncation") : 0;
     List<LogEntry> entries = (flags & HAS_ENTRIES) != 0 ? readEntries(input) : List.of();
-    long holdOffNanos = (flags & HAS_HOLD_OFF) != 0 ? Fields.readCounter(input, "hold-off") : 0;
+    long stickinessNanos =
+        (flags & HAS_STICKINESS) != 0 ? Fields.readCounter(input, "stickiness") : 0;
     List<MemberStart> starts = (flags & HAS_STARTS) != 0 ? readStarts(input) : List.of();
     HardState hardState =
-        new HardState(term, votedFor, holdOffNanos, (flags & NEEDS_READMISSION) != 0, starts);
+        new HardState(term, votedFor, stickinessNanos, (flags & NEEDS_READMISSION) != 0, starts);
     return new LogBatch(hardState, snapshot, truncateFrom, entries);
   }
 

@@ -76,9 +76,9 @@ public final class RecoverCommand extends RebuildCommand {
       console.progress("writing the new data directory");
       SecureRandom random = new SecureRandom();
       if (target == null) {
-        lost.startAnewInPlace(random::nextLong);
+        lost.recoverInPlace(random::nextLong);
       } else {
-        lost.startAnew(target, random::nextLong);
+        lost.recoverInto(target, random::nextLong);
       }
       console.say("");
       console.note(OLD_HOLDERS);

@@ -78,7 +78,7 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
      *
      * @param isNews true once for each start of that process
      */
-    void secondSelf(Introduction other, boolean isNews);
+    void duplicateProcess(Introduction other, boolean isNews);
   }
 
   private final Settings settings;
@@ -203,7 +203,7 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
       tell(who.address(), false);
     }
     Introduction refused = known.settle(who);
-    if (refused != null && complainedOf.add(refused.life())) {
+    if (refused != null && complainedOf.add(refused.bootId())) {
       LOG.error(
           "two processes say that they are '{}': at {}, which is believed, and at {}, which is not."
               + " Give each its own pekko-raft.node.id.",
@@ -224,10 +224,10 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
         ask(disputed.present().address());
         timers.startSingleTimer(node, new DisputeOver(node), settings.askInterval());
       }
-    } else if (result instanceof Found.SecondSelf second) {
-      listener.secondSelf(second.other(), complainedOf.add(second.other().life()));
+    } else if (result instanceof Found.DuplicateProcess second) {
+      listener.duplicateProcess(second.other(), complainedOf.add(second.other().bootId()));
     } else if (result instanceof Found.Stranger stranger
-        && complainedOf.add(stranger.who().life())) {
+        && complainedOf.add(stranger.who().bootId())) {
       LOG.warn("the process at {} {}", stranger.who().address(), stranger.why());
     }
   }

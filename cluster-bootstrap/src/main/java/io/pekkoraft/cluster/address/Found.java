@@ -16,7 +16,7 @@ public sealed interface Found {
   record Disputed(Introduction newcomer, Introduction present) implements Found {}
 
   /** Another process is this node too. */
-  record SecondSelf(Introduction other) implements Found {}
+  record DuplicateProcess(Introduction other) implements Found {}
 
   /** The process there must not be taken for a member. */
   record Stranger(Introduction who, String why) implements Found {}

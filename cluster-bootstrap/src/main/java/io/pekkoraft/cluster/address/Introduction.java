@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster name of its cluster
  * @param node which node it is; null if it is a client
  * @param incarnation identity of its data directory; 0 of a client
- * @param life random, of this start of the process
+ * @param bootId the random number of this start of the process
  * @param address of its actor system, as {@code pekko://system@host:port}
  * @param question true if it wants to know who the receiver is
  */
@@ -18,17 +18,17 @@ public record Introduction(
     String cluster,
     @Nullable NodeId node,
     long incarnation,
-    long life,
+    long bootId,
     String address,
     boolean question)
     implements AddressActor.Command, DeadLetterSuppression {
 
   Introduction asking(boolean asks) {
-    return new Introduction(cluster, node, incarnation, life, address, asks);
+    return new Introduction(cluster, node, incarnation, bootId, address, asks);
   }
 
   /** True if it is of the very same start of the same process. */
   boolean sameProcess(Introduction other) {
-    return life == other.life && incarnation == other.incarnation;
+    return bootId == other.bootId && incarnation == other.incarnation;
   }
 }

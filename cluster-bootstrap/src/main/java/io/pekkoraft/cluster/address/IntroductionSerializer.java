@@ -24,7 +24,7 @@ public final class IntroductionSerializer extends FrameSerializer {
     Fields.writeName(output, introduction.cluster());
     Fields.writeName(output, node == null ? "" : node.value());
     output.writeLong(introduction.incarnation());
-    output.writeLong(introduction.life());
+    output.writeLong(introduction.bootId());
     Fields.writeText(output, "address", introduction.address(), Limits.MAX_ADDRESS_BYTES);
     Fields.writeBoolean(output, introduction.question());
   }

@@ -52,7 +52,7 @@ public final class KnownMembers {
       return new Found.Nothing();
     }
     if (node.equals(self.node())) {
-      return new Found.SecondSelf(who);
+      return new Found.DuplicateProcess(who);
     }
     Long expected = admitted.get(node);
     if (expected == null && !listed.contains(node) && !(joins && admitted.isEmpty())) {

@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Backs up the groups that this process leads, as {@code pekko-raft.backup} says. When the last
- * backup was made is what the names in the directory say: so a leader goes on from there, whoever
- * led before. Only backups of the same incarnation of a group are ever deleted.
+ * backup was made is what the names in the directory say: so a leader goes on from there, no matter
+ * who led before. Only backups of the same incarnation of a group are ever deleted.
  */
 public final class BackupSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
@@ -156,7 +156,9 @@ public final class BackupSchedule {
                     group
                         .status()
                         .thenComposeAsync(status -> backUp(status.group(), group), mayBlock)
-                        .handle((warning, failure) -> ended(name, failure == null ? warning.orElse(null) : null, failure))
+                        .handle(
+                            (warning, failure) ->
+                                ended(name, failure == null ? warning.orElse(null) : null, failure))
                         .toCompletableFuture());
               }
             });
@@ -249,7 +251,8 @@ public final class BackupSchedule {
    * @return a warning if there are backups of a replaced group
    * @throws IOException if there are backups of another group
    */
-  private Optional<String> checkOthers(GroupIdentity own, List<StoredBackup> present) throws IOException {
+  private Optional<String> checkOthers(GroupIdentity own, List<StoredBackup> present)
+      throws IOException {
     String warning = null;
     for (StoredBackup backup : present) {
       GroupIdentity other = backup.group();

@@ -64,7 +64,7 @@ public final class DirectoryRewrite {
       throw OperatorException.configuration(
           directory
               + " is a volume of its own, and cannot be renamed. Say --into "
-              + directory.resolve("anew")
+              + directory.resolve("recovered")
               + ", and start the process with that as its data directory");
     }
   }
@@ -140,7 +140,7 @@ public final class DirectoryRewrite {
 
   private static IOException unfinished(Path into, String why, Exception cause) {
     return new IOException(
-        into + " is unfinished (" + why + "): mend that, delete it and begin again", cause);
+        into + " is unfinished (" + why + "): fix that, delete it and begin again", cause);
   }
 
   /**

@@ -62,7 +62,7 @@ public final class SessionsFile {
           .toList();
     } catch (IOException | IllegalArgumentException damaged) {
       LOG.warn(
-          "{} in {} is not used, so leases of this process's last life have to run out: {}",
+          "{} in {} is not used, so the leases of this node's last run have to run out: {}",
           NAME,
           directory.describe(),
           damaged.toString());

@@ -231,7 +231,8 @@ public final class BootstrapDecider {
     }
     Configuration listed = new Configuration(members);
     if (listed.hasTooManyWitnesses()) {
-      return new Refuse("pekko-raft.node.members cannot form a group: " + listed.tooManyWitnesses());
+      return new Refuse(
+          "pekko-raft.node.members cannot form a group: " + listed.tooManyWitnesses());
     }
     for (Statement statement : heard.values()) {
       if (list.address(statement.sender().node()) == null) {
@@ -340,7 +341,7 @@ public final class BootstrapDecider {
         + ") than the one that was promised "
         + proposal.group()
         + ": put that one back. If no member has formed the group, all of them can be emptied"
-        + " instead to begin anew";
+        + " instead to start over";
   }
 
   private String difference(Statement statement) {

@@ -47,13 +47,13 @@ final class GroupConflicts {
       phase.leaveBehind();
       discovery.stopAsking();
       listener.replaced(
-          "the group '%s' was started anew without this member, from survivors or a backup, says"
+          "the group '%s' was recovered without this member, from survivors or a backup, says"
                   .formatted(own.group().group())
               + " '%s': it is %s, and this member is of %s, which is no more. Stop this process,"
                   .formatted(teller.node(), told.group(), own.group())
               + " rename its data directory, and let it join with an empty one"
               + " (pekko-raft.node.join = true, PEKKO_RAFT_JOIN). But if this member's group was"
-              + " started anew too, and is to stay, stop the other one, and start this process"
+              + " recovered too, and is to stay, stop the other one, and start this process"
               + " again");
     }
     return true;

@@ -35,7 +35,7 @@ final class JoinedLog {
   private final Set<LeftSnapshots> doubtful;
 
   /** Then a file that was set aside may be of the group before, whose log is gone. */
-  private final boolean wasStartedAnew;
+  private final boolean wasRecovered;
 
   private final Map<Long, LogEntry> entries = new HashMap<>();
 
@@ -63,7 +63,7 @@ final class JoinedLog {
     this.parts = parts;
     this.doubtful =
         others.stream().filter(Part::knowsGroup).map(Part::snapshots).collect(Collectors.toSet());
-    this.wasStartedAnew =
+    this.wasRecovered =
         parts.stream().anyMatch(part -> part.newest().term() >= RecoveredGroup.TERMS);
     commands(parts).forEach(entry -> entries.put(entry.hash(), entry));
     parts.forEach(part -> holders.add(new Holder(part, Long.MAX_VALUE)));
@@ -140,7 +140,7 @@ final class JoinedLog {
       boolean isProven =
           position.index() <= holder.provenTo()
               && !doubtful.contains(part.snapshots())
-              && !(wasStartedAnew && found.isSetAside());
+              && !(wasRecovered && found.isSetAside());
       if (isProven || found.file().contentHash().equals(contentHash)) {
         return new Base(part, found.describedAs(position, chainHash, members));
       }

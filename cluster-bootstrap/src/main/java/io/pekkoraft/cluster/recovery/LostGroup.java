@@ -209,7 +209,7 @@ public final class LostGroup {
    * @param directory of the group, new
    * @param time when the new group begins
    */
-  public void startAnew(GroupDirectory directory, OfflineLog log, Instant time) throws IOException {
+  public void recover(GroupDirectory directory, OfflineLog log, Instant time) throws IOException {
     keepSnapshot(directory);
     RecoveredGroup.write(
         directory, log, RecoveredGroup.identity(best.group(), term(), time), best.state(), term());

@@ -191,7 +191,7 @@ public final class RemoteAdmin implements Extension {
   public CompletionStage<RemoteAnswer> ask(
       String process, RemoteQuestion question, Duration timeout) {
     // Not those of an earlier process at this address, which may be answered still.
-    lastNumber.compareAndSet(NOBODY_ASKED, TimeAndChance.of(system).newLife());
+    lastNumber.compareAndSet(NOBODY_ASKED, TimeAndChance.of(system).newBootId());
     long number = lastNumber.incrementAndGet();
     CompletableFuture<RemoteAnswer> answer = new CompletableFuture<>();
     waiting.put(number, new Waiting(process, answer));

@@ -69,7 +69,7 @@ public final class Coordination {
     }
     TimeAndChance world = TimeAndChance.of(system);
     AtomicReference<@Nullable ActorRef<Object>> actor = new AtomicReference<>();
-    SessionId id = new SessionId(address, world.newLife());
+    SessionId id = new SessionId(address, world.newBootId());
     LocalSession session =
         new LocalSession(
             id, begin.apply(id), settings, world::monotonicNanos, () -> nudge(actor.get()));

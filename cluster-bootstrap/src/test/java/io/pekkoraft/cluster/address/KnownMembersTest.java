@@ -14,8 +14,8 @@ class KnownMembersTest {
   private final Introduction self = of(A, 1, 10, "a:1");
   private final KnownMembers known = new KnownMembers(self, Set.of(A, B, C), false);
 
-  private static Introduction of(NodeId node, long incarnation, long life, String address) {
-    return new Introduction("shop", node, incarnation, life, "pekko://s@" + address, false);
+  private static Introduction of(NodeId node, long incarnation, long bootId, String address) {
+    return new Introduction("shop", node, incarnation, bootId, "pekko://s@" + address, false);
   }
 
   @Test
@@ -59,7 +59,7 @@ class KnownMembersTest {
   }
 
   @Test
-  void who_joins_asks_whoever_is_there_until_it_knows_a_group() {
+  void a_joining_node_asks_every_process_until_it_knows_a_group() {
     KnownMembers joining = new KnownMembers(self, Set.of(A), true);
     assertThat(joining.complete()).isFalse();
     Introduction b = of(B, 2, 20, "b:1");
@@ -93,9 +93,9 @@ class KnownMembersTest {
   void another_process_of_the_own_id_is_noticed_but_not_the_own_echo() {
     assertThat(known.hear(self)).isEqualTo(new Found.Nothing());
     Introduction copy = of(A, 1, 11, "x:1");
-    assertThat(known.hear(copy)).isEqualTo(new Found.SecondSelf(copy));
+    assertThat(known.hear(copy)).isEqualTo(new Found.DuplicateProcess(copy));
     Introduction other = of(A, 5, 11, "x:1");
-    assertThat(known.hear(other)).isEqualTo(new Found.SecondSelf(other));
+    assertThat(known.hear(other)).isEqualTo(new Found.DuplicateProcess(other));
   }
 
   @Test

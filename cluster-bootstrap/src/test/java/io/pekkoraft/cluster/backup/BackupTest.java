@@ -114,7 +114,7 @@ class BackupTest {
 
       RaftGroup old = start(systems, "b", "");
       Systems.await("b takes no part", () -> status(old).role() == RaftStatus.Role.FAILED);
-      assertThat(status(old).reason()).contains("was started anew without this member");
+      assertThat(status(old).reason()).contains("was recovered without this member");
       systems.kill("b");
       Files.move(systems.data("b"), directory.resolve("old"));
       RaftGroup joined = start(systems, "b", "pekko-raft.node.join = true");
@@ -127,7 +127,7 @@ class BackupTest {
   }
 
   @Test
-  void a_damaged_snapshot_is_written_anew_for_a_backup_though_nothing_was_applied_since()
+  void a_damaged_snapshot_is_written_again_for_a_backup_though_nothing_was_applied_since()
       throws Exception {
     try (Systems systems = new Systems(directory, "a")) {
       RaftGroup a = start(systems, "a", "");
@@ -385,8 +385,7 @@ class BackupTest {
   }
 
   @Test
-  void a_restore_takes_the_place_of_a_group_that_was_started_anew_since_the_backup()
-      throws Exception {
+  void a_restore_takes_the_place_of_a_group_that_was_recovered_since_the_backup() throws Exception {
     BackedUpGroups backup = BackedUpGroups.of(List.of(backup()), why -> {});
     Path into = directory.resolve("a");
     backup.restore(NodeId.of("a"), "", into, true, () -> 1000, NOW);
@@ -416,7 +415,7 @@ class BackupTest {
       Systems.await(
           "one of them stops",
           () -> Stream.of(a, c).anyMatch(one -> status(one).role() == RaftStatus.Role.FAILED));
-      assertThat(status(c).reason()).contains("was started anew without this member");
+      assertThat(status(c).reason()).contains("was recovered without this member");
       assertThat(Systems.count(a, "order 2")).isEqualTo(2);
     }
   }

@@ -182,12 +182,12 @@ public class DamagedEverywhereTest {
   }
 
   private void goesOnWith(Map<String, String> sound) throws IOException {
-    Path anew = directory.resolve("anew");
+    Path recovered = directory.resolve("recovered");
     try (LostMajority lost = look()) {
-      lost.startAnew(anew, new Random(1)::nextLong);
+      lost.recoverInto(recovered, new Random(1)::nextLong);
     }
-    assertThat(LostMajorityTest.verified(anew)).isEmpty();
-    assertThat(ends(anew, 1)).isEqualTo(sound);
+    assertThat(LostMajorityTest.verified(recovered)).isEmpty();
+    assertThat(ends(recovered, 1)).isEqualTo(sound);
   }
 
   /** The snapshots of 'kv' end at 105 on a, 101 on b and 103 on c. */
@@ -264,15 +264,15 @@ public class DamagedEverywhereTest {
       }
       Random random = new Random(seed);
       parts.damage(random);
-      Path anew = run.resolve("anew");
+      Path recovered = run.resolve("recovered");
       try (LostMajority lost =
           LostMajorityTest.look(run.resolve("a"), run.resolve("b"), run.resolve("c"))) {
         assertThat(lost.describe())
             .anyMatch(line -> line.startsWith("  goes on from what is intact of "));
-        lost.startAnew(anew, random::nextLong);
+        lost.recoverInto(recovered, random::nextLong);
       }
-      assertThat(LostMajorityTest.verified(anew)).as("seed %d", seed).isEmpty();
-      assertThat(ends(anew, 1)).as("seed %d", seed).isEqualTo(sound);
+      assertThat(LostMajorityTest.verified(recovered)).as("seed %d", seed).isEmpty();
+      assertThat(ends(recovered, 1)).as("seed %d", seed).isEqualTo(sound);
     }
   }
 }

@@ -159,26 +159,26 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_group_that_begins_anew_is_another_member_and_the_others_are_not() throws IOException {
+  void a_group_that_begins_again_is_another_member_and_the_others_are_not() throws IOException {
     Path path = temporary.resolve("data");
     AtomicLong drawn = new AtomicLong(0x77_0000_0005L);
-    GroupDirectory anew;
+    GroupDirectory renewed;
     try (DataDirectory data = open(path, drawn::get)) {
       data.group("kv").markStarted();
       Files.writeString(data.group("kv").snapshots().resolve("snapshot-1"), "all that it had");
       data.group("other").markStarted();
       drawn.set(0x99_0000_0006L);
       data.replaceMember("kv");
-      anew = data.group("kv");
-      assertThat(anew.wasStarted()).isFalse();
-      assertThat(anew.isLater()).isTrue();
-      assertThat(anew.identity().incarnation()).isEqualTo(0x99_0000_0005L);
+      renewed = data.group("kv");
+      assertThat(renewed.wasStarted()).isFalse();
+      assertThat(renewed.isLater()).isTrue();
+      assertThat(renewed.identity().incarnation()).isEqualTo(0x99_0000_0005L);
       assertThat(data.setAside("kv")).containsExactly("set-aside-kv-0000007700000005");
       assertThat(path.resolve("set-aside-kv-0000007700000005/snapshots/snapshot-1"))
           .hasContent("all that it had");
     }
     try (DataDirectory data = open(path, () -> 1)) {
-      assertThat(data.group("kv").identity()).isEqualTo(anew.identity());
+      assertThat(data.group("kv").identity()).isEqualTo(renewed.identity());
       assertThat(data.group("other").identity().incarnation()).isEqualTo(0x77_0000_0005L);
       assertThat(data.group("other").isLater()).isFalse();
       assertThat(data.group("other").wasStarted()).isTrue();

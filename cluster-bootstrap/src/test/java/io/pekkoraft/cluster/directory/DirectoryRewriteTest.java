@@ -20,15 +20,15 @@ class DirectoryRewriteTest {
   private static final DirectoryRewrite.Content NO_GROUP = (data, log) -> {};
 
   @TempDir Path directory;
-  private Path anew;
+  private Path target;
 
   @BeforeEach
   void nameIt() {
-    anew = directory.resolve("anew");
+    target = directory.resolve("target");
   }
 
   private void write(DirectoryRewrite.Content content) throws IOException {
-    DirectoryRewrite.write(anew, "shop", NodeId.of("a"), () -> 1, content);
+    DirectoryRewrite.write(target, "shop", NodeId.of("a"), () -> 1, content);
   }
 
   @Test
@@ -38,15 +38,15 @@ class DirectoryRewriteTest {
           throw new IOException("No space left on device");
         };
     assertThatThrownBy(() -> write(full))
-        .hasMessageContainingAll(anew.toString(), "No space left", "delete it");
+        .hasMessageContainingAll(target.toString(), "No space left", "delete it");
     assertThatThrownBy(() -> write(NO_GROUP)).hasMessageContaining("delete it");
   }
 
   @Test
   void a_disk_without_room_is_refused_with_both_sizes() throws IOException {
     long huge = Long.MAX_VALUE / 2;
-    DirectoryRewrite.requireRoom(anew.resolve("below"), 1);
-    assertThatThrownBy(() -> DirectoryRewrite.requireRoom(anew.resolve("below"), huge))
+    DirectoryRewrite.requireRoom(target.resolve("below"), 1);
+    assertThatThrownBy(() -> DirectoryRewrite.requireRoom(target.resolve("below"), huge))
         .isInstanceOf(OperatorException.class)
         .hasMessageContainingAll(
             (huge + OfflineLog.SEGMENT_SIZE) + " bytes", directory + " has ", "free some space");
@@ -56,27 +56,27 @@ class DirectoryRewriteTest {
   void a_refusal_half_way_is_told_with_the_directory_that_is_left() {
     DirectoryRewrite.Content refused =
         (data, log) -> {
-          Files.createFile(anew.resolve(DataDirectory.GROUP + "orders"));
+          Files.createFile(target.resolve(DataDirectory.GROUP + "orders"));
           GroupDirectory unused = data.group("orders");
         };
     assertThatThrownBy(() -> write(refused))
         .isInstanceOf(IOException.class)
-        .hasMessageContainingAll(anew + " is unfinished", "delete it");
+        .hasMessageContainingAll(target + " is unfinished", "delete it");
   }
 
   @Test
   void the_files_that_a_disk_which_was_full_already_has_left_are_not_in_the_way()
       throws IOException {
-    Files.createDirectory(anew);
-    Files.createFile(anew.resolve("lock"));
-    Files.createFile(anew.resolve("IDENTITY.new"));
+    Files.createDirectory(target);
+    Files.createFile(target.resolve("lock"));
+    Files.createFile(target.resolve("IDENTITY.new"));
     write(NO_GROUP);
-    assertThat(anew.resolve("IDENTITY")).isNotEmptyFile();
+    assertThat(target.resolve("IDENTITY")).isNotEmptyFile();
   }
 
   @Test
   void a_directory_that_another_process_has_just_taken_is_not_to_be_deleted() throws IOException {
-    Storage taken = new DirectoryStorageProvider().open(anew);
+    Storage taken = new DirectoryStorageProvider().open(target);
     try (taken) {
       assertThatThrownBy(() -> write(NO_GROUP))
           .isInstanceOf(OperatorException.class)
@@ -95,15 +95,15 @@ class DirectoryRewriteTest {
 
   @Test
   void one_that_was_finished_and_never_put_in_place_is_to_be_deleted() throws IOException {
-    anew = directory.resolve("a.anew");
+    target = directory.resolve("a.anew");
     write(NO_GROUP);
     assertThatThrownBy(() -> new DirectoryRewrite(directory.resolve("a")).replace(into -> {}))
-        .hasMessageContainingAll(anew + " is unfinished", "delete it");
+        .hasMessageContainingAll(target + " is unfinished", "delete it");
   }
 
   @Test
   void a_finished_target_is_not_to_be_deleted_whatever_its_name() throws IOException {
-    anew = directory.resolve("mine.anew");
+    target = directory.resolve("mine.anew");
     write(NO_GROUP);
     assertThatThrownBy(() -> write(NO_GROUP))
         .hasMessageContaining("is not empty")

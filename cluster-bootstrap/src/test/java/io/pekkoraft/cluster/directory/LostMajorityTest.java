@@ -69,10 +69,10 @@ public class LostMajorityTest {
     return LostMajority.of(List.of(directories), System.err);
   }
 
-  private static void startAnew(Path... directories) throws IOException {
+  private static void recover(Path... directories) throws IOException {
     try (LostMajority lost = look(directories)) {
       lost.requireMovable();
-      lost.startAnewInPlace(new Random(1)::nextLong);
+      lost.recoverInPlace(new Random(1)::nextLong);
     }
   }
 
@@ -116,7 +116,7 @@ public class LostMajorityTest {
       Files.move(systems.data("b"), directory.resolve("lost"));
       Map<String, String> before = contents(systems.data("a"));
 
-      startAnew(systems.data("a"));
+      recover(systems.data("a"));
       assertThat(verified(systems.data("a"))).isEmpty();
       assertThat(contents(directory.resolve("a.kept-1"))).isEqualTo(before);
 
@@ -129,9 +129,9 @@ public class LostMajorityTest {
       Shop old = Shop.start(systems, "c", more);
       Systems.await("c takes no part", () -> old.status().role() == RaftStatus.Role.FAILED);
       assertThat(old.status().reason())
-          .contains("'counter' was started anew without this member")
+          .contains("'counter' was recovered without this member")
           .contains("says 'a'", "rename its data directory", "PEKKO_RAFT_JOIN")
-          .contains("started anew too, and is to stay, stop the other one");
+          .contains("recovered too, and is to stay, stop the other one");
 
       Shop b = Shop.start(systems, "b", more + "pekko-raft.node.join = true\n");
       Systems.awaitVoter(again.counter(), "b");
@@ -148,7 +148,7 @@ public class LostMajorityTest {
       List.of("b", "a").forEach(systems::kill);
       Files.move(systems.data("b"), directory.resolve("lost"));
       systems.move("a");
-      startAnew(systems.data("a"));
+      recover(systems.data("a"));
 
       a = counter(systems, "a", "");
       Systems.count(a, "order 2");
@@ -166,19 +166,24 @@ public class LostMajorityTest {
   @Test
   void a_directory_that_was_not_written_to_its_end_is_taken_by_nobody() throws IOException {
     StoredDataTest.unpack(directory);
-    Path anew = directory.resolve("anew");
+    Path recovered = directory.resolve("recovered");
     try (LostMajority lost = look(directory.resolve("a"))) {
       Files.move(directory.resolve("a/group-kv/snapshots"), directory.resolve("gone"));
-      assertThatThrownBy(() -> lost.startAnew(anew, () -> 1)).hasMessageContaining("is unfinished");
+      assertThatThrownBy(() -> lost.recoverInto(recovered, () -> 1))
+          .hasMessageContaining("is unfinished");
     }
     assertThatThrownBy(
             () ->
                 DataDirectory.open(
-                        new DirectoryStorageProvider(), anew, "stored", NodeId.of("a"), () -> 1)
+                        new DirectoryStorageProvider(),
+                        recovered,
+                        "stored",
+                        NodeId.of("a"),
+                        () -> 1)
                     .close())
         .hasMessageContaining("was cut short");
-    assertThatThrownBy(() -> look(anew)).hasMessageContaining("was cut short");
-    assertThat(verified(anew)).contains("was cut short");
+    assertThatThrownBy(() -> look(recovered)).hasMessageContaining("was cut short");
+    assertThat(verified(recovered)).contains("was cut short");
   }
 
   @Test

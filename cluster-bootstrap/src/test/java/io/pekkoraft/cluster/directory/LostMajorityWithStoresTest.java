@@ -128,7 +128,7 @@ class LostMajorityWithStoresTest {
       Files.delete(systems.data("c").resolve(DataDirectory.IDENTITY));
       assertThatThrownBy(() -> look(systems.data("c"))).hasMessageContaining("'c' is a witness");
       try (LostMajority lost = look(systems.data("a"))) {
-        lost.startAnewInPlace(new Random(1)::nextLong);
+        lost.recoverInPlace(new Random(1)::nextLong);
       }
       count(start(systems, "a", members), 46, 46);
     }
@@ -151,7 +151,7 @@ class LostMajorityWithStoresTest {
       List.of("d", "c", "b").forEach(systems::kill);
 
       try (LostMajority lost = look(systems.data("a"), systems.data("b"))) {
-        lost.startAnewInPlace(new Random(1)::nextLong);
+        lost.recoverInPlace(new Random(1)::nextLong);
       }
       count(start(systems, "a", ""), 26, 26);
     }
@@ -173,17 +173,17 @@ class LostMajorityWithStoresTest {
       Files.move(systems.data("a"), directory.resolve("newer"));
 
       try (LostMajority lost = look(directory.resolve("older"))) {
-        lost.startAnew(systems.data("a"), new Random(1)::nextLong);
+        lost.recoverInto(systems.data("a"), new Random(1)::nextLong);
       }
-      RaftGroup anew = start(systems, "a", "");
-      Systems.await("it says why it stops", () -> status(anew).stopped() != null);
-      assertThat(anew.propose(new byte[1], TIMEOUT).toCompletableFuture().join().toString())
+      RaftGroup recovered = start(systems, "a", "");
+      Systems.await("it says why it stops", () -> status(recovered).stopped() != null);
+      assertThat(recovered.propose(new byte[1], TIMEOUT).toCompletableFuture().join().toString())
           .contains("MemberFailed", "the log ends at", "recover");
       systems.kill("a");
 
       Files.move(systems.data("a"), directory.resolve("failed"));
       try (LostMajority lost = look(directory.resolve("newer"))) {
-        lost.startAnew(systems.data("a"), new Random(2)::nextLong);
+        lost.recoverInto(systems.data("a"), new Random(2)::nextLong);
       }
       count(start(systems, "a", ""), 31, 31);
     }
@@ -208,7 +208,7 @@ class LostMajorityWithStoresTest {
             .contains("counts only if it is named first", "lost: entries after", "b knows");
       }
       try (LostMajority lost = look(systems.data("b"), systems.data("a"))) {
-        lost.startAnewInPlace(new Random(1)::nextLong);
+        lost.recoverInPlace(new Random(1)::nextLong);
       }
       count(start(systems, "b", ""), 23, 23);
     }
@@ -239,7 +239,7 @@ class LostMajorityWithStoresTest {
       List.of("c", "b").forEach(systems::kill);
       byte[] onlyCopy = placeOf("b");
       try (LostMajority lost = look(systems.data("a"))) {
-        lost.startAnewInPlace(new Random(1)::nextLong);
+        lost.recoverInPlace(new Random(1)::nextLong);
       }
       a = start(systems, "a", "");
       count(a, 6, 6);
@@ -277,7 +277,7 @@ class LostMajorityWithStoresTest {
       count(a, 6, 8);
       List.of("b", "a").forEach(systems::kill);
       try (LostMajority lost = look(systems.data("a"))) {
-        lost.startAnewInPlace(new Random(1)::nextLong);
+        lost.recoverInPlace(new Random(1)::nextLong);
       }
       count(start(systems, "a", ""), 9, 9);
       count(join(systems, "b"), 10, 10);

@@ -39,8 +39,8 @@ class SessionsFileTest {
 
   @Test
   void only_the_newest_are_kept() {
-    for (int life = 1; life <= 20; life++) {
-      file.begin(new SessionId(HERE, life));
+    for (int bootId = 1; bootId <= 20; bootId++) {
+      file.begin(new SessionId(HERE, bootId));
     }
     assertThat(file.begin(new SessionId(HERE, 99))).hasSize(16).startsWith(5L).endsWith(20L);
   }

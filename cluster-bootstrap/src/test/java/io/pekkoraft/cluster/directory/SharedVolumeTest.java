@@ -33,7 +33,7 @@ class SharedVolumeTest {
     return run(as(1500, List.of("true"))).equals("");
   }
 
-  /** Opens a data directory and one of its groups, as whoever this process belongs to. */
+  /** Opens a data directory and one of its groups, as the user that this process belongs to. */
   static final class Node {
     private Node() {}
 

@@ -228,7 +228,7 @@ class SharedTest {
   /** As one without a member does. */
   @Test
   void a_process_that_looks_by_itself_is_told_the_same() {
-    RaftStructures distant =
+    RaftStructures remote =
         cluster.on(
             c,
             system ->
@@ -237,12 +237,12 @@ class SharedTest {
                     DistantGroup.at(system, "shared", "pekko://application@a:2551"),
                     TIME_TO_LIVE));
     Map<String, String> hosts = new TreeMap<>();
-    RaftMap<String> services = distant.map("services", Codec.text());
+    RaftMap<String> services = remote.map("services", Codec.text());
     Runnable end = answer(c, any -> Shared.follow(services, hosts));
     RaftHolding mail = done(b, one -> Shared.register(one, "b"));
     RaftHolding first = done(a, one -> one.lock("d").acquire(LIMIT));
     CompletionStage<TypedOutcome<RaftHolding>> waiting =
-        cluster.on(c, system -> distant.lock("d").acquire(LIMIT));
+        cluster.on(c, system -> remote.lock("d").acquire(LIMIT));
     cluster.await("b is known", LIMIT, () -> hosts.containsKey("mail/b"));
     done(b, any -> mail.release(LIMIT));
     done(a, any -> first.release(LIMIT));
@@ -252,7 +252,7 @@ class SharedTest {
     cluster.on(
         c,
         system -> {
-          distant.close();
+          remote.close();
           return "closed";
         });
     assertThat(done(a, one -> one.lock("d").acquire(LIMIT)).isHeld()).isTrue();
@@ -278,7 +278,7 @@ class SharedTest {
     assertThat(cluster.await("the key", LIMIT, key).answer().isHeld()).isTrue();
   }
 
-  /** As after the group was formed anew, or begun with a backup. */
+  /** As after the group was formed again, or begun with a backup. */
   @Test
   void who_watches_from_a_revision_that_never_was_is_told_so() {
     RaftMap<String> map = of(b).map("never", Codec.text());

@@ -110,7 +110,7 @@ class TillTest {
   }
 
   @Test
-  void what_cannot_be_read_or_written_is_said_to_whoever_asks_and_the_group_goes_on() {
+  void what_cannot_be_read_or_written_is_reported_to_the_caller_and_the_group_goes_on() {
     Codec<Transfer> broken =
         Codec.of(
             transfer -> {

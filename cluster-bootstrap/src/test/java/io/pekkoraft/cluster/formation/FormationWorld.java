@@ -28,7 +28,7 @@ record FormationWorld(
     List<Node> nodes, Set<Statement> said, Set<Proposal> everFormed, int wipesLeft) {
 
   /**
-   * One node: its disk, and what it has heard in this life. A crash clears the latter.
+   * One node: its disk, and what it has heard in this run. A crash clears the latter.
    *
    * @param incarnation of its data directory
    */
@@ -83,7 +83,7 @@ record FormationWorld(
     return with(i, new Node(node.id(), node.incarnation(), node.disk(), Map.copyOf(heard)));
   }
 
-  /** As {@link #hear(int, Statement)}, of what a node said at a step, in the newest such life. */
+  /** As {@link #hear(int, Statement)}, of what a node said at a step, in the newest such run. */
   FormationWorld hear(int i, int teller, FormationState.Step step) {
     NodeId id = nodes.get(teller).id();
     return hear(

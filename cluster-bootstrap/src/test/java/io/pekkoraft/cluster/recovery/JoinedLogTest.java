@@ -80,14 +80,14 @@ class JoinedLogTest {
   }
 
   @Test
-  void a_file_that_was_set_aside_may_be_of_the_group_before_a_start_anew() throws IOException {
-    LogEntry anew = entry(2, 106, RecoveredGroup.TERMS + 1);
-    assertThat(joined(part(1, anew))).containsExactly(anew);
+  void a_file_that_was_set_aside_may_be_of_the_group_before_a_recovery() throws IOException {
+    LogEntry recovered = entry(2, 106, RecoveredGroup.TERMS + 1);
+    assertThat(joined(part(1, recovered))).containsExactly(recovered);
 
     Files.move(
         directory.resolve("a/group-kv"), directory.resolve("a/set-aside-kv-0000000000000001"));
     assertThat(joined(part(1, ELECTED))).containsExactly(ELECTED);
-    assertThat(joined(part(1, anew))).isEmpty();
+    assertThat(joined(part(1, recovered))).isEmpty();
   }
 
   @Test

@@ -141,7 +141,7 @@ public final class Namespaces implements AutoCloseable {
     ip("-n " + name(id) + " addr del " + host(id) + "/24 dev eth0");
     hosts.merge(id, FURTHER, Integer::sum);
     ip("-n " + name(id) + " addr add " + host(id) + "/24 dev eth0");
-    // Over the old text, of the same length: whoever reads meanwhile finds every name.
+    // Over the old text, of the same length: a concurrent reader finds every name.
     Files.writeString(hostsFile, names(hosts), StandardOpenOption.WRITE);
   }
 

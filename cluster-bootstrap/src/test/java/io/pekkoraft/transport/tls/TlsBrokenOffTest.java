@@ -67,7 +67,7 @@ class TlsBrokenOffTest {
   }
 
   @Test
-  void whoever_ends_in_the_middle_is_not_said_to_have_a_wrong_certificate() {
+  void a_peer_that_ends_in_the_middle_is_not_reported_for_its_certificate() {
     EmbeddedChannel client = end(here, true);
     EmbeddedChannel server = end(here, false);
     Future<Channel> agreed = server.pipeline().get(SslHandler.class).handshakeFuture();
@@ -78,7 +78,7 @@ class TlsBrokenOffTest {
   }
 
   @Test
-  void whoever_has_a_certificate_without_trust_is_said_to() {
+  void a_peer_with_an_untrusted_certificate_is_reported() {
     EmbeddedChannel client = end(stranger, true);
     EmbeddedChannel server = end(here, false);
     Future<Channel> agreed = server.pipeline().get(SslHandler.class).handshakeFuture();

@@ -118,7 +118,7 @@ public final class Applying {
     return appliedIndex;
   }
 
-  /** Why nothing more is applied here; null if all is well. */
+  /** Why nothing more is applied here; null while it applies. */
   public @Nullable StoppedApplying stopped() {
     return failure.why();
   }

@@ -171,12 +171,12 @@ public final class DuplicateProcesses {
       if (heard.member().equals(node.self())) {
         onToldOfItself(from, heard);
       } else if (node.state().configuration().member(heard.member()) != null) {
-        onLivesHeard(from, heard);
+        onBootIdsHeard(from, heard);
       }
     }
   }
 
-  private void onLivesHeard(NodeId from, LivesHeard heard) {
+  private void onBootIdsHeard(NodeId from, LivesHeard heard) {
     long now = node.monotonicNanos();
     NodeId peer = heard.member();
     KnownBootIds known = known(peer);

@@ -92,7 +92,8 @@ final class JournalSender {
   private void appendRead(Progress progress, List<LogEntry> entries) {
     LogPosition previous =
         Objects.requireNonNullElse(position(progress, progress.nextIndex() - 1), LogPosition.ZERO);
-    int end = (int) Math.min(entries.size(), replication.mayHave(progress) - entries.get(0).index() + 1);
+    int end =
+        (int) Math.min(entries.size(), replication.mayHave(progress) - entries.get(0).index() + 1);
     int at = 0;
     if (progress.nextIndex() == entries.get(0).index() + 1) {
       previous = entries.get(0).position();

@@ -85,7 +85,7 @@ final class SnapshotSender {
     for (Progress progress : replication.followers()) {
       boolean answers =
           nowNanos - progress.ackedSentNanos() < node.settings().electionTimeoutNanos();
-      double lacks =
+      double lagBytes =
           (log.retainedBytes() + log.unloadedBytes())
               / entries
               * (log.lastIndex() - progress.matchIndex());
@@ -94,7 +94,7 @@ final class SnapshotSender {
       } else if (answers) {
         retention.heard(progress.follower);
       }
-      catchesUp |= answers && lacks > most && retention.of(progress.follower) == null;
+      catchesUp |= answers && lagBytes > most && retention.of(progress.follower) == null;
     }
     compaction.followerCatchesUp(catchesUp);
   }

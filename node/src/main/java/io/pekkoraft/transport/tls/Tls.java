@@ -196,8 +196,8 @@ public final class Tls {
   private void tellOfOne(CertificateNames names) {
     if (toldOfOne.compareAndSet(false, true)) {
       LOG.info(
-          "other processes show a certificate for {}, as this one does: whoever has it can say that"
-              + " it is any of them. With one for each host they are told apart.",
+          "other processes show a certificate for {}, as this one does: any holder of it can say"
+              + " that it is any of them. With one for each host they are told apart.",
           names.hosts());
     }
   }

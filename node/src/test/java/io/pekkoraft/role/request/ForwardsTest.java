@@ -201,7 +201,7 @@ class ForwardsTest {
   }
 
   @Test
-  void a_leader_that_does_not_know_this_life_cannot_tell_of_its_requests() {
+  void a_leader_that_does_not_know_this_boot_id_cannot_tell_of_its_requests() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
     Header known = node.headerFrom(B);
@@ -402,7 +402,7 @@ class ForwardsTest {
   }
 
   @Test
-  void a_leader_tells_it_again_with_entries_that_it_sends_again_but_not_to_another_life() {
+  void a_leader_tells_it_again_with_entries_that_it_sends_again_but_not_to_another_boot_id() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     forward(leader, B, 17);
     accept(leader, C);

@@ -85,7 +85,7 @@ class IncidentTest {
     return new FlightRecord(
         record.group(),
         record.member(),
-        record.life(),
+        record.bootId(),
         record.nowNanos() + nanos,
         record.timeOfDayMicros() - 3 * nanos / 1000,
         lines);

@@ -78,7 +78,8 @@ public final class WalIndex {
   }
 
   /**
-   * Moves an event that stands in {@code event} to where its copy is durable, if it lives still.
+   * Moves an event that stands in {@code event} to where its copy is durable, if it is still
+   * needed.
    */
   public synchronized void move(LiveEvent event, long segment, int offset) {
     if (isLive(event)) {

@@ -12,7 +12,7 @@ import java.util.UUID;
  * @param segment the segment to go on in
  * @param offset where in it to go on; the start of the batches if it has none yet
  * @param marked whether nothing stands behind the last mark
- * @param damaged segments of which parts are lost: what lives in them is to be moved
+ * @param damaged segments of which parts are lost: what is still needed of them is to be moved
  * @param missing segments that the log says are part of it, but are not there
  * @param fresh whether {@code segment} is still to be created
  */

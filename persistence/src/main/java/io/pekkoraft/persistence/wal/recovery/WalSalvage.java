@@ -315,8 +315,8 @@ public final class WalSalvage {
   void report(Set<Long> missing) {
     LOG.error(
         "Write-ahead log [{}] is damaged: {}. These may have lost events, and are refused: {}. All"
-            + " others are served; what lives in damaged files is moved, and they are kept under"
-            + " names that end in .damaged.",
+            + " others are served; what is still needed in damaged files is moved, and they are"
+            + " kept under names that end in .damaged.",
         storage.describe(),
         damage().stream().map(Throwable::getMessage).toList(),
         fold.index().lost().stream().map(id -> id.isEmpty() ? "ids not known" : id).toList());

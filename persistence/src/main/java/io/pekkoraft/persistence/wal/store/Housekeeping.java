@@ -84,7 +84,7 @@ final class Housekeeping {
     if (!damaged.isEmpty()) {
       copyAll(damaged.remove());
     } else if (current != lastSegment) {
-      // Looked for once per segment: how much lives in old ones changes slowly.
+      // Looked for once per segment: how much of old ones is still needed changes slowly.
       lastSegment = current;
       startCopying();
     }
@@ -118,7 +118,7 @@ final class Housekeeping {
     copyNext();
   }
 
-  /** Has damaged segments moved to the end of the log, what lives in them; their files are kept. */
+  /** Moves what is still needed of damaged segments to the end of the log; their files are kept. */
   void evacuate(Set<Long> segments) {
     toKeep.addAll(segments);
     damaged.addAll(segments);

@@ -22,7 +22,7 @@ class WalRewriteTest {
   private static final int WRITES = 160;
   private static final int KEPT = 5;
 
-  /** So often that each segment holds something that lives. */
+  /** So often that each segment holds something that is still needed. */
   private static final int QUIET_EVERY = 20;
 
   /** With a pause of minutes behind each slice that is copied. */

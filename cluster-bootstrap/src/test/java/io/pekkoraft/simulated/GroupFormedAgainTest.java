@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * does not, so tokens have to grow all the same.
  */
 @ExtendWith({QuietLog.class, PictureExtension.class})
-class GroupBeginsAnewTest {
+class GroupFormedAgainTest {
   private final Invoicing invoicing = new Invoicing(1);
   private final ApplicationCluster cluster = invoicing.cluster;
 
@@ -38,10 +38,10 @@ class GroupBeginsAnewTest {
   }
 
   @Test
-  void tokens_grow_though_the_group_was_formed_anew_on_empty_disks() {
+  void tokens_grow_though_the_group_was_formed_again_on_empty_disks() {
     moveAbout(3);
     long token = invoicing.instances.newestToken();
-    invoicing.formAnew();
+    invoicing.formAgain();
     tokensHaveGrownFrom(token);
   }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/raft} and an application that embeds groups, and serves no HTTP. */
 @Tag("slow")
-class DistantToolTest {
+class RemoteToolTest {
   /** As by default: it takes Pekko's warnings to find a system by its port. */
   private static final String USUAL = "pekko.loglevel = WARNING\n";
 
@@ -71,8 +71,8 @@ class DistantToolTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"on", "off"})
-  void it_shows_and_changes_the_members_by_the_address_of_one(String lane) {
-    String settings = "pekko-raft.lane.enabled = " + lane + '\n';
+  void it_shows_and_changes_the_members_by_the_address_of_one(String tcp) {
+    String settings = "pekko-raft.lane.enabled = " + tcp + '\n';
     try (Systems systems = new Systems(temp, "a", "b", "c", "d")) {
       form(systems, settings);
       start(systems, "d", JOINS + settings);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * every other one within two election timeouts, by one connection for each kind of traffic.
  */
 @Tag("sweep")
-class LaneSwarmTest {
+class TcpTransportSwarmTest {
   private static final int FIRST = Integer.getInteger("raft.seed.first", 1);
   private static final int SEEDS = Integer.getInteger("raft.lane.seeds", 300);
   private static final long PATIENCE = VirtualProcess.PATIENCE;
