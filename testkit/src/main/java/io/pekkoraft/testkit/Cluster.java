@@ -237,7 +237,7 @@ public final class Cluster extends MessagesInHand {
    * @return what becomes of it, while time passes
    */
   public Operation propose(String name, byte[] command, Duration timeout) {
-    return simulation.propose(member(name), command, 0, timeout, outcome -> {});
+    return simulation.operations().propose(member(name), command, 0, timeout, outcome -> {});
   }
 
   /**
@@ -297,7 +297,7 @@ public final class Cluster extends MessagesInHand {
   }
 
   public Operation propose(String name) {
-    return simulation.propose(member(name), 16, TIMEOUT);
+    return simulation.operations().propose(member(name), 16, TIMEOUT);
   }
 
   /** Proposes and waits until it is committed. */
@@ -309,7 +309,7 @@ public final class Cluster extends MessagesInHand {
 
   /** Asks for a leadership transfer; see {@link TransferOperation#outcome}. */
   public TransferOperation transfer(String from, String to) {
-    return simulation.transfer(member(from), NodeId.of(to), TIMEOUT);
+    return simulation.operations().transfer(member(from), NodeId.of(to), TIMEOUT);
   }
 
   // --- members
@@ -350,7 +350,7 @@ public final class Cluster extends MessagesInHand {
    */
   public MembersOperation changeMembers(
       String through, List<String> voters, List<String> learners) {
-    return simulation.changeMembers(
+    return simulation.operations().changeMembers(
         member(through),
         simulation.configuration(),
         new Configuration(members(voters), members(learners)),
@@ -426,7 +426,7 @@ public final class Cluster extends MessagesInHand {
    * @param written whether a write on its way to the disk is there afterwards
    */
   public void crash(String name, boolean written) {
-    member(name).running().decideInFlight(written);
+    member(name).running().storage().decideInFlight(written);
     member(name).crash();
   }
 
@@ -475,7 +475,7 @@ public final class Cluster extends MessagesInHand {
    * @throws IllegalStateException if it has none: it leads, or takes no part
    */
   public void fireElectionTimer(String name) {
-    member(name).running().fireElectionTimer();
+    member(name).running().timers().fireElectionTimer();
     simulation.elapse(Duration.ZERO);
   }
 
@@ -541,11 +541,11 @@ public final class Cluster extends MessagesInHand {
 
   /** What it writes from now on stays on its way to the disk. */
   public void holdWrites(String name) {
-    member(name).running().holdWrites();
+    member(name).running().storage().holdWrites();
   }
 
   public void releaseWrites(String name) {
-    member(name).running().releaseWrites();
+    member(name).running().storage().releaseWrites();
   }
 
   /** Its state machine does nothing more, until it is released or its process ends. */
@@ -562,7 +562,7 @@ public final class Cluster extends MessagesInHand {
     if (factor < 1) {
       throw new IllegalArgumentException("a slow disk takes 1 time as long or more: " + factor);
     }
-    member(name).running().slowDisk(factor, Long.MAX_VALUE);
+    member(name).running().storage().slowDisk(factor, Long.MAX_VALUE);
   }
 
   /**
@@ -570,7 +570,7 @@ public final class Cluster extends MessagesInHand {
    * it is {@link #restart restarted}.
    */
   public void failNextWrite(String name) {
-    member(name).running().failNextWrite();
+    member(name).running().storage().failNextWrite();
   }
 
   /**
@@ -579,7 +579,7 @@ public final class Cluster extends MessagesInHand {
    * @param stored whether that write is on the disk nevertheless
    */
   public void failNextWrite(String name, boolean stored) {
-    member(name).running().decideInFlight(stored);
+    member(name).running().storage().decideInFlight(stored);
     failNextWrite(name);
   }
 

@@ -101,7 +101,7 @@ public final class Simulation {
 
   /** Proposes a new command of so many bytes, at least 8, through a node. */
   public Operation propose(SimulatedNode node, int bytes, Duration timeout) {
-    return simulator.propose(node.member(), bytes, timeout);
+    return simulator.operations().propose(node.member(), bytes, timeout);
   }
 
   /**
@@ -110,6 +110,6 @@ public final class Simulation {
    * @param to null to let the leader choose
    */
   public TransferOperation transfer(SimulatedNode node, @Nullable NodeId to, Duration timeout) {
-    return simulator.transfer(node.member(), to, timeout);
+    return simulator.operations().transfer(node.member(), to, timeout);
   }
 }

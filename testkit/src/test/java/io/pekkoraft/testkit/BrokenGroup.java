@@ -69,11 +69,11 @@ final class BrokenGroup {
   }
 
   Operation propose() {
-    return simulation.propose(leader, 16, Duration.ofSeconds(3));
+    return simulation.operations().propose(leader, 16, Duration.ofSeconds(3));
   }
 
   ReadOperation read() {
-    return simulation.read(
+    return simulation.operations().read(
         follower,
         new byte[0],
         ReadConsistency.linearizable(),
@@ -107,7 +107,7 @@ final class BrokenGroup {
     cut(follower);
     LogEntry command = leader.state().log().entry(last);
     elapse(200); // the others' snapshots have to be known
-    simulation.skip(leader, new SkippedEntry(last, command.hash()), Duration.ofSeconds(3));
+    simulation.operations().skip(leader, new SkippedEntry(last, command.hash()), Duration.ofSeconds(3));
     must(() -> leader.state().commitIndex() == last + 1);
     return leader.state().log().entry(last + 1);
   }

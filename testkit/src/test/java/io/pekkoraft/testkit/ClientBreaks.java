@@ -274,7 +274,7 @@ final class ClientBreaks {
     breaks.put(
         "L2 a command is committed",
         g -> {
-          g.simulation.nodes().forEach(node -> node.running().holdWrites());
+          g.simulation.nodes().forEach(node -> node.running().storage().holdWrites());
           recover(g);
         });
     breaks.put(
@@ -307,14 +307,14 @@ final class ClientBreaks {
           g.cut(g.follower);
           g.elapse(3_000); // it hears nobody, and asks
           g.simulation.network().healAll();
-          Operation lost = g.simulation.propose(g.other, 16, Duration.ofHours(1));
+          Operation lost = g.simulation.operations().propose(g.other, 16, Duration.ofHours(1));
           g.invariants.clients().proposed(lost); // counted twice, and answered once
           recover(g);
         });
     breaks.put(
         "L6 a follower that lags gets on",
         g -> {
-          g.follower.running().holdWrites();
+          g.follower.running().storage().holdWrites();
           recover(g);
         });
     breaks.put(

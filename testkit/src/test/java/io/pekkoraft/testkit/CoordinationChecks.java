@@ -51,7 +51,7 @@ final class CoordinationChecks {
 
   CoordinationChecks(CoordinationSimulation world) {
     this.world = world;
-    this.withinBound = !world.simulation().driftsBeyondBound();
+    this.withinBound = !world.simulation().options().driftsBeyondBound();
   }
 
   Counts counts() {

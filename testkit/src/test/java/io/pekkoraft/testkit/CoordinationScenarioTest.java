@@ -131,7 +131,7 @@ class CoordinationScenarioTest {
   private static void handOver(Simulator simulation, SimulatedMember successor) {
     for (SimulatedMember node : simulation.nodes()) {
       if (node.isLeader() && node != successor) {
-        simulation.transfer(node, successor.id(), Duration.ofSeconds(2));
+        simulation.operations().transfer(node, successor.id(), Duration.ofSeconds(2));
       }
     }
     assertThat(simulation.await(successor::isLeader, Duration.ofSeconds(20))).isTrue();

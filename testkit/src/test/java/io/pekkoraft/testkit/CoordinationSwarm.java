@@ -57,7 +57,7 @@ final class CoordinationSwarm {
     this.faults = new RandomFaults(simulation, random.split());
     SplittableRandom differences = new SplittableRandom(~seed);
     if (differences.nextInt(3) == 0) {
-      simulation.giveSettings(new DifferentSettings(simulation.settings(), differences));
+      simulation.options().giveSettings(new DifferentSettings(simulation.settings(), differences));
     }
     world.setLongestGap(random.nextLong(1, random.nextBoolean() ? 3 : 60) * NANOS_PER_MS);
     world.setRestless(random.nextBoolean());
@@ -171,7 +171,7 @@ final class CoordinationSwarm {
     for (SimulatedMember node : nodes) {
       if (node.isLeader()) {
         NodeId to = random.nextBoolean() ? null : nodes.get(random.nextInt(nodes.size())).id();
-        simulation.transfer(node, to, Duration.ofMillis(random.nextLong(5, 2_000)));
+        simulation.operations().transfer(node, to, Duration.ofMillis(random.nextLong(5, 2_000)));
       }
     }
     simulation.schedule(random.nextLong(6_000 * NANOS_PER_MS), this::transfer);

@@ -44,7 +44,7 @@ class CopiedMemberTest {
   /** Whether a client of this member gets a command committed, if it tries again and again. */
   private boolean commits(SimulatedMember at) {
     for (int attempt = 0; attempt < 60; attempt++) {
-      Operation operation = simulation.propose(at, 16, SECOND);
+      Operation operation = simulation.operations().propose(at, 16, SECOND);
       simulation.await(() -> operation.outcome() != null, SECOND.multipliedBy(2));
       if (operation.outcome() instanceof Outcome.Committed) {
         return true;
@@ -176,7 +176,7 @@ class CopiedMemberTest {
     for (int i = 0; i < 100 && !process.isLeader(); i++) {
       SimulatedMember leader = b.isLeader() ? b : c;
       if (leader.isLeader()) {
-        simulation.transfer(leader, process.id(), SECOND);
+        simulation.operations().transfer(leader, process.id(), SECOND);
       }
       simulation.elapse(SECOND);
     }

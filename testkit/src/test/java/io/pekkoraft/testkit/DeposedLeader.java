@@ -40,7 +40,7 @@ final class DeposedLeader {
     simulation.noteWorld(leader.id() + " is cut off with a long tail");
     others.forEach(other -> simulation.network().cut(leader.index(), other.index()));
     for (int i = 0; i < TAIL; i++) {
-      simulation.propose(leader, Long.BYTES, TIMEOUT);
+      simulation.operations().propose(leader, Long.BYTES, TIMEOUT);
     }
     writeUntilDropped(others, shared + 1);
     simulation.network().healAll();
@@ -60,7 +60,7 @@ final class DeposedLeader {
           if (node.state().log().firstIndex() > index + 1) {
             return;
           }
-          simulation.propose(node, simulation.settings().maxCommandBytes(), TIMEOUT);
+          simulation.operations().propose(node, simulation.settings().maxCommandBytes(), TIMEOUT);
         }
       }
       simulation.elapse(GAP);

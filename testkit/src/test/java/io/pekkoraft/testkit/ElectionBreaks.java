@@ -186,7 +186,7 @@ final class ElectionBreaks {
         g -> {
           long elected = published(g).electedNanos();
           g.cut(g.follower);
-          g.simulation.transfer(g.leader, g.follower.id(), Duration.ofMillis(300));
+          g.simulation.operations().transfer(g.leader, g.follower.id(), Duration.ofMillis(300));
           g.must(() -> g.leader.running().leadership() == null);
           long named = g.invariants.leaderships().namedSentNanos(g.leader);
           Leadership early = new Leadership(g.term, elected, false, 800_000_000, named);

@@ -89,7 +89,7 @@ class EveryPartialPartitionTest {
     lost++;
     followed += run.isFollowed() ? 1 : 0;
     Run busy = new Run(members, graph, directed);
-    busy.simulation.propose(busy.leader, 16, Duration.ofSeconds(1));
+    busy.simulation.operations().propose(busy.leader, 16, Duration.ofSeconds(1));
     busy.simulation.elapse(ON_ITS_WAY);
     followedWithNewerLogs += busy.isFollowed() ? 1 : 0;
   }

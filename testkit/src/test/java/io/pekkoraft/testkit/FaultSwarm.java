@@ -55,7 +55,7 @@ public final class FaultSwarm {
       simulation
           .counters()
           .add(
-              simulation.driftsBeyondBound()
+              simulation.options().driftsBeyondBound()
                   ? Counters.Kind.DRIFT_BEYOND_BOUND
                   : Counters.Kind.DRIFT_WITHIN_BOUND);
     }
@@ -164,7 +164,7 @@ public final class FaultSwarm {
     if (clients) {
       int leader = world.leader();
       if (leader != SwarmWorld.NOBODY) {
-        simulation.propose(simulation.nodes().get(leader), 16, Duration.ofSeconds(1));
+        simulation.operations().propose(simulation.nodes().get(leader), 16, Duration.ofSeconds(1));
       }
       simulation.schedule(100_000_000, this::write);
     }

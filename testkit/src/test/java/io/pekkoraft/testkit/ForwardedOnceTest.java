@@ -77,7 +77,7 @@ class ForwardedOnceTest {
     Hold<ForwardProposal> request = cluster.hold(ForwardProposal.class, member, leader);
     SkipOperation skip =
         cluster
-            .simulator()
+            .simulator().operations()
             .skip(
                 cluster.member(member),
                 new SkippedEntry(stopped.index(), stopped.chainHash()),

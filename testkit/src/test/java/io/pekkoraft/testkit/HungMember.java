@@ -44,7 +44,7 @@ final class HungMember {
     int what = random.nextInt(3);
     simulation.noteWorld((what == 0 ? "disk" : what == 1 ? "state machine" : "both") + " hang");
     if (what != 1) {
-      hung.running().holdWrites();
+      hung.running().storage().holdWrites();
     }
     if (what != 0) {
       hung.running().hangStateMachine(true);
@@ -53,7 +53,7 @@ final class HungMember {
     if (what == 1) {
       requireAnswers(hung);
     }
-    hung.running().releaseWrites();
+    hung.running().storage().releaseWrites();
     hung.running().hangStateMachine(false);
   }
 
@@ -128,7 +128,7 @@ final class HungMember {
     while (simulation.nowNanos() < end) {
       for (SimulatedMember node : simulation.nodes()) {
         if (node.isLeader()) {
-          open.add(simulation.propose(node, bytes, TIMEOUT));
+          open.add(simulation.operations().propose(node, bytes, TIMEOUT));
         }
       }
       simulation.elapse(GAP);

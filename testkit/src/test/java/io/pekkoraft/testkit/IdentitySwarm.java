@@ -70,7 +70,7 @@ final class IdentitySwarm {
     if (clients) {
       SimulatedMember node = simulation.nodes().get(world.any(random));
       if (node.isRunning()) {
-        simulation.propose(node, 16, SECOND);
+        simulation.operations().propose(node, 16, SECOND);
       }
       simulation.schedule(random.nextLong(1_000_000, 200_000_000), this::client);
     }
@@ -197,7 +197,7 @@ final class IdentitySwarm {
     SimulatedMember leader = simulation.nodes().get(world.leader());
     for (SimulatedMember next : simulation.nodes()) {
       if (next.isRunning() && next != leader && !next.isLeader()) {
-        simulation.transfer(leader, next.id(), SECOND);
+        simulation.operations().transfer(leader, next.id(), SECOND);
         must("another member leads", next::isLeader);
         return;
       }

@@ -57,7 +57,7 @@ final class KeyValueGroup implements KeyValueClients.Group<SimulatedMember> {
   public void ask(SimulatedMember node, KeyValueRequest request, Duration timeout, Told told) {
     Operation[] operation = new Operation[1];
     operation[0] =
-        simulation.propose(
+        simulation.operations().propose(
             node,
             KeyValueBytes.of(request),
             0,

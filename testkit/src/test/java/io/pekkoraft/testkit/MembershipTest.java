@@ -77,7 +77,7 @@ class MembershipTest {
   private MembersOperation learn(String leader, SimulatedMember learner) {
     Configuration now = cluster.configuration();
     return cluster
-        .simulator()
+        .simulator().operations()
         .changeMembers(
             cluster.member(leader),
             now,
@@ -283,7 +283,7 @@ class MembershipTest {
     Member other = new Member(follower.id(), 7, follower.address());
     MembersOperation change =
         cluster
-            .simulator()
+            .simulator().operations()
             .changeMembers(
                 cluster.member(leader),
                 present,

@@ -43,7 +43,7 @@ class OldCopyTest {
 
   private void commit(int commands) {
     for (int i = 0; i < commands; i++) {
-      Operation operation = simulation.propose(leader, 16, SECOND);
+      Operation operation = simulation.operations().propose(leader, 16, SECOND);
       simulation.await(() -> operation.outcome() != null, SECOND);
       assertThat(operation.outcome()).isInstanceOf(Outcome.Committed.class);
     }
@@ -91,7 +91,7 @@ class OldCopyTest {
   @Test
   void it_is_found_out_by_a_leader_that_came_later() {
     simulation.invariants().expectAlarm(third);
-    simulation.transfer(leader, third.id(), SECOND);
+    simulation.operations().transfer(leader, third.id(), SECOND);
     simulation.await(third::isLeader, SECOND.multipliedBy(5));
     assertThat(third.isLeader()).isTrue();
 

@@ -75,7 +75,7 @@ final class PartialPartition {
   void holds(SimulatedMember leader, int seconds) {
     long term = leader.state().term();
     for (int second = 0; second < seconds; second++) {
-      Operation operation = simulation.propose(leader, 16, Duration.ofSeconds(1));
+      Operation operation = simulation.operations().propose(leader, 16, Duration.ofSeconds(1));
       simulation.elapse(Duration.ofSeconds(1));
       boolean stable =
           leader.kind() == RaftStatus.Role.LEADER

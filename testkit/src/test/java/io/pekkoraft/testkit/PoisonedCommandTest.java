@@ -22,7 +22,7 @@ class PoisonedCommandTest {
   private final Cluster cluster = Cluster.of(3);
 
   private Operation propose(String member) {
-    return cluster.simulator().propose(cluster.member(member), 16, TIMEOUT);
+    return cluster.simulator().operations().propose(cluster.member(member), 16, TIMEOUT);
   }
 
   private Outcome answer(Operation operation) {
@@ -43,7 +43,7 @@ class PoisonedCommandTest {
 
   private Outcome skip(String through, long index, long hash) {
     SkipOperation operation =
-        cluster.simulator().skip(cluster.member(through), new SkippedEntry(index, hash), TIMEOUT);
+        cluster.simulator().operations().skip(cluster.member(through), new SkippedEntry(index, hash), TIMEOUT);
     return answer(operation);
   }
 
@@ -146,7 +146,7 @@ class PoisonedCommandTest {
     for (long index = first; index <= first + 1; index++) {
       long hash = cluster.member(leader).state().log().hashAt(index);
       SkippedEntry skipped = new SkippedEntry(index, hash);
-      skips.add(cluster.simulator().skip(cluster.member(leader), skipped, TIMEOUT));
+      skips.add(cluster.simulator().operations().skip(cluster.member(leader), skipped, TIMEOUT));
       cluster.elapse(1);
     }
     assertThat(skips).allMatch(skip -> answer(skip) instanceof Outcome.Committed);
@@ -171,7 +171,7 @@ class PoisonedCommandTest {
     long last = cluster.status(leader).lastIndex();
     SkipOperation skip =
         cluster
-            .simulator()
+            .simulator().operations()
             .skip(
                 cluster.member(leader),
                 new SkippedEntry(stopped.index(), stopped.chainHash()),
@@ -275,7 +275,7 @@ class PoisonedCommandTest {
     askForSnapshot(member);
     cluster.isolate(member);
     while (cluster.status(leader).firstIndex() < 10) {
-      answer(cluster.simulator().propose(cluster.member(leader), 1000, TIMEOUT));
+      answer(cluster.simulator().operations().propose(cluster.member(leader), 1000, TIMEOUT));
     }
     cluster.heal();
     cluster.await(

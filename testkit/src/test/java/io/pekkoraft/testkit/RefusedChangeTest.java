@@ -20,7 +20,7 @@ class RefusedChangeTest {
 
   private MembersOperation ask(Configuration expected, Configuration wanted, long patienceMillis) {
     return cluster
-        .simulator()
+        .simulator().operations()
         .changeMembers(
             cluster.member(leader),
             expected,
@@ -129,7 +129,7 @@ class RefusedChangeTest {
     cluster.commit(leader);
     cluster
         .others(leader)
-        .forEach(name -> cluster.member(name).running().slowDisk(1000, 150_000_000));
+        .forEach(name -> cluster.member(name).running().storage().slowDisk(1000, 150_000_000));
     cluster.every(Duration.ofMillis(20), () -> cluster.propose(leader));
     String newcomer = cluster.join();
     cluster.isolate(newcomer);

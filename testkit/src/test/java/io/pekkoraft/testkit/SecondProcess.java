@@ -68,7 +68,7 @@ final class SecondProcess {
         () -> {
           if (simulation.nowNanos() >= nextNanos[0]) {
             nextNanos[0] = simulation.nowNanos() + SECOND.toNanos() / 2;
-            at.forEach(node -> writes.add(simulation.propose(node, 16, SECOND)));
+            at.forEach(node -> writes.add(simulation.operations().propose(node, 16, SECOND)));
           }
           return writes.stream().anyMatch(write -> write.outcome() instanceof Outcome.Committed);
         });

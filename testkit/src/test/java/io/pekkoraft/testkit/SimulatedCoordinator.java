@@ -94,7 +94,7 @@ final class SimulatedCoordinator {
 
   private void propose(TableProposal proposal) {
     world
-        .simulation()
+        .simulation().operations()
         .propose(
             node,
             proposal.command().proposedAt(world.simulation().nowNanos() / 1000).toBytes(),

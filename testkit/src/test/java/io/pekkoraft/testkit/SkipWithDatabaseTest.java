@@ -57,7 +57,7 @@ class SkipWithDatabaseTest {
 
   private SkipOperation skip(long index) {
     SimulatedMember node = cluster.member(leader);
-    return simulation.skip(
+    return simulation.operations().skip(
         node, new SkippedEntry(index, node.state().log().hashAt(index)), TIMEOUT);
   }
 

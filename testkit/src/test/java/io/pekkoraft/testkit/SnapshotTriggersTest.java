@@ -88,10 +88,10 @@ class SnapshotTriggersTest {
             }
           }
         });
-    simulation.setApply(Duration.ofMillis(100).toNanos());
+    simulation.options().setApply(Duration.ofMillis(100).toNanos());
     cluster.every(
         Duration.ofMillis(20),
-        () -> simulation.propose(cluster.member(member), commandBytes, Duration.ofMinutes(1)));
+        () -> simulation.operations().propose(cluster.member(member), commandBytes, Duration.ofMinutes(1)));
 
     long entriesOfOneRoom = retainedBytes / LogEntry.heapBytes(commandBytes);
     cluster.await(

@@ -51,7 +51,7 @@ class TransferScenarioTest {
     List<SimulatedMember> nodes = cluster.simulator().nodes();
     for (int i = 0; i < millis; i++) {
       operations.add(
-          cluster.simulator().propose(nodes.get(i % nodes.size()), 16, Duration.ofSeconds(3)));
+          cluster.simulator().operations().propose(nodes.get(i % nodes.size()), 16, Duration.ofSeconds(3)));
       cluster.elapse(1);
     }
     return operations;
@@ -81,7 +81,7 @@ class TransferScenarioTest {
       List<Operation> operations = new ArrayList<>(load(20));
       for (int move = 0; move < 30; move++) {
         SimulatedMember from = cluster.member(cluster.awaitLeader());
-        TransferOperation operation = cluster.simulator().transfer(from, null, SECOND);
+        TransferOperation operation = cluster.simulator().operations().transfer(from, null, SECOND);
         operations.addAll(load(40));
         assertThat(transferred(operation).leader()).isNotEqualTo(from.id());
       }

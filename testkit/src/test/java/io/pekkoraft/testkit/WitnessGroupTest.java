@@ -50,9 +50,9 @@ class WitnessGroupTest {
   void the_group_goes_on_when_the_leader_dies_under_load() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
-    cluster.member(other(leader)).running().slowDisk(100, 20_000_000);
+    cluster.member(other(leader)).running().storage().slowDisk(100, 20_000_000);
     for (int i = 0; i < 200; i++) {
-      cluster.simulator().propose(cluster.member(leader), 16, Duration.ofSeconds(3));
+      cluster.simulator().operations().propose(cluster.member(leader), 16, Duration.ofSeconds(3));
       cluster.elapse(1);
     }
     cluster.crash(leader);
@@ -140,7 +140,7 @@ class WitnessGroupTest {
     cluster.commit(leader);
     TransferOperation transfer =
         cluster
-            .simulator()
+            .simulator().operations()
             .transfer(cluster.member(leader), cluster.member("c").id(), Duration.ofSeconds(2));
     cluster.elapse(2_000);
     assertThat(transfer.outcome())
@@ -166,7 +166,7 @@ class WitnessGroupTest {
   private void refuses(String leader, Configuration wanted, String why) {
     MembersOperation change =
         cluster
-            .simulator()
+            .simulator().operations()
             .changeMembers(
                 cluster.member(leader),
                 cluster.configuration(),

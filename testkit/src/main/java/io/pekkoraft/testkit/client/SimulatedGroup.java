@@ -138,7 +138,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     Objects.requireNonNull(timeout, "timeout");
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     requests.enter(
-        answer, () -> simulation.propose(node, command, term, timeout, answer::complete));
+        answer, () -> simulation.operations().propose(node, command, term, timeout, answer::complete));
     return answer;
   }
 
@@ -152,7 +152,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     requests.enter(
         answer,
         () ->
-            simulation.read(
+            simulation.operations().read(
                 node,
                 query,
                 consistency,
@@ -189,7 +189,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     requests.enter(
         answer,
         () ->
-            simulation
+            simulation.operations()
                 .skip(node, new SkippedEntry(index, chainHash), timeout)
                 .then(answer::complete));
     return answer;
@@ -203,7 +203,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     requests.enter(
         answer,
         () ->
-            simulation
+            simulation.operations()
                 .changeMembers(node, expected, wanted, patience, timeout)
                 .then(answer::complete));
     return answer;
@@ -218,7 +218,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
   public CompletionStage<TransferOutcome> transferLeadership(
       @Nullable NodeId to, Duration timeout) {
     CompletableFuture<TransferOutcome> answer = new CompletableFuture<>();
-    requests.enter(answer, () -> simulation.transfer(node, to, timeout).then(answer::complete));
+    requests.enter(answer, () -> simulation.operations().transfer(node, to, timeout).then(answer::complete));
     return answer;
   }
 
@@ -231,7 +231,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
       requests.enter(
           done,
           () ->
-              simulation
+              simulation.operations()
                   .transfer(node, null, timeout)
                   .then(
                       ended ->

@@ -39,7 +39,7 @@ final class VirtualSession implements RaftSession {
   }
 
   private void begin(byte[] command, Duration timeout, CompletableFuture<Outcome> answer) {
-    long operation = simulation.newOperation();
+    long operation = simulation.operations().newOperation();
     var unused =
         session
             .propose(CommandNumbers.numbered(operation, command), timeout)

@@ -148,7 +148,7 @@ public final class SimulatedMember {
     if (process != null) {
       throw new IllegalStateException(id() + " runs already");
     }
-    settings = simulation.settingsAtNextStart(this);
+    settings = simulation.options().settingsAtNextStart(this);
     long bootId = simulation.random().nextLong() | 1;
     if (simulation.workload().mayLoseState(this)) {
       loseState(new SplittableRandom(bootId));
@@ -173,7 +173,7 @@ public final class SimulatedMember {
     if (damaged) {
       simulation.invariants().expectFailure(this);
     }
-    started.recover();
+    started.storage().recover();
     simulation.processStarted(this);
   }
 
@@ -331,7 +331,7 @@ public final class SimulatedMember {
       long unread = event.what() instanceof Envelope ? untilReadNanos : 0;
       EventQueue.Event now = simulation.scheduleAgain(event, unread);
       if (event.what() instanceof NodeCommand.Timeout timer) {
-        running().waited(timer, event, now);
+        running().timers().waited(timer, event, now);
       }
       simulation.tell(listener -> listener.waited(event.sequence(), now.sequence()));
     }

@@ -31,8 +31,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a member, from start to crash: its ports on virtual time, and the write in flight.
- * After the crash all calls to it do nothing.
+ * One run of a member, from start to crash. It implements the ports of the roles on virtual time,
+ * and passes each call to its storage, timers, transport or state machine. After the crash, calls
+ * have no effect.
  */
 public final class SimulatedProcess implements NodePorts {
   private final Simulator simulation;
@@ -41,40 +42,31 @@ public final class SimulatedProcess implements NodePorts {
   private final long bootId;
   private final long features;
   private final RandomGenerator random;
-  private final Map<Timeout, EventQueue.Event> timers = new EnumMap<>(Timeout.class);
-  private final SimulatedStateMachine machine;
+  private final SimulatedStorage storage;
+private final SimulatedTimers timers;
+private final SimulatedStateMachine machine;
   private final List<ClientRequest> proposed = new ArrayList<>();
   private final @Nullable SimulatedTransport transport;
   private boolean crashed;
   private @Nullable Leadership leadership;
 
-  /** Parts of snapshots are read and stored by one actor. */
-  private final TaskQueue parts;
 
-  private @Nullable LogBatch writing;
-  private long writingTicket;
-  private boolean held;
-  private boolean failNext;
-  private @Nullable Boolean decided;
-  private long slowFactor = 1;
-  private long slowestNanos = Long.MAX_VALUE;
-  private long lateTimerNanos;
 
-  /** So much later than it is, while it is asked whether a leader was heard long ago. */
-  private long aheadNanos;
 
   SimulatedProcess(Simulator simulation, SimulatedMember node, long bootId) {
     this.simulation = simulation;
     this.node = node;
     this.invariants = simulation.invariants();
     this.bootId = bootId;
-    this.features = simulation.featuresAtNextStart(node);
+    this.features = simulation.options().featuresAtNextStart(node);
     this.random = simulation.splitRandom();
-    this.machine = new SimulatedStateMachine(simulation, node, this);
-    this.parts = new TaskQueue(task -> onDisk(simulation.diskLatency(), task));
+    this.storage = new SimulatedStorage(simulation, node, this);
+this.timers = new SimulatedTimers(simulation, node, this);
+this.machine = new SimulatedStateMachine(simulation, node, this);
+    
     boolean isCopy = simulation.network().copies().isCopy(node); // it is not where its member is
     this.transport =
-        simulation.usesTransport() && !isCopy
+        simulation.options().usesTransport() && !isCopy
             ? new SimulatedTransport(simulation, node, this)
             : null;
   }
@@ -85,6 +77,14 @@ public final class SimulatedProcess implements NodePorts {
 
   boolean hasCrashed() {
     return crashed;
+  }
+
+  public SimulatedStorage storage() {
+    return storage;
+  }
+
+  public SimulatedTimers timers() {
+    return timers;
   }
 
   /** Its connections to the others; null in a run in which there are none. */
@@ -120,52 +120,14 @@ public final class SimulatedProcess implements NodePorts {
     simulation.scheduleAt(simulation.nowNanos() + afterNanos, node, bootId, what);
   }
 
-  /** The disk goes on while the process is paused. */
-  void onDisk(long afterNanos, Runnable what) {
-    simulation.schedule(
-        Math.min(afterNanos * slowFactor, slowestNanos),
-        () -> {
-          if (!crashed) {
-            what.run();
-          }
-        });
-  }
 
-  void recover() {
-    later(simulation.diskLatency(), (Runnable) this::recovered);
-  }
 
-  private void recovered() {
-    if (node.disk().hardState().needsReadmission()) {
-      invariants.expectFailure(node);
-      node.deliver(new NodeCommand.StorageFailed(Readmission.ofLostLog())); // as RecoveryCheck says
-      return;
-    }
-    node.deliver(new NodeCommand.Recovered(unloaded(node.disk().read())));
-    invariants.recovered(node);
-  }
 
-  /** As the journal's actor gives it. */
-  private RecoveredLog unloaded(RecoveredLog log) {
-    UnloadRule rule = new UnloadRule(simulation.settings().retainedLogBytes());
-    SnapshotDescriptor newest = log.newestSnapshot();
-    var batches = log.batches().stream().map(batch -> rule.recovered(newest, batch)).toList();
-    return new RecoveredLog(log.founded(), log.snapshot(), batches, log.fresh());
-  }
 
   void crash() {
     crashed = true;
-    LogBatch inFlight = writing;
-    if (inFlight != null) {
-      boolean kept = toss();
-      simulation
-          .counters()
-          .add(kept ? Counters.Kind.WRITE_KEPT_AT_CRASH : Counters.Kind.WRITE_LOST_AT_CRASH);
-      if (kept) {
-        store(inFlight);
-      }
-    }
-  }
+storage.crash();
+}
 
   // --- network
 
@@ -173,7 +135,7 @@ public final class SimulatedProcess implements NodePorts {
   public void transmit(Envelope envelope) {
     if (!crashed) {
       invariants.leaves(node, envelope);
-      if (simulation.versionsDiffer() && !canBeRead(envelope)) {
+      if (simulation.options().versionsDiffer() && !canBeRead(envelope)) {
         simulation.counters().add(Counters.Kind.DROPPED);
         return;
       }
@@ -200,151 +162,61 @@ public final class SimulatedProcess implements NodePorts {
     return features;
   }
 
-  // --- journal
+  // --- storage
 
   @Override
   public void write(long ticket, LogBatch batch) {
-    if (writing != null) {
-      throw invariants.violation("a second write while one is in flight", node.id() + ": " + batch);
-    }
-    writing = batch;
-    writingTicket = ticket;
-    if (simulation.tampering().confirmsEarly()) {
-      later(0, new NodeCommand.Persisted(ticket));
-    }
-    if (!held) {
-      startWrite();
-    }
-  }
-
-  private void startWrite() {
-    long ticket = writingTicket;
-    onDisk(simulation.diskLatency(), () -> written(ticket));
-  }
-
-  private void written(long ticket) {
-    LogBatch batch = writing;
-    if (batch == null || ticket != writingTicket || held) {
-      return;
-    }
-    writing = null;
-    if (node.disk().trouble().full) {
-      diskIsFull();
-      return;
-    }
-    if (failNext) {
-      simulation.counters().add(Counters.Kind.STORAGE_FAILURE);
-      if (toss()) {
-        store(batch);
-      }
-      later(0, new NodeCommand.StorageFailed(new IOException("simulated")));
-      return;
-    }
-    store(batch);
-    if (!simulation.tampering().confirmsEarly()) {
-      later(0, new NodeCommand.Persisted(ticket));
-    }
-  }
-
-  private void diskIsFull() {
-    invariants.expectFailure(node);
-    simulation.counters().add(Counters.Kind.DISK_FULL_HIT);
-    later(0, new NodeCommand.StorageFailed(new IOException("simulated: no space left")));
-  }
-
-  private void store(LogBatch batch) {
-    invariants.stores(node, batch);
-    node.disk().add(batch);
-    node.stored(batch.hardState());
-    tellDisk();
-  }
-
-  private void tellDisk() {
-    simulation.tell(listener -> listener.diskChanged(node));
+    storage.write(ticket, batch);
   }
 
   @Override
   public void compact(SnapshotDescriptor snapshot, Kept kept) {
-    SimulatedDisk disk = node.disk();
-    onDisk(
-        simulation.diskLatency(),
-        () -> {
-          if (disk.keep(snapshot)) {
-            tellDisk();
-            onDisk(simulation.diskLatency(), () -> afterDescriptor(disk, kept));
-          }
-        });
-  }
-
-  private void afterDescriptor(SimulatedDisk disk, Kept kept) {
-    disk.dropReplacedBatches(kept.firstIndex());
-    tellDisk();
-    onDisk(simulation.diskLatency(), () -> disk.deleteOldFiles(kept.snapshots()));
+    storage.compact(snapshot, kept);
   }
 
   @Override
   public void readLog(long firstIndex, long maxBytes) {
-    if (firstIndex > node.state().snapshotIndex()) {
-      simulation.counters().add(Counters.Kind.UNLOADED_READ);
-    }
-    onDisk(
-        simulation.diskLatency(),
-        () ->
-            later(
-                0, new NodeCommand.LogRead(firstIndex, node.disk().readLog(firstIndex, maxBytes))));
-  }
-
-  /** Writes begin no more, and none that has begun ends, until released. */
-  public void holdWrites() {
-    held = true;
-    tellDisk();
-  }
-
-  public void releaseWrites() {
-    held = false;
-    tellDisk();
-    if (writing != null) {
-      startWrite();
-    }
-  }
-
-  boolean isWriting() {
-    return writing != null;
-  }
-
-  /** The next write fails: stored or not, nobody knows. */
-  public void failNextWrite() {
-    failNext = true;
-    invariants.expectFailure(node);
-    tellDisk();
-  }
-
-  /** A write in flight that does not end well is on the disk, or is not, instead of by chance. */
-  public void decideInFlight(boolean stored) {
-    decided = stored;
-  }
-
-  private boolean toss() {
-    return decided == null ? simulation.random().nextBoolean() : decided;
-  }
-
-  /**
-   * Each access takes so many times as long from now on.
-   *
-   * @param longestNanos but no longer than this
-   */
-  public void slowDisk(long factor, long longestNanos) {
-    slowFactor = factor;
-    slowestNanos = longestNanos;
-    tellDisk();
-  }
-
-  /** How the disk behaves; empty if it is well. */
-  String diskTrouble() {
-    return failNext ? "fails" : held ? "held" : slowFactor > 1 ? slowFactor + " times slower" : "";
+    storage.readLog(firstIndex, maxBytes);
   }
 
   @Override
+  public void readSnapshotPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
+    storage.readSnapshotPart(follower, snapshot, offset, maxBytes);
+  }
+
+  @Override
+  public void storeSnapshotPart(SnapshotDescriptor snapshot, long offset, Bytes bytes) {
+    storage.storeSnapshotPart(snapshot, offset, bytes);
+  }
+
+
+
+
+  // --- time
+
+    @Override
+  public void arm(Timeout timer, long afterNanos) {
+    timers.arm(timer, afterNanos);
+  }
+
+  @Override
+  public void cancel(Timeout timer) {
+    timers.cancel(timer);
+  }
+
+  @Override
+  public long monotonicNanos() {
+    return timers.monotonicNanos();
+  }
+
+@Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  // --- the state machine
+
+@Override
   public int version() {
     return machine.version();
   }
@@ -354,83 +226,7 @@ public final class SimulatedProcess implements NodePorts {
     return machine.storedIndex();
   }
 
-  // --- time
 
-  @Override
-  public void arm(Timeout timer, long afterNanos) {
-    if (!crashed) {
-      invariants.timerChanged(node, timer);
-      long after = node.clock().virtualDuration(afterNanos);
-      if (lateTimerNanos > 0) {
-        after += simulation.random().nextLong(lateTimerNanos);
-        simulation.counters().add(Counters.Kind.TIMER_LATE);
-      }
-      timers.put(timer, simulation.scheduleAt(simulation.nowNanos() + after, node, bootId, timer));
-    }
-  }
-
-  @Override
-  public void cancel(Timeout timer) {
-    invariants.timerChanged(node, timer);
-    timers.remove(timer);
-  }
-
-  /** A timer's message had to wait and comes now. */
-  void waited(Timeout timer, EventQueue.Event earlier, EventQueue.Event now) {
-    if (isArmed(earlier, timer)) {
-      timers.put(timer, now);
-    }
-  }
-
-  /** False for a timer that was cancelled or armed again since. */
-  boolean isArmed(EventQueue.Event event, Timeout timer) {
-    EventQueue.Event armed = timers.get(timer);
-    return armed != null && armed.sequence() == event.sequence();
-  }
-
-  /**
-   * The election timer fires now, for a member that has waited long enough: whether it hears a
-   * leader or not. All else that it does, its own vote too, is by the right time.
-   */
-  public void fireElectionTimer() {
-    if (!timers.containsKey(Timeout.ELECTION)) {
-      throw new IllegalStateException(node.id() + " has no election timer: it is " + node.kind());
-    }
-    simulation.listen(
-        new SimulationListener() {
-          @Override
-          public void roleChanged(
-              SimulatedMember of, RaftStatus.Role from, RaftStatus.Role to, long term, String why) {
-            aheadNanos = of == node ? 0 : aheadNanos;
-          }
-        });
-    later(
-        0,
-        (Runnable)
-            () -> {
-              simulation.note(node, "its election timer fires");
-              aheadNanos = 4 * simulation.electionTimeoutNanos();
-              node.deliver(Timeout.ELECTION);
-              aheadNanos = 0;
-            });
-  }
-
-  /** Timers that are armed from now on fire late. */
-  public void delayTimers(long upToNanos) {
-    lateTimerNanos = upToNanos;
-  }
-
-  @Override
-  public long monotonicNanos() {
-    return node.localNanos() + aheadNanos;
-  }
-
-  @Override
-  public RandomGenerator random() {
-    return random;
-  }
-
-  // --- the state machine
 
   public void slowApply(long factor, long longestNanos) {
     machine.slow(factor, longestNanos);
@@ -474,67 +270,9 @@ public final class SimulatedProcess implements NodePorts {
     machine.restore(snapshot);
   }
 
-  // --- snapshots of others
+  // --- reports
 
-  @Override
-  public void readSnapshotPart(
-      NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
-    parts.add(
-        () -> {
-          byte[] part = readPart(snapshot, offset, maxBytes);
-          later(0, new NodeCommand.SnapshotPartRead(follower, snapshot, offset, new Bytes(part)));
-        });
-  }
-
-  private byte[] readPart(SnapshotDescriptor snapshot, long offset, int maxBytes) {
-    DiskTrouble trouble = node.disk().trouble();
-    byte[] bytes = node.disk().file(snapshot.file());
-    if (bytes == null || offset >= bytes.length) {
-      return new byte[0];
-    }
-    if (trouble.hidesParts) {
-      simulation.counters().add(Counters.Kind.PART_UNREADABLE);
-      return new byte[0];
-    }
-    byte[] part =
-        Arrays.copyOfRange(bytes, (int) offset, (int) Math.min(bytes.length, offset + maxBytes));
-    if (trouble.flipsParts) {
-      simulation.counters().add(Counters.Kind.PART_FLIPPED);
-      part[simulation.random().nextInt(part.length)] ^=
-          (byte) (1 << simulation.random().nextInt(8));
-    }
-    return part;
-  }
-
-  @Override
-  public void storeSnapshotPart(SnapshotDescriptor snapshot, long offset, Bytes bytes) {
-    parts.add(
-        () -> {
-          if (node.disk().trouble().full) {
-            diskIsFull();
-            return;
-          }
-          long next = node.disk().receive(snapshot, offset, bytes.array());
-          String file = node.disk().receivedFile(snapshot);
-          if (file == null && next == snapshot.length()) {
-            simulation.counters().add(Counters.Kind.PARTS_REFUSED);
-            next = 0; // what was received is not what was announced
-          }
-          SnapshotDescriptor stored =
-              file == null
-                  ? snapshot
-                  : new SnapshotDescriptor(
-                      snapshot.position(),
-                      snapshot.chainHash(),
-                      snapshot.configuration(),
-                      file,
-                      snapshot.length(),
-                      snapshot.contentHash());
-          later(0, new NodeCommand.SnapshotPartStored(stored, next, file != null));
-        });
-  }
-
-  @Override
+@Override
   public void leading(@Nullable Leadership now) {
     if (!crashed) {
       leadership = now;

@@ -115,7 +115,7 @@ final class SimulatedStateMachine {
   private void inTurn(Runnable work) {
     Runnable task = () -> guarded(work);
     if (factor == 1 && tasks.isEmpty() && !hangs) {
-      freeNanos = Math.max(freeNanos, simulation.nowNanos()) + simulation.applyLatency();
+      freeNanos = Math.max(freeNanos, simulation.nowNanos()) + simulation.options().applyLatency();
       simulation.scheduleAt(freeNanos, node, process.bootId(), task);
       return;
     }
@@ -139,7 +139,7 @@ final class SimulatedStateMachine {
     busy = true;
     process.later(
         Math.max(0, freeNanos - simulation.nowNanos())
-            + Math.min(simulation.applyLatency() * factor, slowestNanos),
+            + Math.min(simulation.options().applyLatency() * factor, slowestNanos),
         (Runnable) this::runTask);
   }
 
@@ -210,8 +210,8 @@ final class SimulatedStateMachine {
   }
 
   private void writeBeside(Supplier<NodeCommand> writing) {
-    process.onDisk(
-        simulation.diskLatency() * CAPTURED_DISK_TIMES,
+    process.storage().onDisk(
+        simulation.options().diskLatency() * CAPTURED_DISK_TIMES,
         () -> {
           simulation.counters().add(Counters.Kind.SNAPSHOT_BESIDE);
           guarded(() -> written(writing.get()));
@@ -221,7 +221,7 @@ final class SimulatedStateMachine {
   private void written(NodeCommand report) {
     if (report instanceof NodeCommand.SnapshotTaken taken) {
       byte[] bytes = files.written;
-      process.onDisk(simulation.diskLatency(), () -> snapshotDurable(taken, bytes));
+      process.storage().onDisk(simulation.options().diskLatency(), () -> snapshotDurable(taken, bytes));
     } else {
       process.later(0, (Runnable) () -> tell(report));
     }

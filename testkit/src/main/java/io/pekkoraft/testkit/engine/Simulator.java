@@ -44,7 +44,9 @@ public final class Simulator {
   private final NodeSettings settings;
   private final long electionTimeoutNanos;
   private final SplittableRandom random;
-  private final String replay;
+  private final SimulatorOptions options;
+private final SimulatedOperations operations = new SimulatedOperations(this);
+private final String replay;
   private final GroupIdentity group = new GroupIdentity("simulated", "group", 1);
   private final Configuration founding;
   private final List<SimulatedMember> nodes = new ArrayList<>();
@@ -57,22 +59,12 @@ public final class Simulator {
   private final Workload workload = new Workload();
   private final Trace trace = new Trace(TRACE_LINES, workload::describe);
   private final Tampering tampering = new Tampering();
-  private final List<TransferOperation> transfers = new ArrayList<>();
   private final List<SimulationListener> listeners = new ArrayList<>();
   private long nowNanos;
   private long events;
   private long maxEvents = Long.MAX_VALUE;
-  private long nextOperation = 1;
 
-  private long diskNanosMin = 100_000;
-  private long diskNanosMax = 300_000;
-  private long applyNanos = 10_000;
-  private boolean driftsBeyondBound;
   private Consumer<SimulatedMember> processStarted = node -> {};
-  private Function<SimulatedMember, NodeSettings> settingsAtNextStart;
-  private boolean membersDiffer;
-  private @Nullable ToLongFunction<SimulatedMember> featuresAtNextStart;
-  private boolean ownTransport;
 
   /**
    * @param size members, called a, b, c…
@@ -91,12 +83,12 @@ public final class Simulator {
       long seed,
       String replay,
       Function<Simulator, Checks> checks) {
-    this.driftsBeyondBound = drift > settings.driftBound();
+    
     this.settings = settings;
-    this.settingsAtNextStart = node -> settings;
     this.electionTimeoutNanos = settings.electionTimeout().toNanos();
     this.random = new SplittableRandom(seed);
-    this.replay = replay;
+    this.options = new SimulatorOptions(settings, drift, random);
+this.replay = replay;
     List<Member> members = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       String name = String.valueOf((char) ('a' + i));
@@ -154,60 +146,6 @@ public final class Simulator {
 
   void processStarted(SimulatedMember node) {
     processStarted.accept(node);
-  }
-
-  /** Processes speak by connections of their own from their next start on, as in production. */
-  public void useTransport() {
-    ownTransport = true;
-  }
-
-  public boolean usesTransport() {
-    return ownTransport;
-  }
-
-  /** Leases hold nothing in this run: what they rest on is broken on purpose. */
-  public void expectNoLeases() {
-    driftsBeyondBound = true;
-  }
-
-  /** True if clocks run worse than the group is told: then leases hold nothing. */
-  public boolean driftsBeyondBound() {
-    return driftsBeyondBound;
-  }
-
-  /**
-   * Members have settings of their own, asked for at each start. They may differ in heartbeats and
-   * election timeouts, which are not longer than those of {@link #settings}.
-   */
-  public void giveSettings(Function<SimulatedMember, NodeSettings> atNextStart) {
-    settingsAtNextStart = atNextStart;
-    membersDiffer = true;
-  }
-
-  /** True if members may have settings of their own. */
-  public boolean membersDiffer() {
-    return membersDiffer;
-  }
-
-  NodeSettings settingsAtNextStart(SimulatedMember node) {
-    return settingsAtNextStart.apply(node);
-  }
-
-  /**
-   * Members are of several versions: at each start it is asked which features one understands. What
-   * a member says by a feature is lost on those that lack it.
-   */
-  public void giveFeatures(ToLongFunction<SimulatedMember> atNextStart) {
-    featuresAtNextStart = atNextStart;
-  }
-
-  /** Whether members may be of several versions. */
-  boolean versionsDiffer() {
-    return featuresAtNextStart != null;
-  }
-
-  long featuresAtNextStart(SimulatedMember node) {
-    return featuresAtNextStart == null ? Feature.ALL : featuresAtNextStart.applyAsLong(node);
   }
 
   // --- what there is
@@ -276,6 +214,15 @@ public final class Simulator {
         "there is no member " + name + ", but " + nodes.stream().map(SimulatedMember::id).toList());
   }
 
+  public SimulatorOptions options() {
+    return options;
+  }
+
+  /** Sends the requests of clients and operators. */
+  public SimulatedOperations operations() {
+    return operations;
+  }
+
   public SimulatedLinks network() {
     return network;
   }
@@ -337,25 +284,6 @@ public final class Simulator {
   /** What is broken on purpose, to see that the invariants notice. */
   public Tampering tampering() {
     return tampering;
-  }
-
-  // --- how the world is
-
-  public void setDisk(long minNanos, long maxNanos) {
-    diskNanosMin = minNanos;
-    diskNanosMax = maxNanos;
-  }
-
-  public void setApply(long nanos) {
-    applyNanos = nanos;
-  }
-
-  long diskLatency() {
-    return random.nextLong(diskNanosMin, diskNanosMax);
-  }
-
-  long applyLatency() {
-    return applyNanos;
   }
 
   // --- time
@@ -425,7 +353,7 @@ public final class Simulator {
 
   private void happens(SimulatedMember node, EventQueue.Event event) {
     Object what = event.what();
-    if (what instanceof Timeout timer && !node.running().isArmed(event, timer)) {
+    if (what instanceof Timeout timer && !node.running().timers().isArmed(event, timer)) {
       return;
     }
     if (event.wire() != null && !event.wire().carried()) {
@@ -493,138 +421,6 @@ public final class Simulator {
       step();
     }
     return true;
-  }
-
-  // --- clients
-
-  /** Proposes a new command of so many bytes, at least 8, through a node. */
-  public Operation propose(SimulatedMember node, int bytes, Duration timeout) {
-    byte[] rest = workload.anyCommand(random, Math.max(0, bytes - Long.BYTES));
-    return propose(node, rest, 0, timeout, outcome -> {});
-  }
-
-  /** A number for a command. */
-  public long newOperation() {
-    return nextOperation++;
-  }
-
-  private static boolean usesTime(SimulatedMember node) {
-    return node.isRunning()
-        && node.running().state() instanceof ApplicationState application
-        && application.machine().usesTime();
-  }
-
-  /**
-   * Proposes a new command: its number, and these bytes.
-   *
-   * @param onlyInTerm {@link io.pekkoraft.message.ClientRequest#onlyInTerm}
-   * @param then told the outcome once
-   */
-  public Operation propose(
-      SimulatedMember node,
-      byte[] bytes,
-      long onlyInTerm,
-      Duration timeout,
-      Consumer<Outcome> then) {
-    Operation operation =
-        new Operation(this, newOperation(), node, bytes, usesTime(node), onlyInTerm, then);
-    invariants.proposed(operation);
-    tell(listener -> listener.proposed(operation));
-    if (node.isRunning()) {
-      node.running().propose(operation);
-    }
-    schedule(timeout.toNanos(), () -> operation.deadline(timeout));
-    return operation;
-  }
-
-  /**
-   * Asks a node's state machine.
-   *
-   * @param then told the outcome once
-   */
-  public ReadOperation read(
-      SimulatedMember node,
-      byte[] query,
-      ReadConsistency consistency,
-      Duration timeout,
-      Consumer<Outcome> then) {
-    ReadOperation read = new ReadOperation(this, node, query, consistency, then);
-    if (node.isRunning()) {
-      node.running().propose(read);
-    }
-    schedule(timeout.toNanos(), () -> read.deadline(timeout));
-    return read;
-  }
-
-  /** A command that a client proposed once, who does not know what became of it. */
-  Operation proposedBefore(SimulatedMember node, byte[] bytes) {
-    Operation operation =
-        new Operation(this, nextOperation++, node, bytes, false, 0, outcome -> {});
-    invariants.proposed(operation);
-    tell(listener -> listener.proposed(operation));
-    operation.complete(new Outcome.Indeterminate("it was proposed before this run began"));
-    return operation;
-  }
-
-  /** Asks for a committed command to be skipped on all members, through a node. */
-  public SkipOperation skip(SimulatedMember node, SkippedEntry skip, Duration timeout) {
-    SkipOperation operation = new SkipOperation(skip);
-    noteWorld("an operator asks " + node.id() + " for " + skip);
-    if (node.isRunning()) {
-      node.running().propose(operation);
-    }
-    schedule(timeout.toNanos(), operation::deadline);
-    return operation;
-  }
-
-  /**
-   * Asks for other members, through a node.
-   *
-   * @param patience for how long newcomers may catch up
-   */
-  public MembersOperation changeMembers(
-      SimulatedMember node,
-      Configuration expected,
-      Configuration wanted,
-      Duration patience,
-      Duration timeout) {
-    WantedMembers members = new WantedMembers(expected, wanted, patience.toNanos());
-
-    MembersOperation operation = new MembersOperation(this, members);
-    invariants.changeAsked(node, operation);
-    noteWorld("an operator asks " + node.id() + " for " + wanted);
-    if (node.isRunning()) {
-      scheduleAt(
-          nowNanos, node, node.running().bootId(), new NodeCommand.Proposals(List.of(operation)));
-    }
-    schedule(timeout.toNanos(), operation::deadline);
-    return operation;
-  }
-
-  /**
-   * Asks a node to hand its leadership over.
-   *
-   * @param to null for whom it finds best
-   */
-  public TransferOperation transfer(SimulatedMember node, @Nullable NodeId to, Duration timeout) {
-    TransferOperation operation = new TransferOperation(this, node);
-    transfers.add(operation);
-    counters.add(Counters.Kind.TRANSFER);
-    noteWorld("transfer from " + node.id() + " to " + (to == null ? "anyone" : to));
-    if (node.isRunning()) {
-      long deadline = node.localNanos() + timeout.toNanos();
-      scheduleAt(
-          nowNanos,
-          node,
-          node.running().bootId(),
-          new NodeCommand.TransferLeadership(to, deadline, operation::ended));
-    }
-    schedule(timeout.toNanos(), operation::deadline);
-    return operation;
-  }
-
-  public List<TransferOperation> transfers() {
-    return transfers;
   }
 
   // --- reports

@@ -99,7 +99,7 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
     row.disk(
         node.disk().lastIndex(),
         node.disk().hardState(),
-        process == null ? "" : process.diskTrouble());
+        process == null ? "" : process.storage().diskTrouble());
   }
 
   @Override
@@ -281,7 +281,7 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
 
   private static String diskWords(SimulatedMember node) {
     SimulatedProcess process = node.process();
-    String trouble = process == null ? "" : process.diskTrouble();
+    String trouble = process == null ? "" : process.storage().diskTrouble();
     return trouble.isEmpty() ? "its disk has written" : "its disk: " + trouble;
   }
 

@@ -68,7 +68,7 @@ public final class WrittenLogs {
             at.index(),
             at.term(),
             LogEntry.Kind.COMMAND,
-            simulation.proposedBefore(node, command).command());
+            simulation.operations().proposedBefore(node, command).command());
   }
 
   private static boolean isOf(LogEntry entry, byte @Nullable [] command) {

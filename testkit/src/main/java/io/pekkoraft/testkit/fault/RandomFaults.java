@@ -95,7 +95,7 @@ public final class RandomFaults {
     List<SimulatedMember> nodes = simulation.nodes();
     SimulatedMember node = nodes.get(random.nextInt(nodes.size()));
     if (node.isRunning()) {
-      simulation.propose(node, 16, TIMEOUT);
+      simulation.operations().propose(node, 16, TIMEOUT);
     }
     simulation.schedule(1 + random.nextLong(2 * CLIENT_GAP_NANOS), this::client);
   }

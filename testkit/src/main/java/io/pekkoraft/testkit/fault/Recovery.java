@@ -91,7 +91,7 @@ public final class Recovery {
       nextProbeNanos = simulation.nowNanos() + PROBE_GAP_NANOS;
       for (SimulatedMember node : simulation.nodes()) {
         if (node.isLeader()) {
-          probes.add(simulation.propose(node, 16, Duration.ofSeconds(1)));
+          probes.add(simulation.operations().propose(node, 16, Duration.ofSeconds(1)));
           break;
         }
       }
@@ -159,6 +159,6 @@ public final class Recovery {
 
   private boolean allAnswered() {
     return Invariants.of(simulation).clients().unanswered() == 0
-        && simulation.transfers().stream().allMatch(transfer -> transfer.outcome() != null);
+        && simulation.operations().transfers().stream().allMatch(transfer -> transfer.outcome() != null);
   }
 }

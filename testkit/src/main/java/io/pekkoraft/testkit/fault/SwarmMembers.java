@@ -110,7 +110,7 @@ public final class SwarmMembers {
       SimulatedMember asked, Configuration now, Configuration wanted, Duration... time) {
     wishes.add(new Wish(wanted, simulation.nowNanos()));
     wishes.add(new Wish(now.settled().makingRoomFor(wanted), simulation.nowNanos()));
-    simulation.changeMembers(asked, now, wanted, time[0], time[1]);
+    simulation.operations().changeMembers(asked, now, wanted, time[0], time[1]);
   }
 
   // --- who stands by

@@ -129,13 +129,13 @@ public record SwarmSetup(
     if (throughTheCodec) {
       simulation.network().setWire(codec());
     }
-    simulation.setDisk(100_000, slowestDiskNanos);
-    simulation.setApply(applyNanos);
+    simulation.options().setDisk(100_000, slowestDiskNanos);
+    simulation.options().setApply(applyNanos);
     if (ownTransport) {
-      simulation.useTransport();
+      simulation.options().useTransport();
     }
     if (differ) {
-      simulation.giveSettings(new DifferentSettings(simulation.settings(), random));
+      simulation.options().giveSettings(new DifferentSettings(simulation.settings(), random));
     }
   }
 

@@ -65,8 +65,8 @@ public final class SwarmWorld implements World {
         weather(from, to, Weather.CALM);
       }
     }
-    simulation.setDisk(100_000, 1_000_000);
-    simulation.setApply(100_000);
+    simulation.options().setDisk(100_000, 1_000_000);
+    simulation.options().setApply(100_000);
     if (!skips) {
       fixStateMachines();
     }
@@ -78,11 +78,11 @@ public final class SwarmWorld implements World {
         node.crash();
       }
       start(node.index());
-      node.running().slowDisk(1, Long.MAX_VALUE);
+      node.running().storage().slowDisk(1, Long.MAX_VALUE);
       node.running().slowApply(1, Long.MAX_VALUE);
       node.running().hangStateMachine(false);
-      node.running().delayTimers(0);
-      node.running().releaseWrites();
+      node.running().timers().delayTimers(0);
+      node.running().storage().releaseWrites();
     }
   }
 
@@ -150,7 +150,7 @@ public final class SwarmWorld implements World {
 
   @Override
   public boolean hasConnections() {
-    return simulation.usesTransport();
+    return simulation.options().usesTransport();
   }
 
   @Override
@@ -234,7 +234,7 @@ public final class SwarmWorld implements World {
 
   @Override
   public void failNextWrite(int member) {
-    whileRunning(member, SimulatedProcess::failNextWrite);
+    whileRunning(member, process -> process.storage().failNextWrite());
   }
 
   @Override
@@ -244,7 +244,7 @@ public final class SwarmWorld implements World {
 
   @Override
   public void slowDisk(int member, long factor) {
-    whileRunning(member, process -> process.slowDisk(factor, SLOWEST_DISK_NANOS));
+    whileRunning(member, process -> process.storage().slowDisk(factor, SLOWEST_DISK_NANOS));
   }
 
   @Override
@@ -253,9 +253,9 @@ public final class SwarmWorld implements World {
         member,
         process -> {
           if (hold) {
-            process.holdWrites();
+            process.storage().holdWrites();
           } else {
-            process.releaseWrites();
+            process.storage().releaseWrites();
           }
         });
   }
@@ -308,12 +308,12 @@ public final class SwarmWorld implements World {
 
   @Override
   public void delayTimers(int member, long upToNanos) {
-    whileRunning(member, process -> process.delayTimers(upToNanos));
+    whileRunning(member, process -> process.timers().delayTimers(upToNanos));
   }
 
   @Override
   public boolean stopClock(int member) {
-    if (!simulation.driftsBeyondBound()) {
+    if (!simulation.options().driftsBeyondBound()) {
       return false;
     }
     node(member).clock().stop(simulation.nowNanos());
@@ -339,7 +339,7 @@ public final class SwarmWorld implements World {
 
   @Override
   public void proposePoison(int member, int only) {
-    Operation operation = simulation.propose(node(member), 16, Duration.ofSeconds(3));
+    Operation operation = simulation.operations().propose(node(member), 16, Duration.ofSeconds(3));
     simulation.poison().add(operation.id(), only == NOBODY ? null : node(only));
   }
 
@@ -371,7 +371,7 @@ public final class SwarmWorld implements World {
     for (int member = 0; member < size(); member++) {
       StoppedApplying stopped = stopped(member);
       if (stopped != null) {
-        simulation.skip(
+        simulation.operations().skip(
             node(member),
             new SkippedEntry(stopped.index(), stopped.chainHash()),
             Duration.ofSeconds(1));
@@ -393,7 +393,7 @@ public final class SwarmWorld implements World {
   @Override
   public void propose(int member, int bytes, long timeoutNanos) {
     if (isRunning(member) && simulation.workload().hasCommands()) {
-      simulation.propose(node(member), bytes, Duration.ofNanos(timeoutNanos));
+      simulation.operations().propose(node(member), bytes, Duration.ofNanos(timeoutNanos));
     }
   }
 
@@ -402,7 +402,7 @@ public final class SwarmWorld implements World {
     if (!isRunning(member)) {
       return;
     }
-    simulation.propose(
+    simulation.operations().propose(
         node(member),
         new byte[bytes - Long.BYTES],
         0,
@@ -424,7 +424,7 @@ public final class SwarmWorld implements World {
     }
     Duration timeout = Duration.ofNanos(timeoutNanos);
     byte[] query = {};
-    simulation.read(
+    simulation.operations().read(
         node(member),
         query,
         consistency,
@@ -435,7 +435,7 @@ public final class SwarmWorld implements World {
               && !(consistency instanceof ReadConsistency.NotBefore)
               && other.isRunning()) {
             ReadConsistency notBefore = ReadConsistency.notBefore(answer.index());
-            simulation.read(other, query, notBefore, timeout, then -> {});
+            simulation.operations().read(other, query, notBefore, timeout, then -> {});
           }
         });
   }
@@ -448,6 +448,6 @@ public final class SwarmWorld implements World {
   @Override
   public void transfer(int from, int to, long timeoutNanos) {
     NodeId target = to == NOBODY ? null : node(to).id();
-    simulation.transfer(node(from), target, Duration.ofNanos(timeoutNanos));
+    simulation.operations().transfer(node(from), target, Duration.ofNanos(timeoutNanos));
   }
 }

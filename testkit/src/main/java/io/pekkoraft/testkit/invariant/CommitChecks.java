@@ -217,7 +217,7 @@ public final class CommitChecks {
       clients.committed(entry);
       simulation.tell(listener -> listener.committed(entry));
     }
-    if (!simulation.driftsBeyondBound()) {
+    if (!simulation.options().driftsBeyondBound()) {
       invariants.elections().checkLeases(node);
     }
   }

@@ -566,7 +566,7 @@ public final class Invariants implements Checks {
     }
 
     private boolean isOfDifference(String alarm) {
-      return simulation.membersDiffer() && alarm.startsWith("pekko-raft.election-timeout is ");
+      return simulation.options().membersDiffer() && alarm.startsWith("pekko-raft.election-timeout is ");
     }
 
     @Override

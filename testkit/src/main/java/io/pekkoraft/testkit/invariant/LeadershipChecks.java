@@ -218,7 +218,7 @@ public final class LeadershipChecks {
       if (published == null) {
         continue;
       }
-      boolean overtaken = published.term() < newestTerm && !simulation.driftsBeyondBound();
+      boolean overtaken = published.term() < newestTerm && !simulation.options().driftsBeyondBound();
       if (overtaken) {
         invariants.check(
             !published.holds(node.localNanos()),
@@ -229,7 +229,7 @@ public final class LeadershipChecks {
       invariants.check(
           published.quorumSentNanos() >= of(node).electedNanos
               || !published.holds(node.localNanos()) // a voter may have promised nothing yet
-              || simulation.membersDiffer(), // who promises less counts as sent earlier
+              || simulation.options().membersDiffer(), // who promises less counts as sent earlier
           "I23 a leadership does not count its election",
           node,
           () -> "term " + published.term());

@@ -59,7 +59,7 @@ public final class ReadChecks {
     boolean byClocks =
         consistency instanceof ReadConsistency.Lease
             || consistency instanceof ReadConsistency.AtMost;
-    if (answer.index() < read.mustSee() && !(byClocks && simulation.driftsBeyondBound())) {
+    if (answer.index() < read.mustSee() && !(byClocks && simulation.options().driftsBeyondBound())) {
       throw invariants.violation("I22 a read sees all that it must", read.toString());
     }
     if (!invariants.states().isState(answer.index(), answer.result())) {

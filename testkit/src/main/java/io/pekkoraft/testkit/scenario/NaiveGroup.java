@@ -34,7 +34,7 @@ final class NaiveGroup {
   void withoutStickiness() {
     holdOff = false;
     Invariants.of(simulation).elections().withoutStickiness();
-    simulation.expectNoLeases();
+    simulation.options().expectNoLeases();
   }
 
   /**

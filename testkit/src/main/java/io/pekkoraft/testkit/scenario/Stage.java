@@ -61,7 +61,7 @@ public final class Stage {
     this.naive = new NaiveGroup(simulation);
     this.messages = new StageMessages(simulation, cluster);
     if (scripted) {
-      simulation.setDisk(DISK_NANOS, DISK_NANOS + 1);
+      simulation.options().setDisk(DISK_NANOS, DISK_NANOS + 1);
     }
     simulation.tampering().withPorts(this::portsOf);
     simulation.tampering().onArrival(naive::onArrival);
@@ -149,7 +149,7 @@ public final class Stage {
   public void clock(String member, double faster) {
     node(member).clock().runAt(1 + faster, simulation.nowNanos());
     if (Math.abs(faster) > simulation.settings().driftBound()) {
-      simulation.expectNoLeases();
+      simulation.options().expectNoLeases();
     }
   }
 
@@ -167,7 +167,7 @@ public final class Stage {
 
   /** How long a state machine takes for one task. */
   public void applyTakes(Duration time) {
-    simulation.setApply(time.toNanos());
+    simulation.options().setApply(time.toNanos());
   }
 
   /** Restarts a member with a state machine that knows this version and all before it. */
@@ -215,7 +215,7 @@ public final class Stage {
    */
   public Operation propose(String member, int bytes, Duration timeout, Consumer<Outcome> then) {
     byte[] rest = new byte[bytes - Long.BYTES];
-    return simulation.propose(node(member), rest, 0, timeout, then);
+    return simulation.operations().propose(node(member), rest, 0, timeout, then);
   }
 
   /**
@@ -225,11 +225,11 @@ public final class Stage {
    */
   public Supplier<@Nullable Outcome> read(
       String member, ReadConsistency consistency, Duration timeout, Consumer<Outcome> then) {
-    return simulation.read(node(member), new byte[0], consistency, timeout, then)::outcome;
+    return simulation.operations().read(node(member), new byte[0], consistency, timeout, then)::outcome;
   }
 
   public TransferOperation transfer(String from, @Nullable String to, Duration timeout) {
-    return simulation.transfer(node(from), to == null ? null : NodeId.of(to), timeout);
+    return simulation.operations().transfer(node(from), to == null ? null : NodeId.of(to), timeout);
   }
 
   // --- time

@@ -1,0 +1,178 @@
+package io.pekkoraft.testkit.engine;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.layout.WantedMembers;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.JournalEvent.Founded;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.testkit.MembersOperation;
+import io.pekkoraft.testkit.Operation;
+import io.pekkoraft.testkit.TransferOperation;
+import io.pekkoraft.testkit.workload.ApplicationState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that clients and operators send to the members of a {@link Simulator}. Each one ends
+ * by its deadline, whatever the member does.
+ */
+public final class SimulatedOperations {
+  private final Simulator simulation;
+  private final List<TransferOperation> transfers = new ArrayList<>();
+  private long nextOperation = 1;
+
+  SimulatedOperations(Simulator simulation) {
+    this.simulation = simulation;
+  }
+
+  /** Proposes a new command of so many bytes, at least 8, through a node. */
+  public Operation propose(SimulatedMember node, int bytes, Duration timeout) {
+    byte[] rest = simulation.workload().anyCommand(simulation.random(), Math.max(0, bytes - Long.BYTES));
+    return propose(node, rest, 0, timeout, outcome -> {});
+  }
+
+  /** A number for a command. */
+  public long newOperation() {
+    return nextOperation++;
+  }
+
+  private static boolean usesTime(SimulatedMember node) {
+    return node.isRunning()
+        && node.running().state() instanceof ApplicationState application
+        && application.machine().usesTime();
+  }
+
+  /**
+   * Proposes a new command: its number, and these bytes.
+   *
+   * @param onlyInTerm {@link io.pekkoraft.message.ClientRequest#onlyInTerm}
+   * @param then told the outcome once
+   */
+  public Operation propose(
+      SimulatedMember node,
+      byte[] bytes,
+      long onlyInTerm,
+      Duration timeout,
+      Consumer<Outcome> then) {
+    Operation operation =
+        new Operation(simulation, newOperation(), node, bytes, usesTime(node), onlyInTerm, then);
+    simulation.invariants().proposed(operation);
+    simulation.tell(listener -> listener.proposed(operation));
+    if (node.isRunning()) {
+      node.running().propose(operation);
+    }
+    simulation.schedule(timeout.toNanos(), () -> operation.deadline(timeout));
+    return operation;
+  }
+
+  /**
+   * Asks a node's state machine.
+   *
+   * @param then told the outcome once
+   */
+  public ReadOperation read(
+      SimulatedMember node,
+      byte[] query,
+      ReadConsistency consistency,
+      Duration timeout,
+      Consumer<Outcome> then) {
+    ReadOperation read = new ReadOperation(simulation, node, query, consistency, then);
+    if (node.isRunning()) {
+      node.running().propose(read);
+    }
+    simulation.schedule(timeout.toNanos(), () -> read.deadline(timeout));
+    return read;
+  }
+
+  /** A command that a client proposed once, who does not know what became of it. */
+  Operation proposedBefore(SimulatedMember node, byte[] bytes) {
+    Operation operation =
+        new Operation(simulation, newOperation(), node, bytes, false, 0, outcome -> {});
+    simulation.invariants().proposed(operation);
+    simulation.tell(listener -> listener.proposed(operation));
+    operation.complete(new Outcome.Indeterminate("it was proposed before this run began"));
+    return operation;
+  }
+
+  /** Asks for a committed command to be skipped on all members, through a node. */
+  public SkipOperation skip(SimulatedMember node, SkippedEntry skip, Duration timeout) {
+    SkipOperation operation = new SkipOperation(skip);
+    simulation.noteWorld("an operator asks " + node.id() + " for " + skip);
+    if (node.isRunning()) {
+      node.running().propose(operation);
+    }
+    simulation.schedule(timeout.toNanos(), operation::deadline);
+    return operation;
+  }
+
+  /**
+   * Asks for other members, through a node.
+   *
+   * @param patience for how long newcomers may catch up
+   */
+  public MembersOperation changeMembers(
+      SimulatedMember node,
+      Configuration expected,
+      Configuration wanted,
+      Duration patience,
+      Duration timeout) {
+    WantedMembers members = new WantedMembers(expected, wanted, patience.toNanos());
+
+    MembersOperation operation = new MembersOperation(simulation, members);
+    simulation.invariants().changeAsked(node, operation);
+    simulation.noteWorld("an operator asks " + node.id() + " for " + wanted);
+    if (node.isRunning()) {
+      simulation.scheduleAt(
+          simulation.nowNanos(), node, node.running().bootId(), new NodeCommand.Proposals(List.of(operation)));
+    }
+    simulation.schedule(timeout.toNanos(), operation::deadline);
+    return operation;
+  }
+
+  /**
+   * Asks a node to hand its leadership over.
+   *
+   * @param to null for whom it finds best
+   */
+  public TransferOperation transfer(SimulatedMember node, @Nullable NodeId to, Duration timeout) {
+    TransferOperation operation = new TransferOperation(simulation, node);
+    transfers.add(operation);
+    simulation.counters().add(Counters.Kind.TRANSFER);
+    simulation.noteWorld("transfer from " + node.id() + " to " + (to == null ? "anyone" : to));
+    if (node.isRunning()) {
+      long deadline = node.localNanos() + timeout.toNanos();
+      simulation.scheduleAt(
+          simulation.nowNanos(),
+          node,
+          node.running().bootId(),
+          new NodeCommand.TransferLeadership(to, deadline, operation::ended));
+    }
+    simulation.schedule(timeout.toNanos(), operation::deadline);
+    return operation;
+  }
+
+  public List<TransferOperation> transfers() {
+    return transfers;
+  }
+
+  }

@@ -1,0 +1,118 @@
+package io.pekkoraft.testkit.engine;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.log.UnloadRule;
+import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.persistence.Readmission;
+import io.pekkoraft.persistence.RecoveredLog;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodePorts;
+import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.testkit.workload.SimulatedState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The timers and the monotonic clock of one process. */
+public final class SimulatedTimers {
+  private final Simulator simulation;
+  private final SimulatedMember node;
+  private final SimulatedProcess process;
+  private final Map<Timeout, EventQueue.Event> timers = new EnumMap<>(Timeout.class);
+
+  private long lateTimerNanos;
+
+  /** So much later than it is, while it is asked whether a leader was heard long ago. */
+  private long aheadNanos;
+
+
+  SimulatedTimers(Simulator simulation, SimulatedMember node, SimulatedProcess process) {
+    this.simulation = simulation;
+    this.node = node;
+    this.process = process;
+  }
+
+void arm(Timeout timer, long afterNanos) {
+    if (!process.hasCrashed()) {
+      simulation.invariants().timerChanged(node, timer);
+      long after = node.clock().virtualDuration(afterNanos);
+      if (lateTimerNanos > 0) {
+        after += simulation.random().nextLong(lateTimerNanos);
+        simulation.counters().add(Counters.Kind.TIMER_LATE);
+      }
+      timers.put(timer, simulation.scheduleAt(simulation.nowNanos() + after, node, process.bootId(), timer));
+    }
+  }
+
+  void cancel(Timeout timer) {
+    simulation.invariants().timerChanged(node, timer);
+    timers.remove(timer);
+  }
+
+  /** A timer's message had to wait and comes now. */
+  void waited(Timeout timer, EventQueue.Event earlier, EventQueue.Event now) {
+    if (isArmed(earlier, timer)) {
+      timers.put(timer, now);
+    }
+  }
+
+  /** False for a timer that was cancelled or armed again since. */
+  boolean isArmed(EventQueue.Event event, Timeout timer) {
+    EventQueue.Event armed = timers.get(timer);
+    return armed != null && armed.sequence() == event.sequence();
+  }
+
+  /**
+   * The election timer fires now, for a member that has waited long enough: whether it hears a
+   * leader or not. All else that it does, its own vote too, is by the right time.
+   */
+  public void fireElectionTimer() {
+    if (!timers.containsKey(Timeout.ELECTION)) {
+      throw new IllegalStateException(node.id() + " has no election timer: it is " + node.kind());
+    }
+    simulation.listen(
+        new SimulationListener() {
+          @Override
+          public void roleChanged(
+              SimulatedMember of, RaftStatus.Role from, RaftStatus.Role to, long term, String why) {
+            aheadNanos = of == node ? 0 : aheadNanos;
+          }
+        });
+    process.later(
+        0,
+        (Runnable)
+            () -> {
+              simulation.note(node, "its election timer fires");
+              aheadNanos = 4 * simulation.electionTimeoutNanos();
+              node.deliver(Timeout.ELECTION);
+              aheadNanos = 0;
+            });
+  }
+
+  /** Timers that are armed from now on fire late. */
+  public void delayTimers(long upToNanos) {
+    lateTimerNanos = upToNanos;
+  }
+
+  long monotonicNanos() {
+    return node.localNanos() + aheadNanos;
+  }
+
+  }

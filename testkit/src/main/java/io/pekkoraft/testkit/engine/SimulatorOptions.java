@@ -1,0 +1,129 @@
+package io.pekkoraft.testkit.engine;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.layout.WantedMembers;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.JournalEvent.Founded;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.testkit.MembersOperation;
+import io.pekkoraft.testkit.Operation;
+import io.pekkoraft.testkit.TransferOperation;
+import io.pekkoraft.testkit.workload.ApplicationState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a test chooses for a run of the {@link Simulator} beside the group: the transport, the settings
+ * and versions of single members, and the speed of disks and state machines.
+ */
+public final class SimulatorOptions {
+  private final RandomGenerator random;
+  private boolean ownTransport;
+  private boolean driftsBeyondBound;
+  private Function<SimulatedMember, NodeSettings> settingsAtNextStart;
+  private boolean membersDiffer;
+  private @Nullable ToLongFunction<SimulatedMember> featuresAtNextStart;
+  private long diskNanosMin = 100_000;
+  private long diskNanosMax = 300_000;
+  private long applyNanos = 10_000;
+
+  SimulatorOptions(NodeSettings settings, double drift, RandomGenerator random) {
+    this.random = random;
+    this.driftsBeyondBound = drift > settings.driftBound();
+    this.settingsAtNextStart = node -> settings;
+  }
+
+/** Processes speak by connections of their own from their next start on, as in production. */
+  public void useTransport() {
+    ownTransport = true;
+  }
+
+  public boolean usesTransport() {
+    return ownTransport;
+  }
+
+  /** Leases are not checked in this run, because it breaks their assumptions on purpose. */
+  public void expectNoLeases() {
+    driftsBeyondBound = true;
+  }
+
+  /** True if clocks drift more than the configured bound, so that leases guarantee nothing. */
+  public boolean driftsBeyondBound() {
+    return driftsBeyondBound;
+  }
+
+  /**
+   * Members have settings of their own, asked for at each start. They may differ in heartbeats and
+   * election timeouts, which are not longer than those of {@link Simulator#settings}.
+   */
+  public void giveSettings(Function<SimulatedMember, NodeSettings> atNextStart) {
+    settingsAtNextStart = atNextStart;
+    membersDiffer = true;
+  }
+
+  /** True if members may have settings of their own. */
+  public boolean membersDiffer() {
+    return membersDiffer;
+  }
+
+  NodeSettings settingsAtNextStart(SimulatedMember node) {
+    return settingsAtNextStart.apply(node);
+  }
+
+  /**
+   * Members are of several versions: at each start it is asked which features one understands. What
+   * a member says by a feature is lost on those that lack it.
+   */
+  public void giveFeatures(ToLongFunction<SimulatedMember> atNextStart) {
+    featuresAtNextStart = atNextStart;
+  }
+
+  /** Whether members may be of several versions. */
+  boolean versionsDiffer() {
+    return featuresAtNextStart != null;
+  }
+
+  long featuresAtNextStart(SimulatedMember node) {
+    return featuresAtNextStart == null ? Feature.ALL : featuresAtNextStart.applyAsLong(node);
+  }
+
+  // --- speed
+
+  public void setDisk(long minNanos, long maxNanos) {
+    diskNanosMin = minNanos;
+    diskNanosMax = maxNanos;
+  }
+
+  public void setApply(long nanos) {
+    applyNanos = nanos;
+  }
+
+  long diskLatency() {
+    return random.nextLong(diskNanosMin, diskNanosMax);
+  }
+
+  long applyLatency() {
+    return applyNanos;
+  }
+
+  }
