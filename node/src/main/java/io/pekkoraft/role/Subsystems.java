@@ -100,6 +100,10 @@ public final class Subsystems {
     return applying;
   }
 
+  public StallDetector stalls() {
+    return stalls;
+  }
+
   /** Why this node is no member; empty if it is one. */
   public String noMember() {
     return ownMembership.reason(fetch.isUnderWay());

@@ -350,12 +350,14 @@ public final class Cluster extends MessagesInHand {
    */
   public MembersOperation changeMembers(
       String through, List<String> voters, List<String> learners) {
-    return simulation.operations().changeMembers(
-        member(through),
-        simulation.configuration(),
-        new Configuration(members(voters), members(learners)),
-        PATIENCE,
-        PATIENCE.plus(TIMEOUT));
+    return simulation
+        .operations()
+        .changeMembers(
+            member(through),
+            simulation.configuration(),
+            new Configuration(members(voters), members(learners)),
+            PATIENCE,
+            PATIENCE.plus(TIMEOUT));
   }
 
   private List<Member> members(List<String> names) {

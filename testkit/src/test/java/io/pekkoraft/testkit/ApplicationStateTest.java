@@ -75,8 +75,9 @@ class ApplicationStateTest {
     simulation.elapse(Duration.ofMillis(200)); // until all know the leader
     for (int i = 0; i < commands; i++) {
       byte[] command = "pay".getBytes(StandardCharsets.UTF_8);
-      simulation.operations().propose(
-          simulation.nodes().get(i % 3), command, 0, Duration.ofSeconds(3), outcome -> {});
+      simulation
+          .operations()
+          .propose(simulation.nodes().get(i % 3), command, 0, Duration.ofSeconds(3), outcome -> {});
       simulation.elapse(Duration.ofMillis(20));
     }
     simulation.elapse(Duration.ofSeconds(1));
@@ -200,8 +201,9 @@ class ApplicationStateTest {
     simulation.network().cut(2, 0);
     simulation.network().cut(2, 1);
     for (int i = 0; i < 500; i++) {
-      simulation.operations().propose(
-          simulation.nodes().get(1), new byte[3], 0, Duration.ofSeconds(3), outcome -> {});
+      simulation
+          .operations()
+          .propose(simulation.nodes().get(1), new byte[3], 0, Duration.ofSeconds(3), outcome -> {});
       simulation.elapse(Duration.ofMillis(20));
     }
     simulation.network().healAll();
@@ -352,8 +354,10 @@ class ApplicationStateTest {
   void the_outcome_of_a_command_is_the_state_machines_result() {
     Simulator simulation = run(Total::new, 0);
     Outcome[] answer = new Outcome[1];
-    simulation.operations().propose(
-        simulation.nodes().get(0), new byte[5], 0, Duration.ofSeconds(3), o -> answer[0] = o);
+    simulation
+        .operations()
+        .propose(
+            simulation.nodes().get(0), new byte[5], 0, Duration.ofSeconds(3), o -> answer[0] = o);
     simulation.elapse(Duration.ofSeconds(1));
     assertThat(answer[0]).isInstanceOf(Outcome.Committed.class);
     assertThat(ByteBuffer.wrap(((Outcome.Committed) answer[0]).result()).getLong()).isEqualTo(5);

@@ -73,12 +73,14 @@ final class BrokenGroup {
   }
 
   ReadOperation read() {
-    return simulation.operations().read(
-        follower,
-        new byte[0],
-        ReadConsistency.linearizable(),
-        Duration.ofSeconds(3),
-        outcome -> {});
+    return simulation
+        .operations()
+        .read(
+            follower,
+            new byte[0],
+            ReadConsistency.linearizable(),
+            Duration.ofSeconds(3),
+            outcome -> {});
   }
 
   void elapse(long millis) {
@@ -107,7 +109,9 @@ final class BrokenGroup {
     cut(follower);
     LogEntry command = leader.state().log().entry(last);
     elapse(200); // the others' snapshots have to be known
-    simulation.operations().skip(leader, new SkippedEntry(last, command.hash()), Duration.ofSeconds(3));
+    simulation
+        .operations()
+        .skip(leader, new SkippedEntry(last, command.hash()), Duration.ofSeconds(3));
     must(() -> leader.state().commitIndex() == last + 1);
     return leader.state().log().entry(last + 1);
   }

@@ -52,11 +52,10 @@ final class ElectionBreaks {
           becomes(g, Role.CANDIDATE, Role.LEADER, g.term + 1);
         });
     breaks.put(
-        "I9 the term on disk never falls",
+        "I9 the term never falls",
         g -> g.invariants.stores(g.follower, g.batch(g.term - 1, g.other.id())));
     breaks.put(
-        "I10 one vote a term on disk",
-        g -> g.invariants.stores(g.leader, g.batch(g.term, g.other.id())));
+        "I10 one vote a term", g -> g.invariants.stores(g.leader, g.batch(g.term, g.other.id())));
     breaks.put(
         "I11 a vote that is granted is durable",
         g -> g.leaves(g.follower, g.other, new VoteReply(g.term + 1, VoteVerdict.GRANT)));
@@ -121,7 +120,7 @@ final class ElectionBreaks {
           becomes(g, Role.RECOVERING, Role.FOLLOWER, g.term);
         });
     breaks.put(
-        "I29 a life that is over says nothing",
+        "I29 each start has a boot id of its own",
         g -> {
           Header earlier = g.header(g.follower, g.other, 4, 2);
           g.invariants.leaves(g.follower, new Envelope(earlier, new Heartbeat(g.term, 0, 0, 0)));

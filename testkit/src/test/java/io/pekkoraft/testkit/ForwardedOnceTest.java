@@ -77,7 +77,8 @@ class ForwardedOnceTest {
     Hold<ForwardProposal> request = cluster.hold(ForwardProposal.class, member, leader);
     SkipOperation skip =
         cluster
-            .simulator().operations()
+            .simulator()
+            .operations()
             .skip(
                 cluster.member(member),
                 new SkippedEntry(stopped.index(), stopped.chainHash()),

@@ -39,7 +39,8 @@ class HungMemberTest {
   private void write() {
     String leader = cluster.leader();
     if (leader != null) {
-      operations.add(cluster.simulator().operations().propose(cluster.member(leader), 500, TIMEOUT));
+      operations.add(
+          cluster.simulator().operations().propose(cluster.member(leader), 500, TIMEOUT));
     }
   }
 
@@ -161,7 +162,8 @@ class HungMemberTest {
     cluster.heal();
     NodeSettings hasty = SETTINGS.with(Duration.ofMillis(50), Duration.ofMillis(200));
     cluster
-        .simulator().options()
+        .simulator()
+        .options()
         .giveSettings(node -> node.id().equals(NodeId.of(behind)) ? hasty : SETTINGS);
     cluster.members().forEach(cluster::start);
     cluster.holdWrites(hung);

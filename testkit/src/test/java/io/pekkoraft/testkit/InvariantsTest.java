@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.testkit.quality.KitSources;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -27,29 +30,35 @@ class InvariantsTest {
   /** Where invariants of the protocol are stated. */
   private static final List<String> FILES =
       List.of(
-          "AcknowledgementChecks",
+          "AcknowledgementSafety",
           "BoundChecks",
           "CatchingUp",
           "ClientChecks",
+          "ClientSafety",
           "CommitChecks",
+          "CommitSafety",
           "ConductChecks",
           "EffectChecks",
           "ElectionChecks",
+          "ElectionSafety",
           "HungMember",
           "Invariants",
           "LeadershipChecks",
           "LogChecks",
+          "LogSafety",
           "PartialPartition",
+          "ProcessChecks",
+          "ProcessSafety",
           "ReadChecks",
           "ReadOperation",
           "Recovery",
-          "SafetyChecks",
           "SessionChecks",
-          "SimulatedProcess",
           "SimulatedStateMachine",
+          "SimulatedStorage",
           "Simulator",
           "SkipChecks",
           "StateChecks",
+          "StateSafety",
           "SwarmWorld",
           "TimerChecks",
           "VersionChecks");
@@ -58,6 +67,7 @@ class InvariantsTest {
   private static final List<Pattern> NAMES =
       List.of(
           Pattern.compile("\"((?:I\\d+ |L\\d |conduct: )[^\"]+)\""),
+          Pattern.compile("report\\(\\s*\\w+,\\s*\"([^\"]+)\""),
           Pattern.compile("(?:violation|must)\\(\\s*\"([^\"]+)\""),
           Pattern.compile("\"([^\"]+)\",\\s+(?:node|other|asked),\\s+\\(\\) ->"));
 
@@ -99,5 +109,22 @@ class InvariantsTest {
       }
     }
     assertThat(new TreeSet<>(BREAKS.keySet())).isEqualTo(stated);
+  }
+
+  /** Two observers that check the same property share its code in the package {@code safety}. */
+  @Test
+  void each_numbered_invariant_is_stated_in_one_file() throws IOException {
+    Pattern numbered = Pattern.compile("\"(I\\d+ [^\"]+)\"");
+    Map<String, Set<Path>> places = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Matcher matcher =
+            numbered.matcher(Files.readString(file).replaceAll("(?s)/\\*.*?\\*/", ""));
+        while (matcher.find()) {
+          places.computeIfAbsent(matcher.group(1), name -> new TreeSet<>()).add(file);
+        }
+      }
+    }
+    assertThat(places).isNotEmpty().allSatisfy((name, files) -> assertThat(files).hasSize(1));
   }
 }

@@ -57,21 +57,23 @@ final class KeyValueGroup implements KeyValueClients.Group<SimulatedMember> {
   public void ask(SimulatedMember node, KeyValueRequest request, Duration timeout, Told told) {
     Operation[] operation = new Operation[1];
     operation[0] =
-        simulation.operations().propose(
-            node,
-            KeyValueBytes.of(request),
-            0,
-            timeout,
-            outcome -> {
-              KeyValueReply reply = null;
-              if (outcome instanceof Outcome.Committed committed) {
-                reply = KeyValueBytes.reply(committed.result());
-                if (oracle != null) {
-                  oracle.answered(operation[0], reply);
-                }
-              }
-              told.hears(outcome, reply);
-            });
+        simulation
+            .operations()
+            .propose(
+                node,
+                KeyValueBytes.of(request),
+                0,
+                timeout,
+                outcome -> {
+                  KeyValueReply reply = null;
+                  if (outcome instanceof Outcome.Committed committed) {
+                    reply = KeyValueBytes.reply(committed.result());
+                    if (oracle != null) {
+                      oracle.answered(operation[0], reply);
+                    }
+                  }
+                  told.hears(outcome, reply);
+                });
   }
 
   static KeyValueMachine machineOf(SimulatedMember node) {

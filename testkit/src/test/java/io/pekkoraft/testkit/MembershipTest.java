@@ -77,7 +77,8 @@ class MembershipTest {
   private MembersOperation learn(String leader, SimulatedMember learner) {
     Configuration now = cluster.configuration();
     return cluster
-        .simulator().operations()
+        .simulator()
+        .operations()
         .changeMembers(
             cluster.member(leader),
             now,
@@ -283,7 +284,8 @@ class MembershipTest {
     Member other = new Member(follower.id(), 7, follower.address());
     MembersOperation change =
         cluster
-            .simulator().operations()
+            .simulator()
+            .operations()
             .changeMembers(
                 cluster.member(leader),
                 present,

@@ -41,7 +41,8 @@ class MixedVersionsTest {
       List<String> running = cluster.members().stream().filter(cluster::isRunning).toList();
       SimulatedMember node = cluster.member(running.get(asked++ % running.size()));
       cluster
-          .simulator().operations()
+          .simulator()
+          .operations()
           .propose(
               node,
               new byte[8],
@@ -64,7 +65,8 @@ class MixedVersionsTest {
   @Test
   void every_write_is_answered_while_members_are_upgraded_one_by_one_and_taken_back() {
     cluster
-        .simulator().options()
+        .simulator()
+        .options()
         .giveFeatures(node -> upgraded.contains(node.id().value()) ? Feature.ALL : OLDER);
     cluster.members().forEach(cluster::restart);
     cluster.awaitLeader();
@@ -103,7 +105,9 @@ class MixedVersionsTest {
               seed,
               replay,
               simulation ->
-                  simulation.options().giveFeatures(node -> random.nextBoolean() ? OLDER : Feature.ALL));
+                  simulation
+                      .options()
+                      .giveFeatures(node -> random.nextBoolean() ? OLDER : Feature.ALL));
       assertThat(result.operations()).isPositive();
     }
   }

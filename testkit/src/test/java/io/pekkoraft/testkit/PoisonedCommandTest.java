@@ -43,7 +43,10 @@ class PoisonedCommandTest {
 
   private Outcome skip(String through, long index, long hash) {
     SkipOperation operation =
-        cluster.simulator().operations().skip(cluster.member(through), new SkippedEntry(index, hash), TIMEOUT);
+        cluster
+            .simulator()
+            .operations()
+            .skip(cluster.member(through), new SkippedEntry(index, hash), TIMEOUT);
     return answer(operation);
   }
 
@@ -171,7 +174,8 @@ class PoisonedCommandTest {
     long last = cluster.status(leader).lastIndex();
     SkipOperation skip =
         cluster
-            .simulator().operations()
+            .simulator()
+            .operations()
             .skip(
                 cluster.member(leader),
                 new SkippedEntry(stopped.index(), stopped.chainHash()),

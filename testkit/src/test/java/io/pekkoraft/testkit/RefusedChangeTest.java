@@ -20,7 +20,8 @@ class RefusedChangeTest {
 
   private MembersOperation ask(Configuration expected, Configuration wanted, long patienceMillis) {
     return cluster
-        .simulator().operations()
+        .simulator()
+        .operations()
         .changeMembers(
             cluster.member(leader),
             expected,

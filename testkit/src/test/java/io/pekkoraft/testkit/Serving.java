@@ -3,7 +3,7 @@ package io.pekkoraft.testkit;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
-import io.pekkoraft.testkit.invariant.Quorums;
+import io.pekkoraft.testkit.safety.Quorums;
 
 /** The voters that are well, and whether the group can do without one of them. */
 final class Serving {

@@ -94,7 +94,8 @@ final class SimulatedCoordinator {
 
   private void propose(TableProposal proposal) {
     world
-        .simulation().operations()
+        .simulation()
+        .operations()
         .propose(
             node,
             proposal.command().proposedAt(world.simulation().nowNanos() / 1000).toBytes(),

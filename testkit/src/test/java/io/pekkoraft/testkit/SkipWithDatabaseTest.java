@@ -57,8 +57,9 @@ class SkipWithDatabaseTest {
 
   private SkipOperation skip(long index) {
     SimulatedMember node = cluster.member(leader);
-    return simulation.operations().skip(
-        node, new SkippedEntry(index, node.state().log().hashAt(index)), TIMEOUT);
+    return simulation
+        .operations()
+        .skip(node, new SkippedEntry(index, node.state().log().hashAt(index)), TIMEOUT);
   }
 
   private Outcome answer(SkipOperation skip) {

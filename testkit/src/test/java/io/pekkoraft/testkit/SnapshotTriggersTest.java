@@ -91,7 +91,10 @@ class SnapshotTriggersTest {
     simulation.options().setApply(Duration.ofMillis(100).toNanos());
     cluster.every(
         Duration.ofMillis(20),
-        () -> simulation.operations().propose(cluster.member(member), commandBytes, Duration.ofMinutes(1)));
+        () ->
+            simulation
+                .operations()
+                .propose(cluster.member(member), commandBytes, Duration.ofMinutes(1)));
 
     long entriesOfOneRoom = retainedBytes / LogEntry.heapBytes(commandBytes);
     cluster.await(

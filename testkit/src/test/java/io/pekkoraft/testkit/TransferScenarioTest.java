@@ -51,7 +51,10 @@ class TransferScenarioTest {
     List<SimulatedMember> nodes = cluster.simulator().nodes();
     for (int i = 0; i < millis; i++) {
       operations.add(
-          cluster.simulator().operations().propose(nodes.get(i % nodes.size()), 16, Duration.ofSeconds(3)));
+          cluster
+              .simulator()
+              .operations()
+              .propose(nodes.get(i % nodes.size()), 16, Duration.ofSeconds(3)));
       cluster.elapse(1);
     }
     return operations;

@@ -140,7 +140,8 @@ class WitnessGroupTest {
     cluster.commit(leader);
     TransferOperation transfer =
         cluster
-            .simulator().operations()
+            .simulator()
+            .operations()
             .transfer(cluster.member(leader), cluster.member("c").id(), Duration.ofSeconds(2));
     cluster.elapse(2_000);
     assertThat(transfer.outcome())
@@ -166,7 +167,8 @@ class WitnessGroupTest {
   private void refuses(String leader, Configuration wanted, String why) {
     MembersOperation change =
         cluster
-            .simulator().operations()
+            .simulator()
+            .operations()
             .changeMembers(
                 cluster.member(leader),
                 cluster.configuration(),

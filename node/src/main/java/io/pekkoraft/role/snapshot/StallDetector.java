@@ -13,7 +13,8 @@ public final class StallDetector {
 
   private static final long NANOS_PER_MS = 1_000_000;
 
-  private enum Trouble {
+  /** What keeps a member from doing its work. */
+  public enum Trouble {
     NONE,
     DISK,
     STATE_MACHINE,
@@ -102,6 +103,11 @@ public final class StallDetector {
       told = trouble;
       node.observer().hindered(trouble());
     }
+  }
+
+  /** The trouble that was last reported to the observer. */
+  public Trouble reported() {
+    return told;
   }
 
   private Trouble present() {

@@ -138,7 +138,8 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     Objects.requireNonNull(timeout, "timeout");
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     requests.enter(
-        answer, () -> simulation.operations().propose(node, command, term, timeout, answer::complete));
+        answer,
+        () -> simulation.operations().propose(node, command, term, timeout, answer::complete));
     return answer;
   }
 
@@ -152,12 +153,14 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     requests.enter(
         answer,
         () ->
-            simulation.operations().read(
-                node,
-                query,
-                consistency,
-                timeout,
-                outcome -> answer.complete(OutcomeEncoding.decodeRead(outcome))));
+            simulation
+                .operations()
+                .read(
+                    node,
+                    query,
+                    consistency,
+                    timeout,
+                    outcome -> answer.complete(OutcomeEncoding.decodeRead(outcome))));
     return answer;
   }
 
@@ -189,7 +192,8 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     requests.enter(
         answer,
         () ->
-            simulation.operations()
+            simulation
+                .operations()
                 .skip(node, new SkippedEntry(index, chainHash), timeout)
                 .then(answer::complete));
     return answer;
@@ -203,7 +207,8 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     requests.enter(
         answer,
         () ->
-            simulation.operations()
+            simulation
+                .operations()
                 .changeMembers(node, expected, wanted, patience, timeout)
                 .then(answer::complete));
     return answer;
@@ -218,7 +223,8 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
   public CompletionStage<TransferOutcome> transferLeadership(
       @Nullable NodeId to, Duration timeout) {
     CompletableFuture<TransferOutcome> answer = new CompletableFuture<>();
-    requests.enter(answer, () -> simulation.operations().transfer(node, to, timeout).then(answer::complete));
+    requests.enter(
+        answer, () -> simulation.operations().transfer(node, to, timeout).then(answer::complete));
     return answer;
   }
 
@@ -231,7 +237,8 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
       requests.enter(
           done,
           () ->
-              simulation.operations()
+              simulation
+                  .operations()
                   .transfer(node, null, timeout)
                   .then(
                       ended ->

@@ -104,6 +104,9 @@ public interface Checks {
     /** A witness, which has no state machine, has passed an entry. */
     void witnessed(LogEntry entry, byte[] result);
 
+    /** The file of a snapshot is opened for reading. */
+    void opensSnapshot(String file, boolean exists);
+
     /** The state is about to be replaced by that of a snapshot. */
     void restoring();
 

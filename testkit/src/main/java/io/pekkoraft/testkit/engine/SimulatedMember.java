@@ -15,6 +15,7 @@ import io.pekkoraft.role.Recovering;
 import io.pekkoraft.role.Role;
 import io.pekkoraft.role.Subsystems;
 import io.pekkoraft.role.context.NodeIdentity;
+import io.pekkoraft.role.snapshot.StallDetector;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.testkit.Counters;
 import java.util.ArrayDeque;
@@ -397,6 +398,12 @@ public final class SimulatedMember {
     Subsystems present = runtime;
     StoppedApplying stopped = present == null ? null : present.applying().stopped();
     return stopped == null ? 0 : stopped.index();
+  }
+
+  /** What the process last reported to keep it from doing its work. */
+  public StallDetector.Trouble trouble() {
+    Subsystems present = runtime;
+    return present == null ? StallDetector.Trouble.NONE : present.stalls().reported();
   }
 
   /** What the member says about itself. */

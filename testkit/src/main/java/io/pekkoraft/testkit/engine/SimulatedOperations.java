@@ -5,15 +5,8 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.layout.WantedMembers;
 import io.pekkoraft.log.Configuration;
-import io.pekkoraft.log.GroupIdentity;
-import io.pekkoraft.log.JournalEvent.Founded;
-import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.MembersOperation;
 import io.pekkoraft.testkit.Operation;
@@ -21,15 +14,8 @@ import io.pekkoraft.testkit.TransferOperation;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.ToLongFunction;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +33,8 @@ public final class SimulatedOperations {
 
   /** Proposes a new command of so many bytes, at least 8, through a node. */
   public Operation propose(SimulatedMember node, int bytes, Duration timeout) {
-    byte[] rest = simulation.workload().anyCommand(simulation.random(), Math.max(0, bytes - Long.BYTES));
+    byte[] rest =
+        simulation.workload().anyCommand(simulation.random(), Math.max(0, bytes - Long.BYTES));
     return propose(node, rest, 0, timeout, outcome -> {});
   }
 
@@ -143,7 +130,10 @@ public final class SimulatedOperations {
     simulation.noteWorld("an operator asks " + node.id() + " for " + wanted);
     if (node.isRunning()) {
       simulation.scheduleAt(
-          simulation.nowNanos(), node, node.running().bootId(), new NodeCommand.Proposals(List.of(operation)));
+          simulation.nowNanos(),
+          node,
+          node.running().bootId(),
+          new NodeCommand.Proposals(List.of(operation)));
     }
     simulation.schedule(timeout.toNanos(), operation::deadline);
     return operation;
@@ -174,5 +164,4 @@ public final class SimulatedOperations {
   public List<TransferOperation> transfers() {
     return transfers;
   }
-
-  }
+}

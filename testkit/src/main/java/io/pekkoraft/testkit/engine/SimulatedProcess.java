@@ -1,12 +1,10 @@
 package io.pekkoraft.testkit.engine;
 
 import io.pekkoraft.api.Leadership;
-import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -15,18 +13,12 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.ReadRequest;
-import io.pekkoraft.persistence.Readmission;
-import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.workload.SimulatedState;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -43,15 +35,12 @@ public final class SimulatedProcess implements NodePorts {
   private final long features;
   private final RandomGenerator random;
   private final SimulatedStorage storage;
-private final SimulatedTimers timers;
-private final SimulatedStateMachine machine;
+  private final SimulatedTimers timers;
+  private final SimulatedStateMachine machine;
   private final List<ClientRequest> proposed = new ArrayList<>();
   private final @Nullable SimulatedTransport transport;
   private boolean crashed;
   private @Nullable Leadership leadership;
-
-
-
 
   SimulatedProcess(Simulator simulation, SimulatedMember node, long bootId) {
     this.simulation = simulation;
@@ -61,9 +50,9 @@ private final SimulatedStateMachine machine;
     this.features = simulation.options().featuresAtNextStart(node);
     this.random = simulation.splitRandom();
     this.storage = new SimulatedStorage(simulation, node, this);
-this.timers = new SimulatedTimers(simulation, node, this);
-this.machine = new SimulatedStateMachine(simulation, node, this);
-    
+    this.timers = new SimulatedTimers(simulation, node, this);
+    this.machine = new SimulatedStateMachine(simulation, node, this);
+
     boolean isCopy = simulation.network().copies().isCopy(node); // it is not where its member is
     this.transport =
         simulation.options().usesTransport() && !isCopy
@@ -120,14 +109,10 @@ this.machine = new SimulatedStateMachine(simulation, node, this);
     simulation.scheduleAt(simulation.nowNanos() + afterNanos, node, bootId, what);
   }
 
-
-
-
-
   void crash() {
     crashed = true;
-storage.crash();
-}
+    storage.crash();
+  }
 
   // --- network
 
@@ -180,7 +165,8 @@ storage.crash();
   }
 
   @Override
-  public void readSnapshotPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
+  public void readSnapshotPart(
+      NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
     storage.readSnapshotPart(follower, snapshot, offset, maxBytes);
   }
 
@@ -189,12 +175,9 @@ storage.crash();
     storage.storeSnapshotPart(snapshot, offset, bytes);
   }
 
-
-
-
   // --- time
 
-    @Override
+  @Override
   public void arm(Timeout timer, long afterNanos) {
     timers.arm(timer, afterNanos);
   }
@@ -209,14 +192,14 @@ storage.crash();
     return timers.monotonicNanos();
   }
 
-@Override
+  @Override
   public RandomGenerator random() {
     return random;
   }
 
   // --- the state machine
 
-@Override
+  @Override
   public int version() {
     return machine.version();
   }
@@ -225,8 +208,6 @@ storage.crash();
   public long storedIndex() {
     return machine.storedIndex();
   }
-
-
 
   public void slowApply(long factor, long longestNanos) {
     machine.slow(factor, longestNanos);
@@ -272,7 +253,7 @@ storage.crash();
 
   // --- reports
 
-@Override
+  @Override
   public void leading(@Nullable Leadership now) {
     if (!crashed) {
       leadership = now;

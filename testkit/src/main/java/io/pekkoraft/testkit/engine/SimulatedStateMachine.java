@@ -28,6 +28,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -210,18 +211,22 @@ final class SimulatedStateMachine {
   }
 
   private void writeBeside(Supplier<NodeCommand> writing) {
-    process.storage().onDisk(
-        simulation.options().diskLatency() * CAPTURED_DISK_TIMES,
-        () -> {
-          simulation.counters().add(Counters.Kind.SNAPSHOT_BESIDE);
-          guarded(() -> written(writing.get()));
-        });
+    process
+        .storage()
+        .onDisk(
+            simulation.options().diskLatency() * CAPTURED_DISK_TIMES,
+            () -> {
+              simulation.counters().add(Counters.Kind.SNAPSHOT_BESIDE);
+              guarded(() -> written(writing.get()));
+            });
   }
 
   private void written(NodeCommand report) {
     if (report instanceof NodeCommand.SnapshotTaken taken) {
       byte[] bytes = files.written;
-      process.storage().onDisk(simulation.options().diskLatency(), () -> snapshotDurable(taken, bytes));
+      process
+          .storage()
+          .onDisk(simulation.options().diskLatency(), () -> snapshotDurable(taken, bytes));
     } else {
       process.later(0, (Runnable) () -> tell(report));
     }
@@ -269,10 +274,8 @@ final class SimulatedStateMachine {
     @Override
     public InputStream open(SnapshotFile file) {
       byte[] bytes = node.disk().file(file.name());
-      if (bytes == null) {
-        throw invariants.violation("a snapshot's file is there", node.id() + ": " + file);
-      }
-      return new ByteArrayInputStream(bytes);
+      checks.opensSnapshot(file.name(), bytes != null);
+      return new ByteArrayInputStream(Objects.requireNonNull(bytes));
     }
   }
 

@@ -1,33 +1,17 @@
 package io.pekkoraft.testkit.engine;
 
-import io.pekkoraft.api.Leadership;
-import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.JournalEvent.LogBatch;
-import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.message.Bytes;
-import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
-import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.persistence.RecoveredLog;
-import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.role.context.NodePorts;
+import io.pekkoraft.role.context.NodePorts.Kept;
 import io.pekkoraft.testkit.Counters;
-import io.pekkoraft.testkit.workload.SimulatedState;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +34,6 @@ public final class SimulatedStorage {
   private @Nullable Boolean decided;
   private long slowFactor = 1;
   private long slowestNanos = Long.MAX_VALUE;
-
 
   SimulatedStorage(Simulator simulation, SimulatedMember node, SimulatedProcess process) {
     this.simulation = simulation;
@@ -93,8 +76,8 @@ public final class SimulatedStorage {
     return new RecoveredLog(log.founded(), log.snapshot(), batches, log.fresh());
   }
 
-/** A write that is in flight at the crash is stored or lost. */
-void crash() {
+  /** A write that is in flight at the crash is stored or lost. */
+  void crash() {
     LogBatch inFlight = writing;
     if (inFlight != null) {
       boolean kept = toss();
@@ -107,7 +90,7 @@ void crash() {
     }
   }
 
-// --- journal
+  // --- journal
 
   void write(long ticket, LogBatch batch) {
     if (writing != null) {
@@ -200,7 +183,7 @@ void crash() {
 
   // --- faults
 
-/** Writes begin no more, and none that has begun ends, until released. */
+  /** Writes begin no more, and none that has begun ends, until released. */
   public void holdWrites() {
     held = true;
     tellDisk();
@@ -213,7 +196,6 @@ void crash() {
       startWrite();
     }
   }
-
 
   /** The next write fails: stored or not, nobody knows. */
   public void failNextWrite() {
@@ -249,12 +231,12 @@ void crash() {
 
   // --- snapshots that are sent and received
 
-  void readSnapshotPart(
-      NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
+  void readSnapshotPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
     parts.add(
         () -> {
           byte[] part = readPart(snapshot, offset, maxBytes);
-          process.later(0, new NodeCommand.SnapshotPartRead(follower, snapshot, offset, new Bytes(part)));
+          process.later(
+              0, new NodeCommand.SnapshotPartRead(follower, snapshot, offset, new Bytes(part)));
         });
   }
 
@@ -304,5 +286,4 @@ void crash() {
           process.later(0, new NodeCommand.SnapshotPartStored(stored, next, file != null));
         });
   }
-
-  }
+}

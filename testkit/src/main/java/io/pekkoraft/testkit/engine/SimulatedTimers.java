@@ -1,34 +1,10 @@
 package io.pekkoraft.testkit.engine;
 
-import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.log.JournalEvent.LogBatch;
-import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.log.NodeId;
-import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.log.UnloadRule;
-import io.pekkoraft.message.Bytes;
-import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.Feature;
-import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
-import io.pekkoraft.message.ReadRequest;
-import io.pekkoraft.persistence.Readmission;
-import io.pekkoraft.persistence.RecoveredLog;
-import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.Counters;
-import io.pekkoraft.testkit.workload.SimulatedState;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
-import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** The timers and the monotonic clock of one process. */
 public final class SimulatedTimers {
@@ -42,14 +18,13 @@ public final class SimulatedTimers {
   /** So much later than it is, while it is asked whether a leader was heard long ago. */
   private long aheadNanos;
 
-
   SimulatedTimers(Simulator simulation, SimulatedMember node, SimulatedProcess process) {
     this.simulation = simulation;
     this.node = node;
     this.process = process;
   }
 
-void arm(Timeout timer, long afterNanos) {
+  void arm(Timeout timer, long afterNanos) {
     if (!process.hasCrashed()) {
       simulation.invariants().timerChanged(node, timer);
       long after = node.clock().virtualDuration(afterNanos);
@@ -57,7 +32,9 @@ void arm(Timeout timer, long afterNanos) {
         after += simulation.random().nextLong(lateTimerNanos);
         simulation.counters().add(Counters.Kind.TIMER_LATE);
       }
-      timers.put(timer, simulation.scheduleAt(simulation.nowNanos() + after, node, process.bootId(), timer));
+      timers.put(
+          timer,
+          simulation.scheduleAt(simulation.nowNanos() + after, node, process.bootId(), timer));
     }
   }
 
@@ -114,5 +91,4 @@ void arm(Timeout timer, long afterNanos) {
   long monotonicNanos() {
     return node.localNanos() + aheadNanos;
   }
-
-  }
+}

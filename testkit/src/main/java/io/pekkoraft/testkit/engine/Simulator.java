@@ -1,24 +1,15 @@
 package io.pekkoraft.testkit.engine;
 
-import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.layout.SkippedEntry;
-import io.pekkoraft.layout.WantedMembers;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.Counters;
-import io.pekkoraft.testkit.MembersOperation;
-import io.pekkoraft.testkit.Operation;
-import io.pekkoraft.testkit.TransferOperation;
-import io.pekkoraft.testkit.workload.ApplicationState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +19,6 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +35,8 @@ public final class Simulator {
   private final long electionTimeoutNanos;
   private final SplittableRandom random;
   private final SimulatorOptions options;
-private final SimulatedOperations operations = new SimulatedOperations(this);
-private final String replay;
+  private final SimulatedOperations operations = new SimulatedOperations(this);
+  private final String replay;
   private final GroupIdentity group = new GroupIdentity("simulated", "group", 1);
   private final Configuration founding;
   private final List<SimulatedMember> nodes = new ArrayList<>();
@@ -83,12 +73,12 @@ private final String replay;
       long seed,
       String replay,
       Function<Simulator, Checks> checks) {
-    
+
     this.settings = settings;
     this.electionTimeoutNanos = settings.electionTimeout().toNanos();
     this.random = new SplittableRandom(seed);
     this.options = new SimulatorOptions(settings, drift, random);
-this.replay = replay;
+    this.replay = replay;
     List<Member> members = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       String name = String.valueOf((char) ('a' + i));

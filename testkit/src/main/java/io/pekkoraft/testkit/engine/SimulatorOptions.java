@@ -1,40 +1,15 @@
 package io.pekkoraft.testkit.engine;
 
-import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.layout.SkippedEntry;
-import io.pekkoraft.layout.WantedMembers;
-import io.pekkoraft.log.Configuration;
-import io.pekkoraft.log.GroupIdentity;
-import io.pekkoraft.log.JournalEvent.Founded;
-import io.pekkoraft.log.Member;
-import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
-import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.role.NodeSettings;
-import io.pekkoraft.testkit.Counters;
-import io.pekkoraft.testkit.MembersOperation;
-import io.pekkoraft.testkit.Operation;
-import io.pekkoraft.testkit.TransferOperation;
-import io.pekkoraft.testkit.workload.ApplicationState;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a test chooses for a run of the {@link Simulator} beside the group: the transport, the settings
- * and versions of single members, and the speed of disks and state machines.
+ * What a test chooses for a run of the {@link Simulator} beside the group: the transport, the
+ * settings and versions of single members, and the speed of disks and state machines.
  */
 public final class SimulatorOptions {
   private final RandomGenerator random;
@@ -53,7 +28,7 @@ public final class SimulatorOptions {
     this.settingsAtNextStart = node -> settings;
   }
 
-/** Processes speak by connections of their own from their next start on, as in production. */
+  /** Processes speak by connections of their own from their next start on, as in production. */
   public void useTransport() {
     ownTransport = true;
   }
@@ -125,5 +100,4 @@ public final class SimulatorOptions {
   long applyLatency() {
     return applyNanos;
   }
-
-  }
+}

@@ -159,6 +159,7 @@ public final class Recovery {
 
   private boolean allAnswered() {
     return Invariants.of(simulation).clients().unanswered() == 0
-        && simulation.operations().transfers().stream().allMatch(transfer -> transfer.outcome() != null);
+        && simulation.operations().transfers().stream()
+            .allMatch(transfer -> transfer.outcome() != null);
   }
 }

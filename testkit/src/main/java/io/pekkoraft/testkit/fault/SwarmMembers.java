@@ -7,7 +7,7 @@ import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.invariant.Invariants;
-import io.pekkoraft.testkit.invariant.Quorums;
+import io.pekkoraft.testkit.safety.Quorums;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.testkit.engine.Simulator;
-import io.pekkoraft.testkit.invariant.Invariants;
+import io.pekkoraft.testkit.invariant.ProcessChecks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +91,7 @@ public record SwarmSetup(
       default -> {}
     }
     if (random.nextInt(5) == 2) {
-      int least = Invariants.MANY_PARTS * simulation.settings().snapshotPartBytes();
+      int least = ProcessChecks.MANY_PARTS * simulation.settings().snapshotPartBytes();
       simulation.workload().enlarge(random.nextInt(least, 4 * least));
     }
   }

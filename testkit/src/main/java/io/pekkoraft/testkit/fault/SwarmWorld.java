@@ -371,10 +371,12 @@ public final class SwarmWorld implements World {
     for (int member = 0; member < size(); member++) {
       StoppedApplying stopped = stopped(member);
       if (stopped != null) {
-        simulation.operations().skip(
-            node(member),
-            new SkippedEntry(stopped.index(), stopped.chainHash()),
-            Duration.ofSeconds(1));
+        simulation
+            .operations()
+            .skip(
+                node(member),
+                new SkippedEntry(stopped.index(), stopped.chainHash()),
+                Duration.ofSeconds(1));
       }
     }
     simulation.schedule(OPERATOR_NANOS, this::skipAgain);
@@ -402,18 +404,20 @@ public final class SwarmWorld implements World {
     if (!isRunning(member)) {
       return;
     }
-    simulation.operations().propose(
-        node(member),
-        new byte[bytes - Long.BYTES],
-        0,
-        Duration.ofNanos(timeoutNanos),
-        outcome -> {
-          if (!(outcome instanceof Outcome.Committed) && retries > 0 && !calm) {
-            simulation.counters().add(Counters.Kind.RETRIED);
-            int other = (member + 1) % size();
-            later(1, () -> proposeAndRetry(other, bytes, timeoutNanos, retries - 1));
-          }
-        });
+    simulation
+        .operations()
+        .propose(
+            node(member),
+            new byte[bytes - Long.BYTES],
+            0,
+            Duration.ofNanos(timeoutNanos),
+            outcome -> {
+              if (!(outcome instanceof Outcome.Committed) && retries > 0 && !calm) {
+                simulation.counters().add(Counters.Kind.RETRIED);
+                int other = (member + 1) % size();
+                later(1, () -> proposeAndRetry(other, bytes, timeoutNanos, retries - 1));
+              }
+            });
   }
 
   /** Elsewhere the client goes on where it has been, if need be by waiting. */
@@ -424,20 +428,22 @@ public final class SwarmWorld implements World {
     }
     Duration timeout = Duration.ofNanos(timeoutNanos);
     byte[] query = {};
-    simulation.operations().read(
-        node(member),
-        query,
-        consistency,
-        timeout,
-        outcome -> {
-          SimulatedMember other = node((member + 1) % size());
-          if (outcome instanceof Outcome.Committed answer
-              && !(consistency instanceof ReadConsistency.NotBefore)
-              && other.isRunning()) {
-            ReadConsistency notBefore = ReadConsistency.notBefore(answer.index());
-            simulation.operations().read(other, query, notBefore, timeout, then -> {});
-          }
-        });
+    simulation
+        .operations()
+        .read(
+            node(member),
+            query,
+            consistency,
+            timeout,
+            outcome -> {
+              SimulatedMember other = node((member + 1) % size());
+              if (outcome instanceof Outcome.Committed answer
+                  && !(consistency instanceof ReadConsistency.NotBefore)
+                  && other.isRunning()) {
+                ReadConsistency notBefore = ReadConsistency.notBefore(answer.index());
+                simulation.operations().read(other, query, notBefore, timeout, then -> {});
+              }
+            });
   }
 
   @Override

@@ -75,7 +75,7 @@ public final class FullStackCluster {
 
     this.disks =
         new DiskChecks(world, List.copyOf(voters.keySet()), FullStackMember::durable, history);
-    MessageChecks messages = new MessageChecks(world, disks.safety());
+    MessageChecks messages = new MessageChecks(world, disks.logSafety());
     this.checks = new ProtocolChecks(world, disks, messages);
     FullStackMember.Group group =
         new FullStackMember.Group(

@@ -12,6 +12,7 @@ import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.safety.Quorums;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -86,7 +87,7 @@ public final class AutopilotChecks {
       simulation.counters().add(Counters.Kind.PREFERRED);
       String fault = faultOf(leader, next.to());
       invariants.check(
-          fault.isEmpty(),
+          fault == null,
           "I36 who is preferred leads once it is steady",
           leader,
           () -> next.to() + fault);
@@ -133,7 +134,7 @@ public final class AutopilotChecks {
               ? faultOfResizing(leader, before, change.wanted(), sameCountNanos)
               : faultOf(leader, before, change.wanted());
       invariants.check(
-          fault.isEmpty(),
+          fault == null,
           "I36 a leader replaces or removes only who is gone, and as many vote as are wanted",
           leader,
           () -> fault + ": " + before + " -> " + now);
@@ -146,8 +147,9 @@ public final class AutopilotChecks {
         || now.isSameAs(before.jointWith(replaces ? before.makingRoomFor(wanted) : wanted));
   }
 
-  /** Empty if there is none. */
-  private String faultOf(SimulatedMember leader, Configuration before, Configuration wanted) {
+  /** Returns what is wrong with the decision, or null. */
+  private @Nullable String faultOf(
+      SimulatedMember leader, Configuration before, Configuration wanted) {
     AutopilotSettings settings = leader.settings().autopilot();
     List<Member> gone =
         before.members().stream()
@@ -175,7 +177,7 @@ public final class AutopilotChecks {
   }
 
   /** A standby is promoted, or a voter demoted, because of the number of voters alone. */
-  private String faultOfResizing(
+  private @Nullable String faultOfResizing(
       SimulatedMember leader, Configuration before, Configuration wanted, long sameCountNanos) {
     AutopilotSettings settings = leader.settings().autopilot();
     Duration after = settings.replaceAfter();
@@ -188,7 +190,8 @@ public final class AutopilotChecks {
         : "this is no single step towards " + settings.voters() + " voters";
   }
 
-  private String faultOfVoters(SimulatedMember leader, Configuration before, Configuration wanted) {
+  private @Nullable String faultOfVoters(
+      SimulatedMember leader, Configuration before, Configuration wanted) {
     for (Member voter : wanted.voters()) {
       if (!before.isVoter(voter.id()) && !answers(leader, voter.id())) {
         return voter.id() + " is to vote, and does not answer";
@@ -196,7 +199,7 @@ public final class AutopilotChecks {
     }
     return Quorums.isMajority(before, voter -> answers(leader, voter))
             && Quorums.isMajority(wanted, voter -> answers(leader, voter))
-        ? ""
+        ? null
         : "no majority answers";
   }
 
@@ -222,8 +225,11 @@ public final class AutopilotChecks {
 
   // --- leaders
 
-  /** Empty if there is none. Each time that it did not keep the leadership doubles the wait. */
-  private String faultOf(SimulatedMember leader, NodeId to) {
+  /**
+   * Returns what is wrong with the decision, or null. Each time that it did not keep the leadership
+   * doubles the wait.
+   */
+  private @Nullable String faultOf(SimulatedMember leader, NodeId to) {
     AutopilotSettings settings = leader.settings().autopilot();
     List<NodeId> preferred = settings.preferredLeaders();
     int own = preferred.indexOf(leader.id());
@@ -245,7 +251,7 @@ public final class AutopilotChecks {
             invariants.elections().ledNanos(leader)
                 + 2 * leader.settings().heartbeatInterval().toNanos());
     return steady * TOLERANCE >= least
-        ? ""
+        ? null
         : " was there for " + steady / 1_000_000 + " ms, of " + least / 1_000_000;
   }
 }

@@ -4,16 +4,14 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
-import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftLog;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.safety.AcknowledgementSafety;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -59,13 +57,13 @@ final class BoundChecks {
 
     void acknowledged(PeerMessage answer) {
       if (answer.term() == term) {
-        acknowledged = Math.max(acknowledged, acknowledgedBy(answer));
+        acknowledged = Math.max(acknowledged, AcknowledgementSafety.acknowledgedIndex(answer));
       }
     }
 
     void known(PeerMessage answer) {
       if (answer.term() == term) {
-        known = Math.max(known, acknowledgedBy(answer));
+        known = Math.max(known, AcknowledgementSafety.acknowledgedIndex(answer));
       }
     }
   }
@@ -130,15 +128,6 @@ final class BoundChecks {
   /** A member that is admitted under this name has acknowledged nothing yet. */
   void admitted(SimulatedMember leader, SimulatedMember newcomer) {
     windows[leader.index()][newcomer.index()] = new Window();
-  }
-
-  private static long acknowledgedBy(PeerMessage answer) {
-    if (answer instanceof AppendReply reply) {
-      return reply.success() ? reply.index() : 0;
-    } else if (answer instanceof HeartbeatReply reply) {
-      return reply.matchIndex();
-    }
-    return answer instanceof InstallSnapshotReply reply && reply.done() ? reply.snapshotIndex() : 0;
   }
 
   void leaves(SimulatedMember node, Envelope envelope) {

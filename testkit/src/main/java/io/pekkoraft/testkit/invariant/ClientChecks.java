@@ -4,10 +4,12 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.testkit.Operation;
+import io.pekkoraft.testkit.safety.ClientSafety;
 import io.pekkoraft.testkit.workload.HashedState;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Compares what clients were told with what was committed: I17 to I19, and I21 for every request
@@ -15,6 +17,7 @@ import java.util.Map;
  */
 public final class ClientChecks {
   private final Invariants invariants;
+  private final ClientSafety<Long> safety;
   private final Map<Long, Operation> operations = new HashMap<>();
 
   /** For each operation, the highest index that any client had been told of when it began. */
@@ -25,9 +28,17 @@ public final class ClientChecks {
 
   ClientChecks(Invariants invariants) {
     this.invariants = invariants;
+    this.safety = new ClientSafety<>(this::violated);
+  }
+
+  private void violated(Long id, String invariant, String what) {
+    Operation operation = operations.get(id);
+    throw invariants.violation(
+        invariant, (operation == null ? "operation " + id : operation) + ": " + what);
   }
 
   public void proposed(Operation operation) {
+    safety.proposed(operation.id());
     operations.put(operation.id(), operation);
     answeredBefore.put(operation.id(), answeredIndex);
     unanswered++;
@@ -45,43 +56,34 @@ public final class ClientChecks {
     if (operation == null && id >= HashedState.FIRST_FOR_TIMERS) {
       return; // of clients that see to it themselves
     }
-    if (operation == null) {
-      throw invariants.violation(
-          "I19 every command was proposed", "operation " + id + " in " + entry);
-    }
-    if (operation.committedIndex() != 0) {
-      throw invariants.violation(
-          "I19 a command proposed once is committed once", operation + " " + entry);
-    }
-    if (operation.certainlyFailed()) {
-      throw invariants.violation(
-          "I19 what certainly failed has no effect", operation + " " + entry);
-    }
+    safety.committed(id, entry.index());
     long known = answeredBefore.getOrDefault(id, 0L);
     if (entry.index() <= known) {
       throw invariants.violation(
           "I21 what is asked after an answer comes after it",
           operation + " " + entry + ", though " + known + " was known");
     }
-    operation.committedAt(entry.index());
+    Objects.requireNonNull(operation).committedAt(entry.index());
   }
 
   public void answered(Operation operation, Outcome outcome) {
     unanswered--;
     if (outcome instanceof Outcome.Committed committed) {
-      if (operation.committedIndex() != committed.index()) {
-        throw invariants.violation("I17 what is acknowledged is committed", operation.toString());
-      }
-      if (!invariants.states().isResult(committed.index(), committed.result())) {
-        throw invariants.violation("I17 the answer is the result", operation.toString());
-      }
+      safety.acknowledged(
+          operation.id(),
+          committed.index(),
+          () -> invariants.states().isResult(committed.index(), committed.result()));
       answeredIndex = Math.max(answeredIndex, committed.index());
-    } else if (operation.certainlyFailed()
-        && operation.committedIndex() != 0
-        && !(outcome instanceof Outcome.Rejected
-            && invariants.commits().isSkipped(operation.committedIndex()))) {
-      throw invariants.violation("I19 what certainly failed has no effect", operation.toString());
+    } else if (operation.certainlyFailed() && !isSkipped(operation, outcome)) {
+      safety.failed(operation.id());
     }
+  }
+
+  /** A command that an operator has skipped is committed, and is still answered as not done. */
+  private boolean isSkipped(Operation operation, Outcome outcome) {
+    return outcome instanceof Outcome.Rejected
+        && operation.committedIndex() != 0
+        && invariants.commits().isSkipped(operation.committedIndex());
   }
 
   /** A read has shown the state of this entry. */

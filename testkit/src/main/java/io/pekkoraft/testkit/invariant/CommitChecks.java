@@ -13,6 +13,9 @@ import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftLog;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.safety.CommitSafety;
+import io.pekkoraft.testkit.safety.LogView;
+import io.pekkoraft.testkit.safety.Quorums;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,8 +25,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Keeps the committed log, from the moment the first member commits an entry, and checks I4, I6,
- * I7, I18, and the part of I27 about what snapshots cover.
+ * Keeps the committed log, from the moment the first member commits an entry, and shows it to
+ * {@link CommitSafety}. It checks the parts of I7 that need a member's role and state.
  */
 public final class CommitChecks {
 
@@ -44,6 +47,7 @@ public final class CommitChecks {
 
   private final Simulator simulation;
   private final Invariants invariants;
+  private final CommitSafety<SimulatedMember> safety;
   private final ClientChecks clients;
   private final List<Committed> history = new ArrayList<>();
   private final List<LogEntry> skips = new ArrayList<>();
@@ -54,6 +58,7 @@ public final class CommitChecks {
   CommitChecks(Simulator simulation, Invariants invariants, ClientChecks clients) {
     this.simulation = simulation;
     this.invariants = invariants;
+    this.safety = new CommitSafety<>(invariants::violated);
     this.clients = clients;
   }
 
@@ -134,16 +139,7 @@ public final class CommitChecks {
       return;
     }
     long committed = indexBefore(node.state().term());
-    invariants.check(
-        has(node.state().log(), committed),
-        "I4 a leader has all that is committed",
-        node,
-        () -> "committed is " + committed);
-  }
-
-  private boolean has(RaftLog log, long index) {
-    return index <= log.base().index()
-        || (index <= log.lastIndex() && log.hashAt(index) == hashAt(index));
+    safety.leadsAfterCommit(node, LogView.of(node.state().log()), committed, hashAt(committed));
   }
 
   /**
@@ -153,25 +149,14 @@ public final class CommitChecks {
    */
   public void changed(SimulatedMember node, long before, NodeState state, Configuration members) {
     long commit = state.commitIndex();
-    invariants.check(
-        commit > before,
-        "I8 commit never falls",
-        node,
-        () -> "it was " + before + ", is " + commit);
+    LogView log = LogView.of(state.log());
+    safety.commitIndexMoved(node, before, commit);
     if (node.isLeader() && isFirstOfOwnTerm(state, before)) {
       long acknowledged = Math.min(clients.answeredIndex(), indexBefore(state.term()));
-      invariants.check(
-          has(state.log(), acknowledged),
-          "I18 what is acknowledged is in every later leader's log",
-          node,
-          () -> "acknowledged is " + acknowledged);
+      safety.leadsAfterAnswer(node, log, acknowledged, hashAt(acknowledged));
     }
     long known = Math.min(commit, index());
-    invariants.check(
-        known < state.log().base().index() || state.log().hashAt(known) == hashAt(known),
-        "I6 what is committed is the same everywhere",
-        node,
-        () -> "at " + known + " it has term " + state.log().termAt(known));
+    safety.commits(node, log, known, hashAt(known));
     if (commit > index()) {
       news(node, state, commit, members);
       invariants.reads().committed(commit);
@@ -191,11 +176,7 @@ public final class CommitChecks {
         node,
         () -> "commit " + index() + " -> " + commit);
     Set<NodeId> holding = holders(members, commit, state.log().hashAt(commit));
-    invariants.check(
-        Quorums.isMajority(members, holding::contains),
-        "I7 a majority holds on disk what is committed",
-        node,
-        () -> "entry " + commit + " is on " + holding + " of " + members);
+    safety.committedFirst(node, commit, holding, members);
     holding.removeAll(Objects.requireNonNull(doubted.get(node)));
     invariants.check(
         Quorums.isMajority(members, holding::contains),

@@ -18,6 +18,8 @@ import io.pekkoraft.state.NodeState;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.safety.ElectionSafety;
+import io.pekkoraft.testkit.safety.Quorums;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +68,7 @@ public final class ElectionChecks {
 
   private final Simulator simulation;
   private final Invariants invariants;
+  private final ElectionSafety<SimulatedMember> safety;
   private final LeadershipChecks leaderships;
   private final Watched[] watched;
   private final StickinessPromises[] promises;
@@ -75,6 +78,7 @@ public final class ElectionChecks {
   ElectionChecks(Simulator simulation, Invariants invariants, LeadershipChecks leaderships) {
     this.simulation = simulation;
     this.invariants = invariants;
+    this.safety = new ElectionSafety<>(invariants::violated);
     this.leaderships = leaderships;
     this.watched = new Watched[simulation.network().room()];
     this.promises = new StickinessPromises[watched.length];
@@ -97,6 +101,11 @@ public final class ElectionChecks {
   /** Another identity at this place: what was promised before was promised by somebody else. */
   void wiped(SimulatedMember node) {
     promises[node.index()].clear();
+    safety.diskReplaced(node);
+  }
+
+  void stores(SimulatedMember node, HardState hardState) {
+    safety.stored(node, hardState);
   }
 
   private long bit(SimulatedMember node) {
@@ -272,11 +281,6 @@ public final class ElectionChecks {
 
   void leaves(SimulatedMember node, Envelope envelope) {
     Watched w = watched[node.index()];
-    invariants.check(
-        envelope.header().fromLife() == w.bootId,
-        "I29 a life that is over says nothing",
-        node,
-        () -> envelope.toString());
     NodeId to = envelope.header().to();
     if (to.equals(w.contactLeader)) {
       promises[node.index()].given(to, w.contactNanos, envelope.message());
@@ -287,7 +291,7 @@ public final class ElectionChecks {
       w.preVotes = 0;
       simulation.counters().add(Counters.Kind.PRE_VOTE_ROUND);
     } else if (envelope.message() instanceof VoteReply reply && reply.verdict().granted()) {
-      invariants.safety().granted(node, reply.term(), to);
+      safety.granted(node, reply.term(), to, node.disk().hardState());
     }
   }
 
@@ -365,7 +369,8 @@ public final class ElectionChecks {
   }
 
   private void elected(SimulatedMember node, Watched w, long term) {
-    invariants.safety().elected(node, term);
+    safety.elected(node, node.id(), term);
+    safety.countedOwnVote(node, term, node.id(), node.disk().hardState());
     invariants.check(
         isMajority(node, w.votes | bit(node)),
         "I1 a leader has a majority of votes",

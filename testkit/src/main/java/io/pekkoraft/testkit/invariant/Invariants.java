@@ -3,27 +3,16 @@ package io.pekkoraft.testkit.invariant;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.log.Configuration;
-import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
-import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.role.SnapshotWay;
-import io.pekkoraft.rules.AutopilotRule;
-import io.pekkoraft.rules.IdentityRule;
-import io.pekkoraft.rules.TermRule;
-import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.MembersOperation;
 import io.pekkoraft.testkit.Operation;
@@ -31,13 +20,15 @@ import io.pekkoraft.testkit.engine.Checks;
 import io.pekkoraft.testkit.engine.ReadOperation;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
-import io.pekkoraft.testkit.safety.SafetyChecks;
+import io.pekkoraft.testkit.safety.ProcessSafety;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import io.pekkoraft.testkit.workload.StateMachineFailure;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -46,17 +37,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes the events of the protocol simulator to all checks. They run after every event and, where
  * possible, at the cause: when a promise leaves, a role begins or a batch reaches the disk. They
- * rely on the simulator's knowledge of the whole run, not on what members believe. {@link
- * SafetyChecks} has those that the full-stack simulator runs too.
+ * rely on the simulator's knowledge of the whole run, not on what members believe. The package
+ * {@code safety} has the invariants that other observers check too.
  */
 public final class Invariants implements Checks {
-  /** A received snapshot of so many parts counts as large: several times what is in flight. */
-  public static final int MANY_PARTS = 24;
 
   private static final int FRAMES_SHOWN = 4;
 
   private final Simulator simulation;
-  private final SafetyChecks<SimulatedMember> safety = new SafetyChecks<>(new SafetyRun());
+  private final ProcessSafety<SimulatedMember> processSafety = new ProcessSafety<>(this::violated);
   private final ElectionChecks elections;
   private final ConductChecks conduct;
   private final LeadershipChecks leaderships;
@@ -75,7 +64,7 @@ public final class Invariants implements Checks {
   private final WitnessChecks witnesses = new WitnessChecks(this);
   private final EffectChecks effects = new EffectChecks(this);
   private final VersionChecks versions;
-  private final List<Observer> observers = new ArrayList<>();
+  private final Map<SimulatedMember, ProcessChecks> processes = new HashMap<>();
   private final Set<SimulatedMember> liars = new HashSet<>();
 
   Invariants(Simulator simulation) {
@@ -122,8 +111,8 @@ public final class Invariants implements Checks {
     return autopilot;
   }
 
-  SafetyChecks<SimulatedMember> safety() {
-    return safety;
+  LogChecks logs() {
+    return logs;
   }
 
   BoundChecks bounds() {
@@ -201,7 +190,7 @@ public final class Invariants implements Checks {
   }
 
   /** The frames nearest to the cause. */
-  private static String at(Throwable cause) {
+  static String at(Throwable cause) {
     return Arrays.stream(cause.getStackTrace())
         .limit(FRAMES_SHOWN)
         .map(frame -> "\n    at " + frame)
@@ -213,25 +202,33 @@ public final class Invariants implements Checks {
    */
   public void check(boolean holds, String invariant, SimulatedMember node, Supplier<String> what) {
     if (!holds) {
-      throw violation(node, invariant, node + "  --  " + what.get());
+      violated(node, invariant, what.get());
     }
+  }
+
+  /** Ends the run. The checks in {@code safety} report here. */
+  @SuppressWarnings("DoNotCallSuggester") // to throw is its job
+  void violated(SimulatedMember node, String invariant, String what) {
+    throw violation(node, invariant, node + "  --  " + what);
   }
 
   // --- process starts
 
+  /** The checks of the member's present process, or of its last one. */
+  private ProcessChecks processOf(SimulatedMember node) {
+    return Objects.requireNonNull(processes.get(node), "the member was never started");
+  }
+
   @Override
   public void started(SimulatedMember node, long bootId) {
-    while (observers.size() <= node.index()) {
-      observers.add(new Observer(node));
-    }
-    observers.set(node.index(), new Observer(node));
+    processes.put(node, new ProcessChecks(simulation, this, processSafety, node, bootId));
     leaderships.started(node);
     elections.started(node, bootId);
     conduct.started(node);
     commits.started(node);
     logs.started(node);
     states.started(node);
-    safety.forgetAppends(node);
+    acknowledgements.started(node);
     bounds.started(node);
     autopilot.started(node, bootId);
     dismissals.started(node, bootId);
@@ -244,7 +241,7 @@ public final class Invariants implements Checks {
 
   @Override
   public void expectFailure(SimulatedMember node) {
-    observers.get(node.index()).failureExpected = true;
+    processOf(node).expectFailure();
   }
 
   /** This member lies about its log: Raft does not promise that it is not elected. */
@@ -258,33 +255,33 @@ public final class Invariants implements Checks {
 
   @Override
   public boolean mayFail(SimulatedMember node) {
-    return observers.get(node.index()).failureExpected;
+    return processOf(node).mayFail();
   }
 
   @Override
   public boolean hasFailed(SimulatedMember node) {
-    return observers.get(node.index()).failed;
+    return processOf(node).hasFailed();
   }
 
   @Override
   public void expectAlarm(SimulatedMember node) {
-    observers.get(node.index()).alarmExpected = true;
+    processOf(node).expectAlarm();
   }
 
   @Override
   public void wiped(SimulatedMember node) {
-    safety.diskReplaced(node);
+
     elections.wiped(node);
   }
 
   @Override
   public List<String> alarms(SimulatedMember node) {
-    return observers.get(node.index()).alarms;
+    return processOf(node).alarms();
   }
 
   @Override
   public NodeObserver observerOf(SimulatedMember node) {
-    return observers.get(node.index());
+    return processOf(node);
   }
 
   @Override
@@ -349,22 +346,18 @@ public final class Invariants implements Checks {
 
   @Override
   public void arrives(SimulatedMember node, Envelope envelope) {
-    Observer observer = observers.get(node.index());
-    observer.droppedNow = false;
-    observer.absurdNow = envelope.message().term() >= TermRule.LIMIT;
+    processOf(node).arrives(envelope);
     leaderships.arrives(node, envelope.message());
     elections.arrives(node, envelope);
     conduct.arrives(node, envelope.message());
     logs.arrives(node, envelope);
     autopilot.arrives(node, envelope.header());
-    if (envelope.message() instanceof PeerMessage.AppendEntries append) {
-      safety.offered(node, envelope.header().from(), append);
-    }
+    acknowledgements.arrives(node, envelope);
   }
 
   @Override
   public void handled(SimulatedMember node, Envelope envelope) {
-    elections.handled(node, envelope, observers.get(node.index()).droppedNow);
+    elections.handled(node, envelope, processOf(node).hasDropped());
     logs.handled(node, envelope);
     conduct.handled(node);
     leaderships.handled(node);
@@ -373,17 +366,7 @@ public final class Invariants implements Checks {
   @Override
   public void leaves(SimulatedMember node, Envelope envelope) {
     PeerMessage message = envelope.message();
-    boolean failed = observers.get(node.index()).failed;
-    check(
-        !(failed && message.promises()),
-        "I28 a failed member promises nothing",
-        node,
-        () -> message.toString());
-    check(
-        !(node.knowsItsLoss() && message.promises()),
-        "I34 who has lost what it acknowledged promises nothing any more",
-        node,
-        () -> message.toString());
+    processOf(node).leaves(envelope);
     dismissals.leaves(node, message);
     leaderships.leaves(node, envelope);
     elections.leaves(node, envelope);
@@ -399,7 +382,7 @@ public final class Invariants implements Checks {
   @Override
   public void stores(SimulatedMember node, LogBatch batch) {
     dismissals.stores(node, batch.hardState());
-    safety.stored(node, batch.hardState());
+    elections.stores(node, batch.hardState());
     logs.stores(node, batch);
   }
 
@@ -435,183 +418,7 @@ public final class Invariants implements Checks {
       if (what instanceof Timeout timer) {
         conduct.timedOut(node, timer);
       }
-      check(
-          !(observers.get(node.index()).failed && node.kind() != RaftStatus.Role.FAILED),
-          "I28 a failed member stays so",
-          node,
-          () -> "");
-    }
-  }
-
-  /** This run, as the checks that both simulators share see it. */
-  private final class SafetyRun implements SafetyChecks.Run<SimulatedMember> {
-    @Override
-    public NodeId idOf(SimulatedMember node) {
-      return node.id();
-    }
-
-    @Override
-    public HardState durable(SimulatedMember node) {
-      return node.disk().hardState();
-    }
-
-    @Override
-    public void violated(SimulatedMember node, String invariant, String what) {
-      check(false, invariant, node, () -> what);
-    }
-  }
-
-  /** What one member says about itself while it runs. */
-  private final class Observer implements NodeObserver {
-    private final SimulatedMember node;
-    private final List<String> alarms = new ArrayList<>();
-    private boolean failureExpected;
-    private boolean failed;
-    private boolean alarmExpected;
-    private boolean droppedNow;
-    private boolean absurdNow;
-    private long stoppedAt;
-
-    private Observer(SimulatedMember node) {
-      this.node = node;
-    }
-
-    @Override
-    public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
-      simulation.trace(node, from + " -> " + to + "  term " + term + "  (" + reason + ")");
-      simulation.tell(listener -> listener.roleChanged(node, from, to, term, reason));
-      check(
-          !node.isDamaged() || to == RaftStatus.Role.FAILED,
-          "I28 a member whose log is damaged takes no part",
-          node,
-          () -> from + " -> " + to);
-      elections.roleChanged(node, from, to, term);
-      if (to == RaftStatus.Role.PRE_CANDIDATE || to == RaftStatus.Role.CANDIDATE) {
-        members.stands(node, logs.members(node, false), logs.members(node, true));
-      }
-    }
-
-    @Override
-    public void autopilot(AutopilotRule.Decision decision) {
-      autopilot.decided(node, decision);
-    }
-
-    @Override
-    public void fetches(SnapshotDescriptor snapshot, NodeId from) {
-      if (!simulation.node(from).isLeader()) {
-        simulation.counters().add(Counters.Kind.FETCH_FROM_FOLLOWER);
-      }
-    }
-
-    @Override
-    public void snapshotMoved(SnapshotWay way, long bytes, long nanos) {
-      long parts = bytes / simulation.settings().snapshotPartBytes();
-      if (way == SnapshotWay.RECEIVED && parts >= MANY_PARTS) {
-        simulation.counters().add(Counters.Kind.MANY_PARTS_RECEIVED);
-      }
-    }
-
-    @Override
-    public void hindered(String trouble) {
-      if (trouble.contains("entries behind")) {
-        simulation.counters().add(Counters.Kind.HINDERED_BY_APPLYING);
-      }
-      conduct.hindered(node, !trouble.isEmpty());
-    }
-
-    @Override
-    public void leaderKnown(NodeId leader, long term) {
-      simulation.tell(listener -> listener.leaderKnown(node, leader, term));
-    }
-
-    @Override
-    public void leading(@Nullable Leadership leadership) {
-      simulation.tell(listener -> listener.leading(node, leadership));
-    }
-
-    @Override
-    public void voteDecided(NodeId candidate, boolean preVote, VoteVerdict verdict) {
-      simulation.tell(listener -> listener.voteDecided(node, candidate, preVote, verdict));
-      elections.voteDecided(node, candidate, preVote, verdict);
-    }
-
-    @Override
-    public void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {
-      droppedNow = true;
-      simulation.tell(listener -> listener.refused(node, verdict));
-      if (verdict == IdentityRule.Verdict.OTHER_LIFE) {
-        simulation.counters().add(Counters.Kind.OTHER_LIFE);
-      } else {
-        simulation.counters().add(Counters.Kind.FOREIGN_DROPPED);
-      }
-    }
-
-    @Override
-    public void alarm(String what) {
-      alarms.add(what);
-      simulation.trace(node, "alarm: " + what);
-      simulation.tell(listener -> listener.alarm(node, what));
-      if (absurdNow) {
-        simulation.counters().add(Counters.Kind.ABSURD_TERM);
-      }
-      check(
-          failureExpected
-              || alarmExpected
-              || absurdNow
-              || isOfDifference(what)
-              || simulation.network().copies().isAny(),
-          "nobody lies here, so there is no alarm",
-          node,
-          () -> what);
-    }
-
-    private boolean isOfDifference(String alarm) {
-      return simulation.options().membersDiffer() && alarm.startsWith("pekko-raft.election-timeout is ");
-    }
-
-    @Override
-    public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
-      stoppedAt = why.index();
-      simulation.note(node, why.toString());
-    }
-
-    @Override
-    public void versionInForce(int version) {
-      simulation.note(node, "version " + version + " of the state machine is in force");
-    }
-
-    @Override
-    public void resultsDiffer(long index, NodeId other) {
-      simulation.note(node, "another result at " + index + " than on " + other);
-      check(
-          simulation.workload().runsApplication(),
-          "nobody's results differ, so nobody says so",
-          node,
-          () -> index + ", and " + other);
-    }
-
-    @Override
-    public void appliesAgain(long index) {
-      if (index >= stoppedAt) {
-        simulation.counters().add(Counters.Kind.STATE_TAKEN);
-      }
-      simulation.note(node, "applies again, from the state of " + index);
-    }
-
-    @Override
-    public void failed(String reason, Throwable cause) {
-      failed = true;
-      if (node.isDamaged()) {
-        simulation.counters().add(Counters.Kind.DAMAGE_FOUND);
-      }
-      if (!failureExpected) {
-        simulation.note(node, cause.toString());
-      }
-      check(
-          failureExpected || node.knowsItsLoss(),
-          "a member fails only if its storage does",
-          node,
-          () -> reason + ": " + cause + at(cause));
+      processOf(node).afterEvent();
     }
   }
 }

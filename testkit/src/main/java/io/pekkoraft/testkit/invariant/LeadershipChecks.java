@@ -218,7 +218,8 @@ public final class LeadershipChecks {
       if (published == null) {
         continue;
       }
-      boolean overtaken = published.term() < newestTerm && !simulation.options().driftsBeyondBound();
+      boolean overtaken =
+          published.term() < newestTerm && !simulation.options().driftsBeyondBound();
       if (overtaken) {
         invariants.check(
             !published.holds(node.localNanos()),

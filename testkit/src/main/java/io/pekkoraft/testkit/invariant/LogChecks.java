@@ -6,6 +6,7 @@ import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
@@ -17,7 +18,11 @@ import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.engine.SimulatedDisk;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.safety.CommitSafety;
+import io.pekkoraft.testkit.safety.LogSafety;
+import io.pekkoraft.testkit.safety.LogView;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -70,21 +75,24 @@ final class LogChecks {
       membersSince[index] = changes ? index : membersSince[index - 1];
     }
 
-    /** Whether the append that is being handled has an entry of another term there. */
-    boolean conflictsAt(long index) {
+    /**
+     * The entry that the append which is being handled has at this index; null if there is none.
+     */
+    @Nullable LogEntry offeredAt(long index) {
       AppendEntries handled = append;
       if (handled == null) {
-        return false;
+        return null;
       }
+      List<LogEntry> entries = handled.slice().entries();
       long offset = index - handled.slice().previous().index() - 1;
-      return offset >= 0
-          && offset < handled.slice().entries().size()
-          && handled.slice().entries().get((int) offset).term() != terms[(int) index];
+      return offset >= 0 && offset < entries.size() ? entries.get((int) offset) : null;
     }
   }
 
   private final Simulator simulation;
   private final Invariants invariants;
+  private final LogSafety<SimulatedMember> safety;
+  private final CommitSafety<SimulatedMember> commitSafety;
   private final CommitChecks commits;
   private final StateChecks states;
   private final BoundChecks bounds;
@@ -101,6 +109,8 @@ final class LogChecks {
     this.members = members;
     this.simulation = simulation;
     this.invariants = invariants;
+    this.safety = new LogSafety<>(invariants::violated);
+    this.commitSafety = new CommitSafety<>(invariants::violated);
     this.commits = commits;
     this.states = states;
     this.bounds = bounds;
@@ -170,18 +180,15 @@ final class LogChecks {
     if (snapshotChanged) {
       snapshotChanged(node, w, state);
     }
-    if (changed || snapshotChanged) {
+    if (changed || snapshotChanged || log.base().index() > state.snapshotIndex()) {
       checkContinuity(node, state);
     }
-    long applied = states.appliedIndex(node);
-    invariants.check(
-        applied <= state.commitIndex()
-            && state.commitIndex() <= log.lastIndex()
-            && log.base().index() <= state.snapshotIndex()
-            && state.snapshotIndex() <= state.commitIndex(),
-        "I8 snapshot <= applied <= commit <= last",
+    commitSafety.indexes(
         node,
-        () -> "applied " + applied + ", snapshot " + state.snapshotIndex());
+        state.snapshotIndex(),
+        states.appliedIndex(node),
+        state.commitIndex(),
+        log.lastIndex());
   }
 
   private void logChanged(SimulatedMember node, Watched w, NodeState state) {
@@ -189,11 +196,9 @@ final class LogChecks {
     long base = log.base().index();
     long same = lastSame(w, log);
     boolean replaced = base > w.lastIndex || log.hashAt(base) != w.hashes[(int) base];
-    invariants.check(
-        !(w.wasLeader && w.term == state.term() && (same < w.lastIndex || replaced)),
-        "I2 a leader only appends",
-        node,
-        () -> "kept up to " + same + " of " + w.lastIndex);
+    if (w.wasLeader && w.term == state.term()) {
+      safety.leaderChanged(node, LogView.of(log), w.lastIndex, w.lastHash);
+    }
     if (same < w.lastIndex && !replaced) {
       truncated(node, w, same);
     }
@@ -204,7 +209,7 @@ final class LogChecks {
     for (long i = Math.max(same, base) + 1; i <= log.lastIndex(); i++) {
       LogEntry entry = log.entry(i);
       w.set(entry);
-      invariants.safety().entrySeen(node, entry.position(), entry.hash(), () -> "its log");
+      safety.entrySeen(node, entry.position(), entry.hash(), () -> "its log");
       checkPayload(node, entry);
       if (entry.kind() == LogEntry.Kind.CONFIGURATION
           && node.isLeader()
@@ -249,16 +254,10 @@ final class LogChecks {
 
   private void truncated(SimulatedMember node, Watched w, long same) {
     simulation.counters().add(Counters.Kind.TRUNCATION);
-    invariants.check(
-        same >= w.commitIndex,
-        "I15 nothing committed is truncated",
-        node,
-        () -> "cut to " + same + ", committed was " + w.commitIndex);
-    invariants.check(
-        w.conflictsAt(same + 1),
-        "I15 only a conflict of terms truncates",
-        node,
-        () -> "cut to " + same + " of " + w.lastIndex + " by " + w.append);
+    safety.keepsCommitted(
+        node, LogView.of(node.state().log()), w.commitIndex, w.hashes[(int) w.commitIndex]);
+    long first = same + 1;
+    safety.truncated(node, new LogPosition(w.terms[(int) first], first), w.offeredAt(first));
   }
 
   private void checkPayload(SimulatedMember node, LogEntry entry) {

@@ -11,6 +11,7 @@ import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.MembersOperation;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.safety.Quorums;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

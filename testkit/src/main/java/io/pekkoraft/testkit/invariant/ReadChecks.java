@@ -6,6 +6,7 @@ import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.engine.ReadOperation;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.safety.ClientSafety;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 public final class ReadChecks {
   private final Simulator simulation;
   private final Invariants invariants;
+  private final ClientSafety<ReadOperation> safety;
 
   /** The last entry that any member knew to be committed, by when that was news. */
   private final TreeMap<Long, Long> committed = new TreeMap<>();
@@ -27,6 +29,11 @@ public final class ReadChecks {
   ReadChecks(Simulator simulation, Invariants invariants) {
     this.simulation = simulation;
     this.invariants = invariants;
+    this.safety =
+        new ClientSafety<>(
+            (read, invariant, what) -> {
+              throw invariants.violation(invariant, read.toString());
+            });
   }
 
   void committed(long index) {
@@ -59,8 +66,8 @@ public final class ReadChecks {
     boolean byClocks =
         consistency instanceof ReadConsistency.Lease
             || consistency instanceof ReadConsistency.AtMost;
-    if (answer.index() < read.mustSee() && !(byClocks && simulation.options().driftsBeyondBound())) {
-      throw invariants.violation("I22 a read sees all that it must", read.toString());
+    if (!(byClocks && simulation.options().driftsBeyondBound())) {
+      safety.readAnswered(read, answer.index(), read.mustSee());
     }
     if (!invariants.states().isState(answer.index(), answer.result())) {
       throw invariants.violation("I22 a read shows the state that it names", read.toString());

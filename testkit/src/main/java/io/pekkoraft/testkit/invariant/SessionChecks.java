@@ -6,6 +6,7 @@ import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.ProtocolState;
 import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.safety.ClientSafety;
 import io.pekkoraft.testkit.workload.CommandNumbers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,15 +18,18 @@ import org.jspecify.annotations.Nullable;
 /** Commands of sessions take effect once, and every answer is that of the first time: I20. */
 public final class SessionChecks {
   private final Invariants invariants;
-
-  /** Where each command had its effect, by its number. */
-  private final Map<Long, Long> effects = new HashMap<>();
+  private final ClientSafety<Long> safety;
 
   /** A hash over the sessions after an entry, as the first member has them that applied it. */
   private final Map<Long, Long> tables = new HashMap<>();
 
   SessionChecks(Invariants invariants) {
     this.invariants = invariants;
+    this.safety =
+        new ClientSafety<>(
+            (operation, invariant, what) -> {
+              throw invariants.violation(invariant, "operation " + operation + " " + what);
+            });
   }
 
   /**
@@ -37,12 +41,7 @@ public final class SessionChecks {
       SimulatedMember node, LogEntry entry, @Nullable LogEntry command, ProtocolState own) {
     long operation = command == null ? CommandNumbers.NONE : CommandNumbers.idOf(command.payload());
     if (operation != CommandNumbers.NONE) {
-      Long first = effects.putIfAbsent(operation, entry.index());
-      invariants.check(
-          first == null || first == entry.index(),
-          "I20 a command of a session takes effect once",
-          node,
-          () -> "operation " + operation + " at " + first + " and at " + entry.index());
+      safety.tookEffect(operation, entry.index());
     }
     checkTable(node, entry, own);
     long stamp = SessionEntry.ofPayload(entry.payload()).logTimeNanos();
@@ -82,7 +81,7 @@ public final class SessionChecks {
    * @param doubtful whether an earlier attempt may have had the effect
    */
   public void answered(long operation, Outcome outcome, boolean doubtful) {
-    Long effect = effects.get(operation);
+    Long effect = safety.effectOf(operation);
     boolean right =
         outcome instanceof Outcome.Committed committed
             ? effect != null

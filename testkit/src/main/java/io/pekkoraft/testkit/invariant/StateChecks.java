@@ -5,6 +5,8 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.safety.CommitSafety;
+import io.pekkoraft.testkit.safety.StateSafety;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.BytesText;
 import io.pekkoraft.testkit.workload.SimulatedState;
@@ -67,6 +69,8 @@ public final class StateChecks {
 
   private final Simulator simulation;
   private final Invariants invariants;
+  private final StateSafety<SimulatedMember> safety;
+  private final CommitSafety<SimulatedMember> commitSafety;
   private final CommitChecks commits;
   private final SkipChecks skips;
 
@@ -86,6 +90,12 @@ public final class StateChecks {
   StateChecks(Simulator simulation, Invariants invariants, CommitChecks commits) {
     this.simulation = simulation;
     this.invariants = invariants;
+    this.safety =
+        new StateSafety<>(
+            (node, invariant, what) -> {
+              throw invariants.violation(node, invariant, what);
+            });
+    this.commitSafety = new CommitSafety<>(invariants::violated);
     this.commits = commits;
     this.handed = new long[simulation.network().room()];
     this.applied = new long[handed.length];
@@ -147,12 +157,7 @@ public final class StateChecks {
   }
 
   public void applied(SimulatedMember node, LogEntry entry, byte[] result, SimulatedState state) {
-    long before = applied[node.index()];
-    invariants.check(
-        entry.index() == before + 1,
-        "I16 entries are applied in order, once",
-        node,
-        () -> entry + " after " + before);
+    commitSafety.applies(node, applied[node.index()], entry.index(), false);
     invariants.check(
         commits.isCommitted(entry),
         "I5 what is applied is committed",
@@ -189,20 +194,21 @@ public final class StateChecks {
       add(node, entry.index(), result, compared, state);
       return;
     }
-    if (!Arrays.equals(first.result, result)) {
-      Boot now = starts[node.index()];
-      throw invariants.violation(
+    Boot now = starts[node.index()];
+    safety.sameResult(
+        node,
+        first.result,
+        result,
+        () ->
+            differs(entry, first, node, "result")
+                + BytesText.difference(
+                    label(first.by, now), first.result, label(now, first.by), result));
+    if (compared) {
+      safety.sameState(
           node,
-          "I5 all state machines agree",
-          differs(entry, first, node, "result")
-              + BytesText.difference(
-                  label(first.by, now), first.result, label(now, first.by), result));
-    }
-    if (compared && first.hash != state.hash()) {
-      throw invariants.violation(
-          node,
-          "I5 all state machines agree",
-          differs(entry, first, node, "state") + lines(first, node, state));
+          first.hash,
+          state.hash(),
+          () -> differs(entry, first, node, "state") + lines(first, node, state));
     }
   }
 
@@ -270,16 +276,22 @@ public final class StateChecks {
     checkRestored(node, stateIndex, state, snapshot::toString);
   }
 
+  void opensSnapshot(SimulatedMember node, String file, boolean exists) {
+    safety.needsSnapshotFile(node, exists, () -> node.id() + ": " + file);
+  }
+
   private void checkRestored(
       SimulatedMember node, long index, SimulatedState state, Supplier<String> from) {
     First first = index == 0 || index > firsts.size() ? null : firsts.get((int) index - 1);
-    if (first != null && first.compared && first.hash != state.hash()) {
+    if (first != null && first.compared) {
       Boot now = starts[node.index()];
-      throw invariants.violation(
+      safety.snapshotState(
           node,
-          "I27 a snapshot holds the state of its index",
-          "the state of %s differs from that of %s at that index; %s%s"
-              .formatted(now, before(first.by, now), from.get(), lines(first, node, state)));
+          first.hash,
+          state.hash(),
+          () ->
+              "the state of %s differs from that of %s at that index; %s%s"
+                  .formatted(now, before(first.by, now), from.get(), lines(first, node, state)));
     }
   }
 

@@ -69,6 +69,11 @@ final class StateMachineChecks implements Checks.OfStateMachine {
   }
 
   @Override
+  public void opensSnapshot(String file, boolean exists) {
+    invariants.states().opensSnapshot(node, file, exists);
+  }
+
+  @Override
   public void restoring() {
     timers.restored();
   }

@@ -20,11 +20,17 @@ import org.jspecify.annotations.Nullable;
 public final class TimerChecks {
   private static final long UNKNOWN = -1;
 
+  private enum Kind {
+    START,
+    CANCEL,
+    DUE
+  }
+
   /** What happened to a timer while an entry was applied. */
-  private record Event(String what, String name, long afterNanos, long operation) {
+  private record Event(Kind kind, String name, long afterNanos, long operation) {
     @Override
     public String toString() {
-      return what + " " + name + (afterNanos == 0 ? "" : " of " + afterNanos / 1e9 + " s");
+      return kind + " " + name + (afterNanos == 0 ? "" : " of " + afterNanos / 1e9 + " s");
     }
   }
 
@@ -93,7 +99,7 @@ public final class TimerChecks {
         @Override
         public void cancelTimer(String name) {
           context.cancelTimer(name);
-          events.add(new Event("cancel", name, 0, 0));
+          events.add(new Event(Kind.CANCEL, name, 0, 0));
         }
 
         @Override
@@ -104,12 +110,12 @@ public final class TimerChecks {
     }
 
     public void started(String name, long afterNanos, long operation) {
-      events.add(new Event("start", name, afterNanos, operation));
+      events.add(new Event(Kind.START, name, afterNanos, operation));
     }
 
     public void due(String name) {
       simulation.counters().add(Counters.Kind.TIMER_DUE);
-      events.add(new Event("due", name, 0, 0));
+      events.add(new Event(Kind.DUE, name, 0, 0));
     }
 
     /** Another state takes the place of that in which it happened. */
@@ -149,9 +155,9 @@ public final class TimerChecks {
     Running last = null;
     for (Event event : events) {
       Running timer = running.remove(event.name());
-      if (event.what().equals("start")) {
+      if (event.kind() == Kind.START) {
         running.put(event.name(), new Running(since(event, last), now, event.afterNanos()));
-      } else if (event.what().equals("due")) {
+      } else if (event.kind() == Kind.DUE) {
         checkDue(node, event, timer, now);
         last = timer;
       }

@@ -3,10 +3,8 @@ package io.pekkoraft.testkit.invariant;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
-import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.safety.AcknowledgementSafety;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -26,7 +24,7 @@ final class WitnessChecks {
 
   void leaves(SimulatedMember node, Envelope envelope) {
     PeerMessage message = envelope.message();
-    long index = acknowledgedBy(message);
+    long index = AcknowledgementSafety.acknowledgedIndex(message);
     if (index > 0 && !node.member().witness()) {
       acknowledged.merge(message.term(), index, Math::max);
     }
@@ -41,15 +39,5 @@ final class WitnessChecks {
           node,
           () -> "full members have stored up to " + stored + ", and it sends " + append);
     }
-  }
-
-  private static long acknowledgedBy(PeerMessage message) {
-    if (message instanceof AppendReply reply && reply.success()) {
-      return reply.index();
-    }
-    if (message instanceof InstallSnapshotReply reply && reply.done()) {
-      return reply.snapshotIndex();
-    }
-    return message instanceof HeartbeatReply reply ? reply.matchIndex() : 0;
   }
 }

@@ -1,6 +1,10 @@
 /**
- * The safety properties of Raft that both simulators check with the same code. Start with {@link
- * io.pekkoraft.testkit.safety.SafetyChecks}.
+ * The invariants that can be seen from more than one place. Each is written here once, with its
+ * name and its condition. Three observers collect the evidence and pass it in: {@code invariant}
+ * from the memory of the protocol simulator's members, {@code fullstack.check} from the disks and
+ * messages of whole actor systems, and {@code incident} from flight records.
+ *
+ * <p>An invariant that only one observer can see is written in that observer's own checks.
  */
 @InternalApi
 @NullMarked

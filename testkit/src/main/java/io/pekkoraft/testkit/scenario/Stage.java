@@ -225,7 +225,8 @@ public final class Stage {
    */
   public Supplier<@Nullable Outcome> read(
       String member, ReadConsistency consistency, Duration timeout, Consumer<Outcome> then) {
-    return simulation.operations().read(node(member), new byte[0], consistency, timeout, then)::outcome;
+    return simulation.operations().read(node(member), new byte[0], consistency, timeout, then)
+        ::outcome;
   }
 
   public TransferOperation transfer(String from, @Nullable String to, Duration timeout) {

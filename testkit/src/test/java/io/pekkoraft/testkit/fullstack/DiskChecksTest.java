@@ -49,7 +49,7 @@ class DiskChecksTest {
     group.stores("b", batch(1, 0, LOG));
     group.checks.committed(group.machine("a"), 4);
     group.stores("b", batch(1, 0, LOG), batch(2, 3, log(0, 1, 1, 2).subList(2, 3)));
-    group.expect("I6 what is committed stays on a disk");
+    group.expect("I15 nothing committed is truncated");
   }
 
   @Test
@@ -68,7 +68,7 @@ class DiskChecksTest {
   void a_vote_that_becomes_another_in_its_term() {
     group.stores("a", ForgedGroup.vote(2, "a"));
     group.stores("a", ForgedGroup.vote(2, "b"));
-    group.expect("I10 one vote a term on disk");
+    group.expect("I10 one vote a term");
   }
 
   @Test
@@ -76,7 +76,7 @@ class DiskChecksTest {
     group.stores("a", batch(1, 0, LOG));
     group.stores("b", batch(1, 0, LOG.subList(0, 3)));
     group.checks.committed(group.machine("a"), 4);
-    group.expect("I7 a commit needs a durable quorum");
+    group.expect("I7 a majority holds on disk what is committed");
   }
 
   @Test
@@ -90,7 +90,7 @@ class DiskChecksTest {
     group.files.put("file", STATE);
     group.stores("a", batch(1, 0, LOG));
     group.stores("a", group.read(snapshot(4)));
-    group.expect("I9 the term on disk never falls");
+    group.expect("I9 the term never falls");
   }
 
   @Test

@@ -20,19 +20,21 @@ class EveryCheckTest {
   /** What the random run itself insists on, L1 to L5 and L7, is not among these. */
   private static final List<String> CHECKS =
       List.of(
-          "CheckedStateMachine",
-          "ClientHistory",
+          "AcknowledgementSafety",
+          "ClientSafety",
+          "CommitSafety",
           "DiskChecks",
-          "DurableLog",
+          "ElectionSafety",
           "ForeignMail",
           "FullStackMember",
+          "LogSafety",
           "MessageChecks",
-          "ProtocolChecks",
-          "SafetyChecks",
+          "ProcessSafety",
+          "StateSafety",
           "StatusChecks");
 
   private static final List<String> TESTS =
-      List.of("DiskChecksTest", "SpokenChecksTest", "StatusChecksTest");
+      List.of("ClientBreaks", "DiskChecksTest", "SpokenChecksTest", "StatusChecksTest");
 
   private static final Pattern NAME =
       Pattern.compile(

@@ -157,7 +157,7 @@ final class ForeignMail {
       faults.count(FullStackFault.FOREIGN_MESSAGE);
     } else if (takesPart(boot, member)) {
       world.violation(
-          "I29 what is foreign changes nothing",
+          "I29 a foreign message is dropped",
           boot.machine().name() + " took a message, " + header + ": " + envelope);
     }
   }

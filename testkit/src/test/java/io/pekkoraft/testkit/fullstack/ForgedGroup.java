@@ -53,7 +53,7 @@ final class ForgedGroup {
           List.of(world.add("a"), world.add("b"), world.add("c")),
           machine -> disks.getOrDefault(machine.name(), read(null)),
           history);
-  final MessageChecks messages = new MessageChecks(world, checks.safety());
+  final MessageChecks messages = new MessageChecks(world, checks.logSafety());
   final ProtocolChecks protocol = new ProtocolChecks(world, checks, messages);
 
   Machine machine(String name) {

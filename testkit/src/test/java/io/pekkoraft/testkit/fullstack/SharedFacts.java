@@ -10,8 +10,9 @@ import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.Query;
 import io.pekkoraft.structures.Structures;
+import io.pekkoraft.testkit.safety.ClientSafety;
+import io.pekkoraft.testkit.safety.StateSafety;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -64,11 +65,20 @@ final class SharedFacts {
   /** Keys of whose owners nobody can say whether they have them. */
   private final Map<String, BooleanSupplier> doubtful = new HashMap<>();
 
-  private final Map<Long, Long> commands = new HashMap<>();
+  private final StateSafety<Object> states = new StateSafety<>(this::violated);
+  private final ClientSafety<Object> clients = new ClientSafety<>(this::violated);
+
+  /** The numbers of the commands of which anything is known; each is proposed once. */
+  private final Set<Long> known = new HashSet<>();
+
   private final Set<Long> failed = new HashSet<>();
 
   SharedFacts(VirtualWorld world) {
     this.world = world;
+  }
+
+  private void violated(Object subject, String invariant, String what) {
+    world.violation(invariant, subject + " " + what);
   }
 
   private void check(boolean holds, String invariant, Object what) {
@@ -107,19 +117,24 @@ final class SharedFacts {
 
   void answered(long at, byte[] answer) {
     byte[] before = answers.putIfAbsent(at, answer);
-    check(
-        before == null || Arrays.equals(before, answer),
-        "I5 all state machines agree",
-        "on the answer of entry " + at);
+    if (before != null) {
+      states.sameResult("entry " + at, before, answer, () -> "has two answers");
+    }
   }
 
   void command(long id, long at) {
-    Long before = commands.putIfAbsent(id, at);
-    check(
-        before == null || before == at,
-        "I20 a command of a session takes effect once",
-        id + " at " + before + " and at " + at);
-    check(!failed.contains(id), "I19 what certainly failed has no effect", id + " at " + at);
+    boolean isFirst = clients.effectOf(id) == null;
+    clients.tookEffect(id, at);
+    if (isFirst) {
+      noteProposal(id);
+      clients.committed(id, at);
+    }
+  }
+
+  private void noteProposal(long id) {
+    if (known.add(id)) {
+      clients.proposed(id);
+    }
   }
 
   private static Answer ask(
@@ -258,7 +273,7 @@ final class SharedFacts {
 
   /** A read has shown this at an index. */
   void shown(String read, long mustSee, long at, String key, @Nullable String value) {
-    check(at >= mustSee, "I22 a read sees all that it must", read + ": " + at + " < " + mustSee);
+    clients.readAnswered(read, at, mustSee);
     String was = valueAt(key, at);
     check(
         was == null ? value == null : was.equals(value),
@@ -313,15 +328,14 @@ final class SharedFacts {
   }
 
   void done(long id, long at) {
-    check(
-        commands.getOrDefault(id, 0L) == at,
-        "I17 what is acknowledged is committed",
-        id + " at " + at + ", really at " + commands.get(id));
+    clients.acknowledged(id, at, () -> true); // the caller compares the result with its model
   }
 
   /** A client was told that a command has certainly not been done. */
   void notDone(long id) {
-    failed.add(id);
-    check(!commands.containsKey(id), "I19 what certainly failed has no effect", id);
+    if (failed.add(id)) {
+      noteProposal(id);
+      clients.failed(id);
+    }
   }
 }

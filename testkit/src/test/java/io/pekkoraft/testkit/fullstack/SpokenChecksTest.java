@@ -103,7 +103,7 @@ class SpokenChecksTest {
     group.protocol.acknowledged(group.machine("a"), 4);
     group.stores("c", batch(1, 0, LOG.subList(0, 2)), vote(2, "c"));
     group.says("c", "a", heartbeat(2));
-    group.expect("I18 no acknowledged command is lost");
+    group.expect("I18 what is acknowledged is in every later leader's log");
   }
 
   @Test
@@ -128,7 +128,7 @@ class SpokenChecksTest {
     group.stores("b", batch(2, 0, LOG.subList(0, 2)));
     group.says("a", "b", append(2, LOG));
     group.says("b", "a", accepted(4));
-    group.expect("I13 an acknowledgement is durable");
+    group.expect("I13 what is acknowledged is durable");
   }
 
   @Test
@@ -137,13 +137,13 @@ class SpokenChecksTest {
     group.stores("b", batch(2, 0, log(9, 2, 2, 2, 2)));
     group.says("a", "b", append(2, LOG));
     group.says("b", "a", accepted(4));
-    group.expect("I13 an acknowledgement is durable");
+    group.expect("I13 what is acknowledged is the leader's");
   }
 
   @Test
   void an_installed_snapshot_that_is_on_no_disk() {
     group.says("b", "a", new InstallSnapshotReply(2, SENT, 4, 16, true));
-    group.expect("I13 an installed snapshot is durable");
+    group.expect("I13 what is acknowledged is durable");
   }
 
   @Test
@@ -167,7 +167,7 @@ class SpokenChecksTest {
     group.stores("a", vote(2, "a"));
     group.says("a", 1, "b", heartbeat(2));
     group.says("a", 2, "b", heartbeat(2));
-    group.expect("I29 each start has a life of its own");
+    group.expect("I29 each start has a boot id of its own");
   }
 
   @Test
@@ -188,7 +188,7 @@ class SpokenChecksTest {
     group.history.proposed(COMMAND);
     applies("a", 1, RESULT, 5);
     applies("b", 1, RESULT, 6);
-    group.expect("I5 all members apply the same");
+    group.expect("I5 all state machines agree");
   }
 
   @Test
@@ -197,7 +197,7 @@ class SpokenChecksTest {
     group.history.proposed(COMMAND);
     applies("a", 2, RESULT, 5);
     applies("b", 1, RESULT, 5);
-    group.expect("I5 all members apply the same");
+    group.expect("I5 all state machines agree");
   }
 
   @Test
@@ -205,7 +205,7 @@ class SpokenChecksTest {
     group.history.proposed(COMMAND);
     applies("a", 1, RESULT, 5);
     group.history.restored(group.machine("b"), 1, 6);
-    group.expect("I5 a snapshot is the state after its commands");
+    group.expect("I27 a snapshot holds the state of its index");
   }
 
   @Test
@@ -215,7 +215,7 @@ class SpokenChecksTest {
         new CheckedStateMachine(new RegisterMachine(), group.machine("a"), group.history);
     machine.apply(1, COMMAND);
     machine.apply(1, COMMAND);
-    group.expect("I16 commands are applied in order, once");
+    group.expect("I16 entries are applied in order, once");
   }
 
   @Test
@@ -236,7 +236,7 @@ class SpokenChecksTest {
   @Test
   void a_command_that_nobody_proposed() {
     applies("a", 1, RESULT, 5);
-    group.expect("I19 nothing is applied but what was proposed and did not fail for certain");
+    group.expect("I19 every command was proposed");
   }
 
   @Test
@@ -244,6 +244,6 @@ class SpokenChecksTest {
     group.history.proposed(COMMAND);
     applies("a", 1, RESULT, 5);
     group.history.answered(COMMAND, new Outcome.NoLeader("forged"));
-    group.expect("I19 nothing is applied but what was proposed and did not fail for certain");
+    group.expect("I19 what certainly failed has no effect");
   }
 }

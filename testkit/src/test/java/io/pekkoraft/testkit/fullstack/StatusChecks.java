@@ -5,6 +5,9 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
+import io.pekkoraft.testkit.safety.CommitSafety;
+import io.pekkoraft.testkit.safety.ElectionSafety;
+import io.pekkoraft.testkit.safety.ProcessSafety;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +27,14 @@ final class StatusChecks {
   /** So ends the reason of a member one of whose actors has ended without a word. */
   private static final String UNTOLD = " has stopped";
 
+  /** One run of a member, from its start to its end. */
+  private record Run(String name, RaftGroup group) {}
+
   private final FullStackCluster cluster;
   private final VirtualWorld world;
+  private final ElectionSafety<Run> elections = new ElectionSafety<>(this::violated);
+  private final CommitSafety<Run> commits = new CommitSafety<>(this::violated);
+  private final ProcessSafety<Run> processes = new ProcessSafety<>(this::violated);
   private final Map<RaftGroup, RaftStatus> last = new HashMap<>();
   private final Map<String, RaftGroup> failed = new HashMap<>();
   private long count;
@@ -74,12 +83,13 @@ final class StatusChecks {
       return; // what was known before, not what is
     }
     count++;
+    Run run = new Run(name, group);
     RaftStatus before = last.put(group, now);
     if (now.role() == RaftStatus.Role.FAILED) {
       failed.put(name, group);
       require(name, now, "I28 a failed member knows why", !now.reason().endsWith(UNTOLD));
     } else if (before != null && before.role() == RaftStatus.Role.FAILED) {
-      world.violation("I28 a failed member takes no part", name + ": " + before + ", then " + now);
+      processes.roleAfterFailure(run, now.role());
     }
     boolean takesPart =
         now.role() != RaftStatus.Role.FAILED && now.role() != RaftStatus.Role.RECOVERING;
@@ -89,15 +99,16 @@ final class StatusChecks {
     boolean tells = now.role() == RaftStatus.Role.FAILED || now.appliedIndex() >= applied;
     require(name, now, "I8 what is applied is known", tells);
     cluster.disks().committed(cluster.machine(name), now.commitIndex());
-    require(
-        name, now, "I8 applied at most what is committed", now.appliedIndex() <= now.commitIndex());
-    require(name, now, "I8 committed at most what is there", now.commitIndex() <= now.lastIndex());
+    commits.indexes(run, 0, now.appliedIndex(), now.commitIndex(), now.lastIndex());
     require(name, now, "I8 durable at most what is there", now.durableIndex() <= now.lastIndex());
+    elections.inTerm(run, now.term());
     if (before != null) {
-      require(name, now, "I8 the term never falls", now.term() >= before.term());
-      require(
-          name, now, "I8 the commit index never falls", now.commitIndex() >= before.commitIndex());
+      commits.commitIndexMoved(run, before.commitIndex(), now.commitIndex());
     }
+  }
+
+  private void violated(Run run, String invariant, String what) {
+    world.violation(invariant, run.name() + " " + what + ": " + last.get(run.group()));
   }
 
   private void sent(Flight flight) {

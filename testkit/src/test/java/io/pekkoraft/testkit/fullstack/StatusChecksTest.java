@@ -94,26 +94,26 @@ class StatusChecksTest {
   void a_term_that_falls() {
     says(honest);
     says(as(Role.FOLLOWER, honest.term() - 1, ""));
-    expect("I8 the term never falls");
+    expect("I9 the term never falls");
   }
 
   @Test
   void a_commit_index_that_falls() {
     says(honest);
     says(at(0, 0, honest.durableIndex(), honest.lastIndex()));
-    expect("I8 the commit index never falls");
+    expect("I8 commit never falls");
   }
 
   @Test
   void more_applied_than_committed() {
     says(at(0, honest.appliedIndex(), honest.durableIndex(), honest.lastIndex()));
-    expect("I8 applied at most what is committed");
+    expect("I8 snapshot <= applied <= commit <= last");
   }
 
   @Test
   void more_committed_than_there_is() {
     says(at(honest.commitIndex(), honest.appliedIndex(), 0, honest.commitIndex() - 1));
-    expect("I8 committed at most what is there");
+    expect("I8 snapshot <= applied <= commit <= last");
   }
 
   @Test
@@ -139,7 +139,7 @@ class StatusChecksTest {
   void a_member_that_has_failed_and_takes_part_again() {
     says(as(Role.FAILED, honest.term(), "its disk"));
     says(honest);
-    expect("I28 a failed member takes no part");
+    expect("I28 a failed member stays so");
   }
 
   @Test

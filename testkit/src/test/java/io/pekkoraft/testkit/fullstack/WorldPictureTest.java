@@ -159,7 +159,7 @@ class WorldPictureTest {
         .hasMessageContaining("I5")
         .hasMessageContaining("picture: ");
     assertThat(Files.readString(Pictures.file("careless of WorldPictureTest")))
-        .contains("\"invariant\":\"I5 all members apply the same\"", "VoteReply", "seed 1");
+        .contains("\"invariant\":\"I5 all state machines agree\"", "VoteReply", "seed 1");
   }
 
   @Test

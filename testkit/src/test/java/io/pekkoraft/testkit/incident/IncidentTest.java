@@ -186,7 +186,7 @@ class IncidentTest {
             violated(
                 recordOf(A, sent(C, "Heartbeat", 3, 0, 1)),
                 recordOf(B, sent(C, "Heartbeat", 3, 0, 1))))
-        .isEqualTo("I1 one leader a term: a and b both lead term 3");
+        .isEqualTo("I1 one leader a term: b leads term 3, which a has led");
     assertThat(violated(recordOf(C, sent(A, "VoteReply", 4, 0, 1), sent(B, "VoteReply", 4, 0, 1))))
         .startsWith("I10 one vote a term: c voted for a and for b");
     assertThat(violated(recordOf(A, sent(B, "VoteReply", 4, 3, 9), sent(B, "VoteReply", 4, 3, 8))))

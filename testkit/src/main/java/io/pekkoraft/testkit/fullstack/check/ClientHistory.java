@@ -4,11 +4,11 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.fullstack.VirtualWorld;
 import io.pekkoraft.testkit.fullstack.storage.DurableLog.StateMark;
+import io.pekkoraft.testkit.safety.ClientSafety;
+import io.pekkoraft.testkit.safety.CommitSafety;
+import io.pekkoraft.testkit.safety.StateSafety;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -19,32 +19,37 @@ import java.util.TreeMap;
 public final class ClientHistory {
   private final VirtualWorld world;
   private final TreeMap<Long, Applied> applied = new TreeMap<>();
-  private final Map<ByteBuffer, Tally> tallies = new HashMap<>();
-  private final List<Integer> counts = new ArrayList<>(List.of(0, 0, 0));
+  private final ClientSafety<ByteBuffer> clients;
+  private final CommitSafety<Machine> commits;
+  private final StateSafety<Machine> states;
+  private int acknowledged;
+  private int indeterminate;
+  private int refused;
 
   @SuppressWarnings("ArrayRecordComponent") // compared by their content, in one place
-  private record Applied(byte[] command, byte[] result, long chain) {}
-
-  /** Of equal commands: how many were proposed, may take effect, and were applied. */
-  private static final class Tally {
-    private int possible;
-    private int applied;
-  }
+  private record Applied(byte[] result, long chain) {}
 
   public ClientHistory(VirtualWorld world) {
     this.world = world;
+    this.clients =
+        new ClientSafety<>(
+            (command, invariant, what) ->
+                world.violation(
+                    invariant, "a command of " + command.capacity() + " bytes " + what));
+    this.commits = new CommitSafety<>(new MachineViolations(world));
+    this.states = new StateSafety<>(new MachineViolations(world));
   }
 
   public int acknowledged() {
-    return counts.get(0);
+    return acknowledged;
   }
 
   public int indeterminate() {
-    return counts.get(1);
+    return indeterminate;
   }
 
   public int refused() {
-    return counts.get(2);
+    return refused;
   }
 
   /** The last index that any member has applied; 0 if there is none. */
@@ -59,44 +64,24 @@ public final class ClientHistory {
   }
 
   public void proposed(byte[] command) {
-    tally(command).possible++;
-  }
-
-  private Tally tally(byte[] command) {
-    return tallies.computeIfAbsent(ByteBuffer.wrap(command), absent -> new Tally());
+    clients.proposed(ByteBuffer.wrap(command));
   }
 
   public void answered(byte[] command, Outcome outcome) {
     if (outcome instanceof Outcome.Committed committed) {
-      count(0);
+      acknowledged++;
       Applied there = applied.get(committed.index());
-      if (there == null || !Arrays.equals(there.command, command)) {
-        world.violation(
-            "I17 what is acknowledged is committed", outcome + " is not what was proposed");
-      } else if (!Arrays.equals(there.result, committed.result())) {
-        world.violation("I17 the answer is the result", outcome.toString());
-      }
+      clients.acknowledged(
+          ByteBuffer.wrap(command),
+          committed.index(),
+          () -> there != null && Arrays.equals(there.result, committed.result()));
     } else if (outcome instanceof Outcome.Indeterminate) {
-      count(1);
+      indeterminate++;
     } else {
-      count(2);
-      Tally tally = tally(command);
-      tally.possible--;
-      check(tally, outcome);
+      refused++;
+      clients.failed(ByteBuffer.wrap(command));
     }
     world.trace().mix(outcome.getClass().getSimpleName());
-  }
-
-  private void count(int what) {
-    counts.set(what, counts.get(what) + 1);
-  }
-
-  private void check(Tally tally, Object what) {
-    if (tally.applied > tally.possible) {
-      world.violation(
-          "I19 nothing is applied but what was proposed and did not fail for certain",
-          what.toString());
-    }
   }
 
   /**
@@ -108,17 +93,17 @@ public final class ClientHistory {
     Applied first = applied.get(index);
     if (first == null) {
       if (index < lastApplied()) {
-        world.violation(
-            "I5 all members apply the same",
-            machine.name() + " applies " + index + ", which others left out");
+        states.sameState(
+            machine,
+            stateAt(index).chain(),
+            chain,
+            () -> "applies " + index + ", which others left out");
       }
-      applied.put(index, new Applied(command.clone(), result.clone(), chain));
-      Tally tally = tally(command);
-      tally.applied++;
-      check(tally, "applied at " + index);
-    } else if (first.chain != chain || !Arrays.equals(first.result, result)) {
-      world.violation(
-          "I5 all members apply the same", machine.name() + " differs from others at " + index);
+      applied.put(index, new Applied(result.clone(), chain));
+      clients.committed(ByteBuffer.wrap(command.clone()), index);
+    } else {
+      states.sameResult(machine, first.result, result, () -> "has another result at " + index);
+      states.sameState(machine, first.chain, chain, () -> "has another state at " + index);
     }
     world.trace().mix(index);
     world.trace().mix(chain);
@@ -126,17 +111,17 @@ public final class ClientHistory {
 
   /** A member has restored a snapshot of a state after {@code index}. */
   public void restored(Machine machine, long index, long chain) {
-    Applied there = applied.get(index);
-    if (index != 0 && (there == null || there.chain != chain)) {
-      world.violation(
-          "I5 a snapshot is the state after its commands",
-          machine.name() + " restores the state after " + index);
+    if (index != 0) {
+      states.snapshotState(
+          machine,
+          stateAt(index),
+          new StateMark(index, chain),
+          () -> "restores another state after " + index);
     }
   }
 
-  public void outOfOrder(Machine machine, long last, long index) {
-    world.violation(
-        "I16 commands are applied in order, once",
-        machine.name() + " applies " + index + " after " + last);
+  /** A member is about to apply a command. */
+  public void applies(Machine machine, long previousIndex, long index) {
+    commits.applies(machine, previousIndex, index, true);
   }
 }

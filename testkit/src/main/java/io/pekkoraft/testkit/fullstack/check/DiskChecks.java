@@ -1,18 +1,26 @@
 package io.pekkoraft.testkit.fullstack.check;
 
-import io.pekkoraft.log.HardState;
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.fullstack.VirtualWorld;
 import io.pekkoraft.testkit.fullstack.storage.DurableLog;
 import io.pekkoraft.testkit.fullstack.storage.DurableLog.StateMark;
-import io.pekkoraft.testkit.safety.SafetyChecks;
+import io.pekkoraft.testkit.safety.CommitSafety;
+import io.pekkoraft.testkit.safety.ElectionSafety;
+import io.pekkoraft.testkit.safety.LogSafety;
+import io.pekkoraft.testkit.safety.ProcessSafety;
+import io.pekkoraft.testkit.safety.StateSafety;
+import io.pekkoraft.testkit.safety.Violations;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +33,12 @@ public final class DiskChecks {
   private final VirtualWorld world;
   private final List<Machine> machines;
   private final Function<Machine, DurableLog> read;
-  private final SafetyChecks<Machine> safety = new SafetyChecks<>(new SafetyRun());
+  private final Configuration members;
+  private final ElectionSafety<Machine> elections;
+  private final LogSafety<Machine> logSafety;
+  private final CommitSafety<Machine> commits;
+  private final StateSafety<Machine> states;
+  private final ProcessSafety<Machine> processes;
   private final ClientHistory history;
   private final Map<String, Long> versions = new HashMap<>();
   private final Map<String, DurableLog> logs = new HashMap<>();
@@ -54,28 +67,26 @@ public final class DiskChecks {
     this.read = read;
 
     this.history = history;
+    this.members =
+        new Configuration(
+            machines.stream()
+                .map(machine -> new Member(idOf(machine), 1, machine.name()))
+                .toList());
+    Violations<Machine> violations = new MachineViolations(world);
+    this.elections = new ElectionSafety<>(violations);
+    this.logSafety = new LogSafety<>(violations);
+    this.commits = new CommitSafety<>(violations);
+    this.states = new StateSafety<>(violations);
+    this.processes = new ProcessSafety<>(violations);
   }
 
-  /** The checks that both simulators share. They read a member's term and vote from these disks. */
-  public SafetyChecks<Machine> safety() {
-    return safety;
+  static NodeId idOf(Machine machine) {
+    return NodeId.of(machine.name());
   }
 
-  private final class SafetyRun implements SafetyChecks.Run<Machine> {
-    @Override
-    public NodeId idOf(Machine machine) {
-      return NodeId.of(machine.name());
-    }
-
-    @Override
-    public HardState durable(Machine machine) {
-      return look(machine).hardState();
-    }
-
-    @Override
-    public void violated(Machine machine, String invariant, String what) {
-      world.violation(invariant, machine.name() + ": " + what);
-    }
+  /** Entries that are seen in messages are compared with those on the disks. */
+  public LogSafety<Machine> logSafety() {
+    return logSafety;
   }
 
   /** How often a disk was looked at. */
@@ -91,30 +102,35 @@ public final class DiskChecks {
       versions.put(name, version);
       DurableLog now = read.apply(machine);
       DurableLog before = logs.put(name, now);
-      for (DurableLog.Defect defect : now.defects()) {
-        world.violation(defect.invariant(), name + ": " + defect.what());
-      }
-      safety.stored(machine, now.hardState());
+      checkAlone(machine, now);
       if (before != null) {
-        compareCommitted(name, before, now);
+        compareCommitted(machine, before, now);
       }
       match(machine, before, now);
-      compareState(name, before, now);
+      compareState(machine, before, now);
     }
     looks++;
     return Objects.requireNonNull(logs.get(name));
   }
 
-  /** What was there, and is committed, is there. */
-  private void compareCommitted(String name, DurableLog before, DurableLog now) {
+  private void checkAlone(Machine machine, DurableLog log) {
+    for (DurableLog.Truncation truncation : log.truncations()) {
+      logSafety.truncated(machine, truncation.first(), truncation.replacement());
+    }
+    for (String hole : log.holes()) {
+      world.violation("I27 the log on a disk has no hole", machine.name() + ": " + hole);
+    }
+    SnapshotDescriptor snapshot = log.snapshot();
+    if (snapshot != null) {
+      states.needsSnapshotFile(machine, log.state() != null, () -> "lacks the file of " + snapshot);
+    }
+    elections.stored(machine, log.hardState());
+  }
+
+  private void compareCommitted(Machine machine, DurableLog before, DurableLog now) {
     Map.Entry<Long, Long> last = committed.floorEntry(before.lastIndex());
     if (last != null && last.getValue().equals(before.hash(last.getKey()))) {
-      Long hash = now.hash(last.getKey());
-      if (!now.holds(last.getKey()) || (hash != null && !hash.equals(last.getValue()))) {
-        world.violation(
-            "I6 what is committed stays on a disk",
-            name + " had " + last.getKey() + " and ends at " + end(now));
-      }
+      logSafety.keepsCommitted(machine, now, last.getKey(), last.getValue());
     }
   }
 
@@ -122,23 +138,20 @@ public final class DiskChecks {
     for (LogEntry entry : now.entries().values()) {
       LogEntry known = before == null ? null : before.entries().get(entry.index());
       if (known == null || known.hash() != entry.hash()) {
-        safety.entrySeen(machine, entry.position(), entry.hash(), () -> "its disk");
+        logSafety.entrySeen(machine, entry.position(), entry.hash(), () -> "its disk");
       }
     }
   }
 
   /** What a snapshot's file says of itself is what its descriptor says. */
-  private void compareState(String name, @Nullable DurableLog before, DurableLog now) {
+  private void compareState(Machine machine, @Nullable DurableLog before, DurableLog now) {
     SnapshotDescriptor snapshot = now.snapshot();
     StateMark state = now.state();
     boolean known = before != null && Objects.equals(before.state(), state);
     if (snapshot != null && state != null && !now.isStateDamaged() && !known) {
       StateMark expected = history.stateAt(snapshot.index());
-      if (!state.equals(expected)) {
-        world.violation(
-            "I27 a snapshot holds the state of its index",
-            name + ": " + snapshot + " holds " + state + ", not " + expected);
-      }
+      states.snapshotState(
+          machine, expected, state, () -> "has " + state + " in " + snapshot + ", not " + expected);
     }
   }
 
@@ -159,12 +172,7 @@ public final class DiskChecks {
 
   /** A member takes part in its group. */
   public void takesPart(Machine machine, Object how) {
-    String what = lost.get(machine.name());
-    if (what != null) {
-      world.violation(
-          "I28 a member whose log is damaged takes no part",
-          machine.name() + " after this: " + what + "; " + how);
-    }
+    processes.takesPart(machine, lost.get(machine.name()), how);
   }
 
   /** What was there when it was looked at last; null if it never was. */
@@ -175,9 +183,9 @@ public final class DiskChecks {
   /** A file of a snapshot is about to go. */
   public void deletes(Machine machine, String file) {
     SnapshotDescriptor needed = look(machine).snapshot();
-    if (needed != null && needed.file().equals(file)) {
-      world.violation(
-          "a snapshot's file is there", machine.name() + " deletes it before another is stored");
+    if (needed != null) {
+      states.needsSnapshotFile(
+          machine, !needed.file().equals(file), () -> "deletes it before another is stored");
     }
   }
 
@@ -191,30 +199,34 @@ public final class DiskChecks {
     if (index == 0 || (!committed.isEmpty() && index <= committed.lastKey())) {
       return;
     }
-    Map<Long, Integer> copies = new HashMap<>();
-    int snapshots = 0;
-    for (Machine machine : machines) {
-      DurableLog log = look(machine);
-      Long hash = log.hash(index);
-      if (hash != null) {
-        copies.merge(hash, 1, Integer::sum);
-      } else if (log.holds(index)) {
-        snapshots++;
-      }
-    }
     Long agreed = null;
-    for (Map.Entry<Long, Integer> copy : copies.entrySet()) {
-      if (copy.getValue() + snapshots > machines.size() / 2) {
-        agreed = copy.getKey();
+    Set<NodeId> holders = Set.of();
+    List<DurableLog> all = machines.stream().map(this::look).toList();
+    for (DurableLog log : all) {
+      Long hash = log.hash(index);
+      Set<NodeId> others = hash == null ? Set.of() : holders(all, index, hash);
+      if (others.size() > holders.size()) {
+        agreed = hash;
+        holders = others;
       }
     }
-    if (agreed == null) {
-      world.violation(
-          "I7 a commit needs a durable quorum",
-          from.name() + " says that " + index + " is committed; copies " + copies);
-    } else {
+    commits.committedFirst(from, index, holders, members);
+    if (agreed != null) {
       committed.put(index, agreed);
     }
+  }
+
+  /**
+   * @param all the disk of each machine, in order
+   */
+  private Set<NodeId> holders(List<DurableLog> all, long index, long hash) {
+    Set<NodeId> holders = new HashSet<>();
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).has(index, hash)) {
+        holders.add(idOf(machines.get(i)));
+      }
+    }
+    return holders;
   }
 
   /** A leader's own copy, if it has one yet, is what is committed: it has never been another. */
@@ -225,17 +237,8 @@ public final class DiskChecks {
     committedByLeader.put(leader.name(), index);
     committed(leader, index);
     Long agreed = committed.get(index);
-    Long own = agreed == null ? null : look(leader).hash(index);
-    if (own != null && !own.equals(agreed)) {
-      world.violation(
-          "I6 what is committed is the same everywhere",
-          leader.name() + " commits " + index + " and has another entry there");
+    if (agreed != null) {
+      commits.commits(leader, look(leader), index, agreed);
     }
-  }
-
-  static String end(DurableLog log) {
-    return (log.entries().isEmpty() ? "nothing" : log.entries().lastKey().toString())
-        + ", snapshot "
-        + (log.snapshot() == null ? "none" : log.snapshot().index());
   }
 }

@@ -6,7 +6,6 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
-import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.Answered;
@@ -18,7 +17,10 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.testkit.fullstack.Flight;
 import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.fullstack.VirtualWorld;
-import io.pekkoraft.testkit.safety.SafetyChecks;
+import io.pekkoraft.testkit.safety.AcknowledgementSafety;
+import io.pekkoraft.testkit.safety.AcknowledgementSafety.AppendId;
+import io.pekkoraft.testkit.safety.LogSafety;
+import io.pekkoraft.testkit.safety.ProcessSafety;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,29 +34,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageChecks {
   private final VirtualWorld world;
-  private final SafetyChecks<Machine> safety;
-  private final Map<String, Long> starts = new HashMap<>();
-  private final Map<String, Long> bootIdsOfStarts = new HashMap<>();
-  private final Map<String, Long> startsOfBootIds = new HashMap<>();
+  private final LogSafety<Machine> logs;
+  private final AcknowledgementSafety<Machine> acknowledgements;
+  private final ProcessSafety<Machine> processes;
 
   private final Map<Transfer, Long> offsets = new HashMap<>();
 
   /** The transfer of one snapshot to one follower. */
   private record Transfer(String leader, String follower, long term, long snapshotIndex) {}
 
-  public MessageChecks(VirtualWorld world, SafetyChecks<Machine> safety) {
+  public MessageChecks(VirtualWorld world, LogSafety<Machine> logs) {
     this.world = world;
-    this.safety = safety;
+    this.logs = logs;
+    this.acknowledgements = new AcknowledgementSafety<>(new MachineViolations(world));
+    this.processes = new ProcessSafety<>(new MachineViolations(world));
   }
 
   /** A member starts again; nothing of an earlier start is said any more. */
   public void started(Machine machine) {
-    starts.merge(machine.name(), 1L, Long::sum);
+    processes.started(machine);
     offsets.keySet().removeIf(part -> part.follower().equals(machine.name()));
   }
 
   void sent(Flight flight, Envelope envelope) {
-    checkBootId(flight.from().name(), envelope.header());
+    processes.usesBootId(flight.from(), envelope.header().fromLife());
     Machine sender = flight.from();
     String from = sender.name();
     String to = flight.to().name();
@@ -62,21 +65,18 @@ public final class MessageChecks {
     if (message instanceof AppendEntries append) {
       EntrySlice slice = append.slice();
       Supplier<String> where = () -> "its append of term " + append.term();
-      safety.entrySeen(sender, slice.previous(), slice.previousHash(), where);
+      logs.entrySeen(sender, slice.previous(), slice.previousHash(), where);
       for (LogEntry entry : slice.entries()) {
-        safety.entrySeen(sender, entry.position(), entry.hash(), where);
+        logs.entrySeen(sender, entry.position(), entry.hash(), where);
       }
-      safety.offered(flight.to(), NodeId.of(from), append);
+      acknowledgements.offered(
+          flight.to(), NodeId.of(from), AppendId.of(append), slice.lastIndex());
     } else if (message instanceof AppendReply reply && reply.success()) {
-      if (!safety.wasOffered(sender, NodeId.of(to), reply)) {
-        world.violation(
-            "I14 an acknowledgement goes no further than its request",
-            flight + " answers no append that was sent");
-      }
-      safety.acknowledged(sender, reply);
+      acknowledgements.requireOffered(sender, NodeId.of(to), AppendId.of(reply));
+      acknowledgements.accepted(sender, AppendId.of(reply), reply.index());
     } else if (message instanceof InstallSnapshot install) {
       SnapshotDescriptor snapshot = install.snapshot();
-      safety.entrySeen(sender, snapshot.position(), snapshot.chainHash(), () -> "its snapshot");
+      logs.entrySeen(sender, snapshot.position(), snapshot.chainHash(), () -> "its snapshot");
     } else if (message instanceof InstallSnapshotReply reply) {
       stored(flight, reply, new Transfer(to, from, reply.term(), reply.snapshotIndex()));
     }
@@ -88,18 +88,6 @@ public final class MessageChecks {
     if (before != null && reply.nextOffset() < before) {
       world.violation(
           "L6 what is stored of a snapshot stays", flight + " after " + before + " were stored");
-    }
-  }
-
-  private void checkBootId(String from, Header header) {
-    Long start = starts.getOrDefault(from, 0L);
-    Long bootId = bootIdsOfStarts.putIfAbsent(from + " " + start, header.fromLife());
-    Long first = startsOfBootIds.putIfAbsent(from + " " + header.fromLife(), start);
-    boolean own = bootId == null || bootId == header.fromLife();
-    if (!own || (first != null && !first.equals(start))) {
-      world.violation(
-          "I29 each start has a life of its own",
-          from + " says in its start " + start + " that it lives " + header.fromLife());
     }
   }
 

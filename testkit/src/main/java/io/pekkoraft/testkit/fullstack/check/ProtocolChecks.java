@@ -1,19 +1,23 @@
 package io.pekkoraft.testkit.fullstack.check;
 
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
-import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.testkit.fullstack.Flight;
 import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.fullstack.VirtualWorld;
 import io.pekkoraft.testkit.fullstack.storage.DurableLog;
+import io.pekkoraft.testkit.safety.AcknowledgementSafety;
+import io.pekkoraft.testkit.safety.CommitSafety;
+import io.pekkoraft.testkit.safety.ElectionSafety;
+import io.pekkoraft.testkit.safety.LogView;
+import io.pekkoraft.testkit.safety.Violations;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -24,21 +28,30 @@ import java.util.Set;
  * then, as the disk would be read after a loss of power.
  */
 public final class ProtocolChecks {
-  private final VirtualWorld world;
+
   private final DiskChecks disks;
   private final MessageChecks messages;
+  private final ElectionSafety<Machine> elections;
+  private final CommitSafety<Machine> commits;
+  private final AcknowledgementSafety<Machine> acknowledgements;
 
   /** The members that have spoken as the leader of each term. */
   private final Map<Long, Set<Machine>> leaders = new HashMap<>();
 
+  /** For each term, the chain hashes of the entries that its leader has sent, by index. */
   private final Map<Long, Map<Long, Long>> leadersHashes = new HashMap<>();
+
   private long acknowledgedIndex;
   private long highestTerm;
 
   public ProtocolChecks(VirtualWorld world, DiskChecks disks, MessageChecks messages) {
-    this.world = world;
+
     this.disks = disks;
     this.messages = messages;
+    Violations<Machine> violations = new MachineViolations(world);
+    this.elections = new ElectionSafety<>(violations);
+    this.commits = new CommitSafety<>(violations);
+    this.acknowledgements = new AcknowledgementSafety<>(violations);
   }
 
   /** The highest term that any member has spoken of. */
@@ -68,16 +81,14 @@ public final class ProtocolChecks {
       disks.committedByLeader(from, heartbeat.commitIndex());
     } else if (message instanceof AppendEntries append) {
       leads(from, append.term());
-      note(append);
+      appends(from, append);
       disks.committedByLeader(from, append.commitIndex());
     } else if (message instanceof VoteReply reply && reply.verdict().granted()) {
-      disks.safety().granted(from, reply.term(), envelope.header().to());
-    } else if (message instanceof AppendReply reply && reply.success()) {
-      holds("I13 an acknowledgement is durable", from, reply.term(), reply.index());
-    } else if (message instanceof HeartbeatReply reply) {
-      holds("I13 an acknowledgement is durable", from, reply.term(), reply.matchIndex());
-    } else if (message instanceof InstallSnapshotReply reply && reply.done()) {
-      holds("I13 an installed snapshot is durable", from, reply.term(), reply.snapshotIndex());
+      elections.granted(from, reply.term(), envelope.header().to(), disks.look(from).hardState());
+    } else if (message instanceof HeartbeatReply || AcknowledgementSafety.acknowledges(message)) {
+      DurableLog disk = disks.look(from);
+      LogView leadersLog = LogView.of(leadersHashes.getOrDefault(message.term(), Map.of()));
+      acknowledgements.leaves(from, message, disk.hardState(), disk, leadersLog);
     }
   }
 
@@ -85,51 +96,24 @@ public final class ProtocolChecks {
     if (!leaders.computeIfAbsent(term, absent -> new HashSet<>()).add(from)) {
       return;
     }
-    disks.safety().elected(from, term);
-    DurableLog log = disks.look(from);
-    if (!log.holds(acknowledgedIndex)) {
-      world.violation(
-          "I18 no acknowledged command is lost",
-          from.name() + " leads term " + term + " without " + acknowledgedIndex);
-    }
+    NodeId id = DiskChecks.idOf(from);
+    elections.elected(from, id, term);
+    DurableLog disk = disks.look(from);
+    elections.countedOwnVote(from, term, id, disk.hardState());
+    commits.leadsAfterAnswer(from, disk, acknowledgedIndex, null);
     Map.Entry<Long, Long> last = disks.lastCommitted();
     if (last != null) {
-      Long hash = log.hash(last.getKey());
-      if (!log.holds(last.getKey()) || (hash != null && !hash.equals(last.getValue()))) {
-        world.violation(
-            "I4 a leader has all that is committed",
-            from.name() + " leads term " + term + " without " + last);
-      }
+      commits.leadsAfterCommit(from, disk, last.getKey(), last.getValue());
     }
   }
 
-  private void note(AppendEntries append) {
+  private void appends(Machine leader, AppendEntries append) {
     Map<Long, Long> hashes = leadersHashes.computeIfAbsent(append.term(), term -> new HashMap<>());
     for (LogEntry entry : append.slice().entries()) {
       Long before = hashes.put(entry.index(), entry.hash());
-      if (before != null && before != entry.hash()) {
-        world.violation(
-            "I2 a leader only appends", "term " + append.term() + " at " + entry.index());
+      if (before != null) {
+        disks.logSafety().leaderChanged(leader, LogView.of(hashes), entry.index(), before);
       }
-    }
-  }
-
-  private void holds(String invariant, Machine from, long term, long index) {
-    DurableLog log = disks.look(from);
-    Long own = log.hash(index);
-    Long leaders = leadersHashes.getOrDefault(term, Map.of()).get(index);
-    boolean other = own != null && leaders != null && !own.equals(leaders);
-    if (!log.holds(index) || other) {
-      world.violation(
-          invariant,
-          from.name()
-              + " confirms "
-              + index
-              + " in term "
-              + term
-              + (other ? " and has another entry there" : "")
-              + "; its disk ends at "
-              + DiskChecks.end(log));
     }
   }
 }

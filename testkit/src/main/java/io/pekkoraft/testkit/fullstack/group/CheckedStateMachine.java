@@ -51,9 +51,7 @@ public final class CheckedStateMachine implements StateMachine {
   }
 
   private byte[] checked(long index, byte[] command, Supplier<byte[]> application) {
-    if (index <= lastIndex) {
-      history.outOfOrder(machine, lastIndex, index);
-    }
+    history.applies(machine, lastIndex, index);
     byte[] result = application.get();
     lastIndex = index;
     chain = (Long.rotateLeft(chain, 17) ^ index ^ Arrays.hashCode(command)) * PRIME;

@@ -10,6 +10,7 @@ import io.pekkoraft.machine.SessionSnapshot;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
 import io.pekkoraft.testkit.fullstack.group.CheckedStateMachine;
+import io.pekkoraft.testkit.safety.LogView;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param entries by index
  * @param snapshot the newest one, or null
  * @param state what the snapshot's file says of itself; null if there is no such file
- * @param defects what no honest member leaves on its disk
+ * @param truncations those that happened within one term
+ * @param holes the places where an entry does not continue the log before it
  */
 public record DurableLog(
     boolean founded,
@@ -41,29 +43,34 @@ public record DurableLog(
     NavigableMap<Long, LogEntry> entries,
     @Nullable SnapshotDescriptor snapshot,
     @Nullable StateMark state,
-    List<Defect> defects) {
+    List<Truncation> truncations,
+    List<String> holes)
+    implements LogView {
   /** The last index that a state comprises, and the chain of all commands up to it. */
   public record StateMark(long index, long chain) {
     /** Of a file that is not as it was written, or not there, because it was damaged. */
     static final StateMark DAMAGED = new StateMark(-1, -1);
   }
 
-  /** What is wrong, and the invariant that says so. */
-  public record Defect(String invariant, String what) {}
+  /**
+   * @param first the first entry that was removed
+   * @param replacement the first entry of the batch that removed it; null if it has none
+   */
+  public record Truncation(LogPosition first, @Nullable LogEntry replacement) {}
 
   /** Whether a member that reads this has to say that it cannot go on from its snapshot. */
   public boolean isStateDamaged() {
     return StateMark.DAMAGED.equals(state);
   }
 
-  /** Whether the entry is there, or a snapshot that includes it. */
+  @Override
   public boolean holds(long index) {
     return index == 0
         || entries.containsKey(index)
         || (snapshot != null && state != null && snapshot.index() >= index);
   }
 
-  /** The chain hash at an index; null if it is not known any more, or not there. */
+  @Override
   public @Nullable Long hash(long index) {
     if (snapshot != null && snapshot.index() == index) {
       return snapshot.chainHash();
@@ -101,7 +108,8 @@ public record DurableLog(
         new TreeMap<>(),
         null,
         null,
-        List.of(new Defect("I27 the log on a disk has no hole", "it cannot be read")));
+        List.of(),
+        List.of("it cannot be read"));
   }
 
   /**
@@ -127,7 +135,8 @@ public record DurableLog(
 
   private static final class Fold {
     private final NavigableMap<Long, LogEntry> entries = new TreeMap<>();
-    private final List<Defect> defects = new ArrayList<>();
+    private final List<Truncation> truncations = new ArrayList<>();
+    private final List<String> holes = new ArrayList<>();
     private HardState hardState = HardState.INITIAL;
     private @Nullable SnapshotDescriptor snapshot;
 
@@ -145,7 +154,7 @@ public record DurableLog(
           }
         }
         if (batch.truncateFrom() != 0) {
-          checkTruncation(batch);
+          noteTruncation(batch);
           entries.tailMap(batch.truncateFrom(), true).clear();
         }
         batch.entries().forEach(this::append);
@@ -154,20 +163,14 @@ public record DurableLog(
     }
 
     /**
-     * One leader's word never goes back to what it replaced, so within a term whatever goes makes
-     * room for an entry of another term. A batch that begins a term may hold the orders of several
-     * leaders.
+     * A batch that begins a term is left out: it may combine the appends of several leaders, and so
+     * put back the entry that it removes.
      */
-    private void checkTruncation(LogBatch batch) {
+    private void noteTruncation(LogBatch batch) {
       LogEntry old = entries.get(batch.truncateFrom());
-      LogEntry now = batch.entries().isEmpty() ? null : batch.entries().get(0);
-      boolean conflict =
-          now != null && old != null && now.index() == old.index() && now.term() != old.term();
-      if (old != null && !conflict && batch.hardState().term() == hardState.term()) {
-        defects.add(
-            new Defect(
-                "I15 only a conflict of terms truncates",
-                "from " + batch.truncateFrom() + ": " + old + " makes room for " + now));
+      if (old != null && batch.hardState().term() == hardState.term()) {
+        LogEntry replacement = batch.entries().isEmpty() ? null : batch.entries().get(0);
+        truncations.add(new Truncation(old.position(), replacement));
       }
     }
 
@@ -188,8 +191,7 @@ public record DurableLog(
 
     private void checkNext(LogEntry entry, LogPosition before, long hash) {
       if (entry.index() != before.index() + 1 || entry.previousHash() != hash) {
-        defects.add(
-            new Defect("I27 the log on a disk has no hole", entry + " stands behind " + before));
+        holes.add(entry + " stands behind " + before);
       }
     }
 
@@ -201,10 +203,9 @@ public record DurableLog(
         state = StateMark.DAMAGED;
       } else if (newest != null && snapshots.list().contains(newest.file())) {
         state = mark(snapshots, newest.file());
-      } else if (newest != null) {
-        defects.add(new Defect("a snapshot's file is there", newest.toString()));
       }
-      return new DurableLog(founded, hardState, entries, newest, state, List.copyOf(defects));
+      return new DurableLog(
+          founded, hardState, entries, newest, state, List.copyOf(truncations), List.copyOf(holes));
     }
 
     private static boolean isWhole(Storage snapshots, SnapshotDescriptor snapshot)

@@ -1,4 +1,4 @@
-package io.pekkoraft.testkit.invariant;
+package io.pekkoraft.testkit.safety;
 
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
@@ -23,7 +23,7 @@ public final class Quorums {
   }
 
   /** What a majority has reached. */
-  static long reached(Configuration members, ToLongFunction<NodeId> value) {
+  public static long reached(Configuration members, ToLongFunction<NodeId> value) {
     long reached = reached(members.voters(), value);
     return members.outgoing().isEmpty()
         ? reached
@@ -41,7 +41,7 @@ public final class Quorums {
    * Whether any majority of one has a member in any majority of the other, as the steps of a change
    * have to see to (Raft 6).
    */
-  static boolean isStep(Configuration from, Configuration to) {
+  public static boolean isStep(Configuration from, Configuration to) {
     boolean sameVoters = ids(from.voters()).equals(ids(to.voters()));
     boolean sameOutgoing = ids(from.outgoing()).equals(ids(to.outgoing()));
     boolean enters = !from.isJoint() && ids(to.outgoing()).equals(ids(from.voters()));

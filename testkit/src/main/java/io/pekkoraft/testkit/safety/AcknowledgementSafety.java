@@ -1,0 +1,142 @@
+package io.pekkoraft.testkit.safety;
+
+import io.pekkoraft.log.HardState;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.PeerMessage.AppendReply;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** What followers acknowledge to their leaders: I13 and I14. */
+public final class AcknowledgementSafety<M> {
+  /** So many appends are remembered for each follower; far more than can wait for an answer. */
+  static final int REMEMBERED = 16_384;
+
+  private static final String WITHIN_REQUEST =
+      "I14 an acknowledgement goes no further than its request";
+
+  /** The fields of an append that its reply repeats. */
+  public record AppendId(long term, long sentNanos, long previousIndex) {
+    public static AppendId of(AppendEntries append) {
+      return new AppendId(append.term(), append.sentNanos(), append.slice().previous().index());
+    }
+
+    public static AppendId of(AppendReply reply) {
+      return new AppendId(reply.term(), reply.sentNanos(), reply.previousIndex());
+    }
+  }
+
+  private record Offer(NodeId leader, long lastIndex) {}
+
+  /** The newest appends that one follower was given, oldest first. */
+  private static final class Offers {
+    final Map<AppendId, Offer> byId = new LinkedHashMap<>();
+
+    /** The highest term of which an append was forgotten. */
+    long forgottenTerm = -1;
+  }
+
+  private final Violations<M> violations;
+  private final Map<M, Offers> offers = new HashMap<>();
+
+  public AcknowledgementSafety(Violations<M> violations) {
+    this.violations = violations;
+  }
+
+  /** Whether a message tells a leader how much of its log the sender has. */
+  public static boolean acknowledges(PeerMessage message) {
+    return acknowledgedIndex(message) > 0
+        || (message instanceof AppendReply reply && reply.success());
+  }
+
+  /** The index up to which a message acknowledges the leader's log; 0 if it does not. */
+  public static long acknowledgedIndex(PeerMessage message) {
+    if (message instanceof AppendReply reply) {
+      return reply.success() ? reply.index() : 0;
+    } else if (message instanceof HeartbeatReply reply) {
+      return reply.matchIndex();
+    }
+    return message instanceof InstallSnapshotReply reply && reply.done()
+        ? reply.snapshotIndex()
+        : 0;
+  }
+
+  /**
+   * A message leaves a follower.
+   *
+   * @param durable the term and vote that it would find if it lost its power now
+   * @param disk the log that it would find
+   * @param leaders the log of the leader of the message's term
+   */
+  public void leaves(
+      M follower, PeerMessage message, HardState durable, LogView disk, LogView leaders) {
+    if (!acknowledges(message)) {
+      return;
+    }
+    long index = acknowledgedIndex(message);
+    Long own = disk.hash(index);
+    if (!disk.holds(index) || durable.term() < message.term()) {
+      violations.report(
+          follower,
+          "I13 what is acknowledged is durable",
+          "sends "
+              + message
+              + ", and its disk has "
+              + durable
+              + (disk.holds(index) ? "" : " and lacks entry " + index));
+    } else if (own != null && leaders.differs(index, own)) {
+      violations.report(
+          follower,
+          "I13 what is acknowledged is the leader's",
+          "sends " + message + ", and has another entry there");
+    }
+  }
+
+  /** A follower is sent, or receives, an append that ends at this index. */
+  public void offered(M follower, NodeId leader, AppendId append, long lastIndex) {
+    Offers own = offersOf(follower);
+    own.byId.merge(
+        append,
+        new Offer(leader, lastIndex),
+        (one, other) -> one.lastIndex() >= other.lastIndex() ? one : other);
+    if (own.byId.size() > REMEMBERED) {
+      AppendId oldest = own.byId.keySet().iterator().next();
+      own.byId.remove(oldest);
+      own.forgottenTerm = Math.max(own.forgottenTerm, oldest.term());
+    }
+  }
+
+  /** A follower accepts an append, up to this index. It passes if the append is not known. */
+  public void accepted(M follower, AppendId append, long index) {
+    Offer offer = offersOf(follower).byId.get(append);
+    if (offer != null && index > offer.lastIndex()) {
+      violations.report(
+          follower,
+          WITHIN_REQUEST,
+          "acknowledges entry " + index + " of an append that ends with " + offer.lastIndex());
+    }
+  }
+
+  /** For an observer that sees every append: the one that is answered was sent by this leader. */
+  public void requireOffered(M follower, NodeId leader, AppendId append) {
+    Offers own = offersOf(follower);
+    Offer offer = own.byId.get(append);
+    if (offer == null ? append.term() > own.forgottenTerm : !offer.leader().equals(leader)) {
+      violations.report(
+          follower, WITHIN_REQUEST, "answers " + append + ", which " + leader + " has not sent");
+    }
+  }
+
+  /** A member's new process has received none of the appends that were offered so far. */
+  public void forgetAppends(M follower) {
+    offers.remove(follower);
+  }
+
+  private Offers offersOf(M follower) {
+    return offers.computeIfAbsent(follower, absent -> new Offers());
+  }
+}

@@ -1,0 +1,58 @@
+package io.pekkoraft.testkit.safety;
+
+import io.pekkoraft.state.RaftLog;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What an observer knows of a log, whether that is in memory, on a disk or in messages. */
+public interface LogView {
+  /** A log of which nothing is known. */
+  LogView UNKNOWN = of(Map.of());
+
+  /** Whether the log has an entry at this index, or a snapshot that includes it. */
+  boolean holds(long index);
+
+  /** The chain hash at an index; null if there is no such entry, or it was compacted. */
+  @Nullable Long hash(long index);
+
+  /** Whether the log has this entry, or a snapshot that includes its index. */
+  default boolean has(long index, long chainHash) {
+    return holds(index) && !differs(index, chainHash);
+  }
+
+  /** Whether the log is known to have another entry at this index. */
+  default boolean differs(long index, long chainHash) {
+    Long own = hash(index);
+    return own != null && own != chainHash;
+  }
+
+  /** A log in a member's memory. */
+  static LogView of(RaftLog log) {
+    return new LogView() {
+      @Override
+      public boolean holds(long index) {
+        return index <= log.lastIndex();
+      }
+
+      @Override
+      public @Nullable Long hash(long index) {
+        return log.reaches(index) ? (Long) log.hashAt(index) : null;
+      }
+    };
+  }
+
+  /** Single entries, given by their chain hashes. */
+  static LogView of(Map<Long, Long> hashesByIndex) {
+    return new LogView() {
+      @Override
+      public boolean holds(long index) {
+        return hashesByIndex.containsKey(index);
+      }
+
+      @Override
+      public @Nullable Long hash(long index) {
+        return hashesByIndex.get(index);
+      }
+    };
+  }
+}

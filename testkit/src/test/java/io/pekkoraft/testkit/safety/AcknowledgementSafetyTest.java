@@ -1,0 +1,41 @@
+package io.pekkoraft.testkit.safety;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testkit.safety.AcknowledgementSafety.AppendId;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class AcknowledgementSafetyTest {
+  private static final NodeId LEADER = NodeId.of("a");
+
+  private final List<String> reports = new ArrayList<>();
+  private final AcknowledgementSafety<String> safety =
+      new AcknowledgementSafety<>((member, invariant, what) -> reports.add(what));
+
+  /** One append more than is remembered, each of one entry, in term 2. */
+  @BeforeEach
+  void offer() {
+    for (int index = 0; index <= AcknowledgementSafety.REMEMBERED; index++) {
+      safety.offered("b", LEADER, new AppendId(2, 0, index), index + 1);
+    }
+  }
+
+  @Test
+  void only_the_oldest_append_is_forgotten() {
+    safety.accepted("b", new AppendId(2, 0, 0), 9);
+    safety.accepted("b", new AppendId(2, 0, 1), 9);
+    assertThat(reports).containsExactly("acknowledges entry 9 of an append that ends with 2");
+  }
+
+  @Test
+  void a_late_answer_to_a_forgotten_append_passes_and_one_to_an_unsent_append_does_not() {
+    safety.requireOffered("b", LEADER, new AppendId(2, 0, 0));
+    assertThat(reports).isEmpty();
+    safety.requireOffered("b", LEADER, new AppendId(3, 0, 0));
+    assertThat(reports).hasSize(1);
+  }
+}
