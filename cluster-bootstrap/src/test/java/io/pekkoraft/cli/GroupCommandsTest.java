@@ -49,6 +49,7 @@ class GroupCommandsTest {
 
   @Test
   void frozen_members_are_asked_once_and_not_waited_for() {
+    raft("status").done(); // Loads the classes, which can take long on a busy machine.
     nodes.on("a GET /status", FREEZE);
     nodes.on("c GET /status", FREEZE);
     nodes.leader = "";

@@ -174,6 +174,7 @@ class ManualIT {
       kill(cluster, "b");
       kill(cluster, "c");
       cluster.awaitSaid("==> no leader");
+      manual.means("bin/raft why", "bin/raft why --timeout 1m"); // The machine may be busy.
       assertThat(manual.type("Writes are refused, or nobody leads", "bin/raft why"))
           .contains("a knows no leader in term ", "no answer from [b, c]");
       manual.begin("bin/run-node b");

@@ -148,10 +148,10 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void why_gives_up_on_a_frozen_node_after_two_seconds_and_says_so() {
+  void why_gives_up_on_a_frozen_node_early_and_says_so() {
     nodes.on("b GET /status", FREEZE);
     assertThat(Run.raft("why", "--node", b).endsWith(1).out())
-        .startsWith("no node answers there; " + b + " was silent for 2")
+        .startsWith("no node answers there; " + b + " was silent for 1.5 s")
         .contains("--timeout");
   }
 }

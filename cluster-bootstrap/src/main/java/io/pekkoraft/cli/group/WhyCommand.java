@@ -25,12 +25,14 @@ import picocli.CommandLine.Parameters;
       "Explain what members and clients wait for, and what has changed.",
       "It asks the leader, or all members if there is none. If a single --node is given, it asks"
           + " that node.",
-      "It gives up if no node answers within 2 seconds, or within a longer --timeout."
+      "It gives up if no node answers within 1.5 seconds, or within a longer --timeout."
     },
     footer = {"  raft why", "  raft why b"})
 public final class WhyCommand extends GroupCommand {
   private static final int EVENTS_SHOWN = 20;
-  private static final Duration FIRST_ANSWER = Duration.ofSeconds(2);
+
+  /** With the start of the JVM, the command then ends within three seconds. */
+  private static final Duration FIRST_ANSWER = Duration.ofMillis(1500);
 
   @Parameters(arity = "0..1", paramLabel = "ID", description = "Ask this member instead.")
   String id = "";

@@ -131,7 +131,7 @@ class ToolsOverHttpsTest {
       String said =
           command.equals("backup")
               ? raft(1, command, file("kv.backup"), "--node", url)
-              : raft(1, command, "--node", url, "--wait", "0");
+              : raft(1, command, "--node", url, "--wait", "0", "--timeout", "1m");
       assertThat(said).as(command).contains("is not trusted", AUTHORITIES);
     }
     variables.remove(AUTHORITIES);
