@@ -33,7 +33,7 @@
       <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
-      <!-- For contracts, which are tests to be extended: whoever does brings a JUnit. -->
+      <!-- For contracts, which are tests to be extended: a project that extends them brings its own JUnit. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <optional>true</optional>

@@ -95,7 +95,7 @@ class MutantsTest {
           Hunt.Catch known = recorded.get(mutant.id());
           if (known == null || known.seed() != c.seed()) {
             System.out.printf(
-                "%s was recorded with %s; now seed %d catches it: record anew%n",
+                "%s was recorded with %s; now seed %d catches it: record it again%n",
                 mutant, known, c.seed());
           }
         });

@@ -165,7 +165,7 @@ class AutopilotTest {
   }
 
   @Test
-  void whoever_does_not_come_back_is_removed_if_enough_voters_stay() {
+  void a_member_that_does_not_come_back_is_removed_if_enough_voters_stay() {
     Cluster cluster = cluster(removing());
     String leader = cluster.awaitLeader();
     cluster.commit(leader);

@@ -191,15 +191,15 @@ final class BrokenGroup {
     return new Envelope(header(from, to, from.running().bootId(), to.running().bootId()), message);
   }
 
-  Header header(SimulatedMember from, SimulatedMember to, long fromLife, long toLife) {
+  Header header(SimulatedMember from, SimulatedMember to, long fromBootId, long toBootId) {
     return new Header(
         simulation.group(),
         from.id(),
         from.incarnation(),
-        fromLife,
+        fromBootId,
         to.id(),
         to.incarnation(),
-        toLife);
+        toBootId);
   }
 
   void leaves(SimulatedMember from, SimulatedMember to, PeerMessage message) {

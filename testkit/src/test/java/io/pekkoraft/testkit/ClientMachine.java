@@ -8,14 +8,14 @@ import java.util.Deque;
 
 /** A machine with a clock and a process that can crash and be paused, but no member. */
 final class ClientMachine implements SessionMachine {
-  private record Waiting(long life, Runnable what) {}
+  private record Waiting(long bootId, Runnable what) {}
 
   private final Simulator simulation;
   private final String name;
   private final int index;
   private final SimulatedClock clock;
   private final Deque<Waiting> backlog = new ArrayDeque<>();
-  private long life;
+  private long bootId;
   private boolean paused;
   private long pausedNanos;
 
@@ -27,18 +27,18 @@ final class ClientMachine implements SessionMachine {
   }
 
   void start() {
-    life = simulation.random().nextLong() | 1;
+    bootId = simulation.random().nextLong() | 1;
   }
 
   void crash() {
-    life = 0;
+    bootId = 0;
     paused = false;
     backlog.clear();
     simulation.counters().add(Counters.Kind.CRASH);
   }
 
   void pause() {
-    if (life != 0) {
+    if (bootId != 0) {
       simulation.counters().add(Counters.Kind.PAUSE);
       paused = true;
       pausedNanos = simulation.nowNanos();
@@ -54,7 +54,7 @@ final class ClientMachine implements SessionMachine {
   }
 
   private void run(Waiting event) {
-    if (life == 0 || (event.life() != EventQueue.ANY_BOOT && event.life() != life)) {
+    if (bootId == 0 || (event.bootId() != EventQueue.ANY_BOOT && event.bootId() != bootId)) {
       return;
     }
     if (paused) {
@@ -76,12 +76,12 @@ final class ClientMachine implements SessionMachine {
 
   @Override
   public boolean isRunning() {
-    return life != 0;
+    return bootId != 0;
   }
 
   @Override
-  public long life() {
-    return life;
+  public long bootId() {
+    return bootId;
   }
 
   @Override
@@ -106,7 +106,7 @@ final class ClientMachine implements SessionMachine {
 
   @Override
   public void later(long afterNanos, Runnable what) {
-    Waiting event = new Waiting(life, what);
+    Waiting event = new Waiting(bootId, what);
     simulation.schedule(afterNanos, () -> run(event));
   }
 

@@ -30,7 +30,7 @@ class ClusterTest {
   }
 
   @Test
-  void an_answer_larger_than_a_frame_reaches_whoever_asked_at_once_at_any_member() {
+  void an_answer_larger_than_a_frame_reaches_the_client_that_asked_at_once_at_any_member() {
     byte[] large = new byte[2 << 20];
     Cluster group =
         RaftTestKit.of(

@@ -173,7 +173,7 @@ class CoordinationScenarioTest {
   }
 
   @Test
-  void a_successor_acts_within_a_second_when_the_leader_lives() {
+  void a_successor_acts_within_a_second_when_the_leader_stays_up() {
     List<Long> millis = overSeeds(false);
     assertThat(millis.get(millis.size() - 1)).isLessThan(1_000);
   }

@@ -32,7 +32,7 @@ final class CoordinationSimulation {
   private final List<SimulatedSession> everySession = new ArrayList<>();
 
   /** Of each member's processes that have ended: its disk remembers them. */
-  private final Map<SessionMachine, List<Long>> endedLives = new HashMap<>();
+  private final Map<SessionMachine, List<Long>> endedBootIds = new HashMap<>();
 
   private final CoordinationChecks checks;
   private long longestGapNanos = 20_000_000;
@@ -95,7 +95,7 @@ final class CoordinationSimulation {
     MemberMachine machine = machine(node);
     SimulatedSession last = sessions.get(machine);
     if (last != null) {
-      endedLives.computeIfAbsent(machine, first -> new ArrayList<>()).add(last.life());
+      endedBootIds.computeIfAbsent(machine, first -> new ArrayList<>()).add(last.bootId());
     }
     SimulatedCoordinator coordinator = new SimulatedCoordinator(this, node);
     coordinators.put(node, coordinator);
@@ -104,7 +104,7 @@ final class CoordinationSimulation {
   }
 
   private void begin(SessionMachine machine) {
-    List<Long> ended = endedLives.getOrDefault(machine, List.of());
+    List<Long> ended = endedBootIds.getOrDefault(machine, List.of());
     SimulatedSession session = new SimulatedSession(this, machine, ended);
     sessions.put(machine, session);
     everySession.removeIf(old -> !old.isAlive());

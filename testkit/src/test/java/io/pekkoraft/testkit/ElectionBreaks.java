@@ -27,7 +27,7 @@ final class ElectionBreaks {
   static void addTo(Map<String, Consumer<BrokenGroup>> breaks) {
     votes(breaks);
     rounds(breaks);
-    lives(breaks);
+    processes(breaks);
     leaderships(breaks);
     conduct(breaks);
   }
@@ -70,7 +70,7 @@ final class ElectionBreaks {
 
   private static void rounds(Map<String, Consumer<BrokenGroup>> breaks) {
     breaks.put(
-        "I26 whoever hears the leader follows it",
+        "I26 a member that hears the leader follows it",
         g -> {
           Envelope heartbeat = g.envelope(g.other, g.leader, new Heartbeat(g.term, 0, 0, 0));
           g.invariants.arrives(g.leader, heartbeat);
@@ -89,12 +89,12 @@ final class ElectionBreaks {
         "I26 an election follows a round that was won, or a live transfer",
         g -> becomes(g, Role.FOLLOWER, Role.CANDIDATE, g.term + 1));
     breaks.put(
-        "the hold-off rule",
+        "leader stickiness",
         g ->
             g.invariants.observerOf(g.follower).voteDecided(g.other.id(), true, VoteVerdict.GRANT));
   }
 
-  private static void lives(Map<String, Consumer<BrokenGroup>> breaks) {
+  private static void processes(Map<String, Consumer<BrokenGroup>> breaks) {
     breaks.put(
         "I28 a failed member promises nothing",
         g -> {
@@ -142,7 +142,7 @@ final class ElectionBreaks {
           handleAndAdvance(g, g.follower, new Envelope(foreign, heartbeat));
         });
     breaks.put(
-        "I29 what is meant for another life changes nothing",
+        "I29 what is meant for another boot id changes nothing",
         g -> {
           Header toAnother = g.header(g.other, g.leader, g.other.running().bootId(), 2);
           AppendReply reply = new AppendReply(g.term, 0, true, 0, 1, 0);
@@ -251,7 +251,7 @@ final class ElectionBreaks {
           g.invariants.conduct().timedOut(g.follower, Timeout.ELECTION);
         });
     breaks.put(
-        "conduct: a newer term alone makes no follower wait anew",
+        "conduct: a newer term alone restarts no election timer",
         g -> {
           g.invariants.conduct().roleChanged(g.follower, Role.FOLLOWER, Role.FOLLOWER);
           g.invariants.conduct().touched(g.follower, Timeout.ELECTION);
@@ -285,7 +285,7 @@ final class ElectionBreaks {
               .voteDecided(g.other.id(), false, VoteVerdict.LOG_BEHIND);
         });
     breaks.put(
-        "conduct: a vote request that is held off changes nothing",
+        "conduct: a vote request refused for stickiness changes nothing",
         g -> {
           VoteRequest request = new VoteRequest(g.term + 1, new LogPosition(g.term, g.last), 0);
           Envelope asked = g.envelope(g.other, g.follower, request);

@@ -151,7 +151,7 @@ class HungMemberTest {
 
   /** One member lacks an entry, and one has a disk that keeps all its votes back. */
   @Test
-  void whoever_can_win_an_election_stands_although_another_asks_more_often_and_cannot() {
+  void a_member_that_can_win_an_election_stands_although_another_asks_more_often_and_cannot() {
     String able = cluster.awaitLeader();
     String behind = cluster.others(able).get(0);
     String hung = cluster.others(able).get(1);

@@ -4,7 +4,7 @@ import io.pekkoraft.testkit.engine.EventQueue;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 
-/** The machine of a member: the session lives and dies with the member's process. */
+/** The machine of a member: the session starts and ends with the member's process. */
 record MemberMachine(Simulator simulation, SimulatedMember node) implements SessionMachine {
 
   @Override
@@ -23,7 +23,7 @@ record MemberMachine(Simulator simulation, SimulatedMember node) implements Sess
   }
 
   @Override
-  public long life() {
+  public long bootId() {
     return node.running().bootId();
   }
 
@@ -50,7 +50,7 @@ record MemberMachine(Simulator simulation, SimulatedMember node) implements Sess
   @Override
   public void later(long afterNanos, Runnable what) {
     if (node.isRunning()) {
-      simulation.scheduleAt(simulation.nowNanos() + afterNanos, node, life(), what);
+      simulation.scheduleAt(simulation.nowNanos() + afterNanos, node, bootId(), what);
     }
   }
 

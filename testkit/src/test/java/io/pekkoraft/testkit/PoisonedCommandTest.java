@@ -236,7 +236,7 @@ class PoisonedCommandTest {
 
   /** Its member learns at once that the command is committed and that it is skipped. */
   @Test
-  void whoever_waits_for_a_command_that_is_skipped_hears_that_it_is_not_done() {
+  void a_client_that_waits_for_a_command_that_is_skipped_hears_that_it_is_not_done() {
     String leader = cluster.awaitLeader();
     String away = cluster.others(leader).get(0);
     String other = cluster.others(leader).get(1);

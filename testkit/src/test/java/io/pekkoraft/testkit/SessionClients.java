@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /**
  * Clients with sessions: each asks any member for its commands, again and again until it knows what
  * became of them, also while an earlier attempt is still under way. Now and then one is silent for
- * longer than its session lives.
+ * longer than its session lasts.
  */
 final class SessionClients {
   private static final int CLIENTS = 3;

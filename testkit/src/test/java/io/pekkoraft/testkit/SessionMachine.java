@@ -10,8 +10,8 @@ interface SessionMachine {
 
   boolean isRunning();
 
-  /** The life of the process that runs; only while one does. */
-  long life();
+  /** The boot id of the process that runs; only while one does. */
+  long bootId();
 
   /** What its clock shows. */
   long localNanos();
@@ -24,9 +24,9 @@ interface SessionMachine {
 
   boolean isPaused();
 
-  /** Does something later, in this life of the process, when it is not paused. */
+  /** Does something later, in this run of the process, when it is not paused. */
   void later(long afterNanos, Runnable what);
 
-  /** Lets something arrive, in whatever life the process is then. */
+  /** Lets something arrive, in whatever run the process is then. */
   void arrives(long atNanos, Runnable what);
 }

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The production {@link Grants} beside one life of a member. */
+/** The production {@link Grants} beside one run of a member. */
 final class SimulatedCoordinator {
   private static final Duration PROPOSE_TIMEOUT = Duration.ofSeconds(2);
 

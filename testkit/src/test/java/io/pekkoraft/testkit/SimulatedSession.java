@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The production {@link Holding} in one life of a process, with instances that handle messages all
+ * The production {@link Holding} in one run of a process, with instances that handle messages all
  * the time, and an owner that takes leases and gives them back.
  */
 final class SimulatedSession {
@@ -22,7 +22,7 @@ final class SimulatedSession {
 
   private final CoordinationSimulation world;
   private final SessionMachine machine;
-  private final long life;
+  private final long bootId;
   private final Holding holding;
   private final RandomGenerator random;
   private final Map<String, Instance> instances = new HashMap<>();
@@ -33,13 +33,13 @@ final class SimulatedSession {
   private long sentNanos;
 
   /**
-   * @param endedLives what the machine's disk knows of its earlier processes
+   * @param endedBootIds what the machine's disk knows of its earlier processes
    */
-  SimulatedSession(CoordinationSimulation world, SessionMachine machine, List<Long> endedLives) {
+  SimulatedSession(CoordinationSimulation world, SessionMachine machine, List<Long> endedBootIds) {
     this.world = world;
     this.machine = machine;
-    this.life = machine.life();
-    this.holding = new Holding(new SessionId("pekko://" + machine.name(), life), endedLives);
+    this.bootId = machine.bootId();
+    this.holding = new Holding(new SessionId("pekko://" + machine.name(), bootId), endedBootIds);
     this.random = world.simulation().splitRandom();
     world.names().forEach(holding::offer);
     world.names().forEach(holding::watch);
@@ -47,11 +47,11 @@ final class SimulatedSession {
 
   /** True unless its process has ended. */
   boolean isAlive() {
-    return machine.isRunning() && machine.life() == life;
+    return machine.isRunning() && machine.bootId() == bootId;
   }
 
-  long life() {
-    return life;
+  long bootId() {
+    return bootId;
   }
 
   SessionMachine machine() {

@@ -29,23 +29,23 @@ import org.apache.pekko.testkit.javadsl.TestKit;
 final class RecoveryMeasurement {
   private static final int BATCHES = 10_000;
   private static final int ENTRIES = 100;
-  private static final int LIVES = 4;
+  private static final int RUNS = 4;
 
   private RecoveryMeasurement() {}
 
   static void print(Path base) throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory(base, "log-recovery");
     try {
-      for (int life = 0; life < LIVES; life++) {
+      for (int run = 0; run < RUNS; run++) {
         long start = System.nanoTime();
         ActorSystem system = system(directory);
         try {
           long started = System.nanoTime();
           BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
-          PersistentJournal journal = open(system, life == 0, heard);
+          PersistentJournal journal = open(system, run == 0, heard);
           RecoveredLog recovered = (RecoveredLog) heard.take();
           long end = System.nanoTime();
-          if (life == 0) {
+          if (run == 0) {
             fill(journal, heard);
           } else {
             System.out.printf(

@@ -98,7 +98,7 @@ public final class ConductChecks {
         () -> String.valueOf(watched[node.index()].message));
     invariants.check(
         !(timer == Timeout.ELECTION && watched[node.index()].followsOn),
-        "conduct: a newer term alone makes no follower wait anew",
+        "conduct: a newer term alone restarts no election timer",
         node,
         () -> String.valueOf(watched[node.index()].message));
   }

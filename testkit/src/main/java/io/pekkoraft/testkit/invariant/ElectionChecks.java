@@ -227,7 +227,7 @@ public final class ElectionChecks {
         && !isUnable(node)) {
       invariants.check(
           node.kind() == RaftStatus.Role.FOLLOWER,
-          "I26 whoever hears the leader follows it",
+          "I26 a member that hears the leader follows it",
           node,
           () -> message.toString());
       w.contactNanos = node.localNanos();
@@ -261,7 +261,7 @@ public final class ElectionChecks {
       return "I29 what is foreign changes nothing";
     }
     if (dropped || (message.answers() && envelope.header().toLife() != w.bootId)) {
-      return "I29 what is meant for another life changes nothing";
+      return "I29 what is meant for another boot id changes nothing";
     }
     boolean stale =
         message instanceof PreVoteReply reply
@@ -270,7 +270,7 @@ public final class ElectionChecks {
     if (stale || message instanceof PreVoteRequest) {
       return "I26 a pre-vote changes nothing";
     }
-    return w.sticky ? "conduct: a vote request that is held off changes nothing" : null;
+    return w.sticky ? "conduct: a vote request refused for stickiness changes nothing" : null;
   }
 
   private static boolean isUnable(SimulatedMember node) {
@@ -322,7 +322,7 @@ public final class ElectionChecks {
         asker.equals(w.contactLeader)
             || quiet
                 >= Math.max(node.electionTimeoutNanos(), w.contactLeader == null ? w.owedNanos : 0),
-        "the hold-off rule",
+        "leader stickiness",
         node,
         () ->
             what
@@ -335,7 +335,7 @@ public final class ElectionChecks {
     long leftNanos = promises[node.index()].leftNanos(asker, node.localNanos());
     invariants.check(
         leftNanos == 0,
-        "the hold-off rule",
+        "leader stickiness",
         node,
         () -> what + " for " + asker + ", " + leftNanos / 1e6 + " ms before a promise is over");
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class NaiveGroup {
   private final Simulator simulation;
   private boolean preVote = true;
-  private boolean holdOff = true;
+  private boolean sticky = true;
   private @Nullable SimulatedMember asked;
   private int looks;
 
@@ -32,7 +32,7 @@ final class NaiveGroup {
   }
 
   void withoutStickiness() {
-    holdOff = false;
+    sticky = false;
     Invariants.of(simulation).elections().withoutStickiness();
     simulation.options().expectNoLeases();
   }
@@ -66,7 +66,7 @@ final class NaiveGroup {
    * then for the stickiness rule.
    */
   Envelope onArrival(SimulatedMember node, Envelope envelope) {
-    asked = !holdOff && envelope.message() instanceof VoteRequest ? node : null;
+    asked = !sticky && envelope.message() instanceof VoteRequest ? node : null;
     looks = 0;
     return envelope;
   }

@@ -86,7 +86,7 @@ public final class ScenarioRunner {
                 + other
                 + "\n(-D"
                 + PROPERTY
-                + "=write writes it anew)\n"
+                + "=write writes it again)\n"
                 + happened);
       }
     }

@@ -124,7 +124,7 @@ class FullStackRestartTest {
   }
 
   @Test
-  void a_state_machine_that_throws_stops_every_member_at_the_same_entry_until_it_is_mended() {
+  void a_state_machine_that_throws_stops_every_member_at_the_same_entry_until_it_is_fixed() {
     boolean[] fixed = new boolean[1];
     FullStackCluster cluster = FullStackCluster.of(3, 25, () -> new Throwing(fixed[0]));
     long last = cluster.commit(new byte[] {7}, TIMEOUT).index();

@@ -233,10 +233,10 @@ final class SharedFacts {
   /**
    * A client does not know whether it was given a key.
    *
-   * @param lives whether its process is still there, with which the key ends
+   * @param ownerRuns whether its process is still there, with which the key ends
    */
-  void mayHave(String key, BooleanSupplier lives) {
-    doubtful.put(key, lives);
+  void mayHave(String key, BooleanSupplier ownerRuns) {
+    doubtful.put(key, ownerRuns);
   }
 
   /** What nobody has any more, and is not free yet. */

@@ -83,7 +83,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  void an_answer_of_any_size_reaches_whoever_asked_at_any_member() {
+  void an_answer_of_any_size_reaches_the_client_that_asked_at_any_member() {
     RealCluster three = start("");
     for (int bytes : new int[] {96 << 10, (96 << 10) + 1, 300_000, 3 << 20}) {
       for (NodeId member : three.ids()) {
