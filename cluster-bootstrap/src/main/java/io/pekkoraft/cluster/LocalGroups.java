@@ -136,6 +136,12 @@ final class LocalGroups {
     } else if (member != null && !member.isReleased()) {
       obstacle = "is still stopping. Wait until that is done";
     }
+    for (String other : beingDeleted) {
+      if (obstacle == null && other.equalsIgnoreCase(group)) { // some disks ignore case
+        obstacle =
+            "differs only in case from '" + other + "', which is being deleted. Wait until that is done";
+      }
+    }
     if (obstacle != null) {
       throw new IllegalStateException("the group '" + group + "' " + obstacle);
     }

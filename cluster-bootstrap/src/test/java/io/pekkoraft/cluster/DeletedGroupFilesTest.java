@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.LocalNode;
+import io.pekkoraft.cluster.directory.Ownership;
+import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.cluster.recovery.Survivor;
 import io.pekkoraft.persistence.tool.LogTool;
 import java.io.ByteArrayOutputStream;
@@ -69,6 +73,7 @@ class DeletedGroupFilesTest {
     assertThat(LogTool.run(new String[] {"verify", data.toString()}, out, out))
         .as(() -> said.toString(UTF_8))
         .isZero();
+    LocalNode owner;
     try (Survivor survivor = Survivor.open(data, out)) {
       assertThat(survivor.parts())
           .singleElement()
@@ -77,6 +82,24 @@ class DeletedGroupFilesTest {
                 assertThat(part.group().incarnation()).isEqualTo(epoch);
                 assertThat(part.whole()).isTrue();
               });
+      owner = survivor.owner();
+    }
+
+    // A process that ends right after the mark leaves the whole log.
+    Ownership.Claim claim = new Ownership.Claim(owner.cluster(), owner.id(), false, false, false);
+    try (DataDirectory directory = DataDirectory.open(new DirectoryStorageProvider(), data, claim, () -> 1)) {
+      directory.markDeleted("again");
+    }
+    requireNoGroup(data, out);
+    try (DataDirectory directory = DataDirectory.open(new DirectoryStorageProvider(), data, claim, () -> 2)) {
+      directory.removeDeletedFiles("again");
+    }
+    requireNoGroup(data, out);
+  }
+
+  private static void requireNoGroup(Path data, PrintStream out) throws IOException {
+    try (Survivor survivor = Survivor.open(data, out)) {
+      assertThat(survivor.parts()).isEmpty();
     }
   }
 }

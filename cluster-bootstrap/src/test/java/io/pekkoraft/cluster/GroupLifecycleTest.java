@@ -143,6 +143,24 @@ class GroupLifecycleTest {
   }
 
   @Test
+  void a_member_that_fails_after_it_was_started_again_fails_the_liveness_check() {
+    group.form("a");
+    stop("a");
+    assertThat(health("a").alive()).isTrue();
+    Counter broken =
+        new Counter() {
+          @Override
+          public int newestVersion() {
+            return 0;
+          }
+        };
+    on("a", raft -> raft.start(GROUP, broken));
+    group.await("a is not alive", () -> !health("a").alive());
+    stop("a");
+    assertThat(health("a").alive()).isTrue();
+  }
+
+  @Test
   void all_members_stop_with_writes_on_a_slow_disk_and_start_again_at_once() {
     group.form("a", "b", "c");
     ALL.forEach(
@@ -418,6 +436,8 @@ class GroupLifecycleTest {
     assertThat(refusal("a", raft -> raft.delete(GROUP, Duration.ZERO)))
         .contains("Timeout", "goes on");
     assertThat(refusalToStart("a", new Counter())).contains("being deleted");
+    assertThat(refusal("a", raft -> raft.start("Counter", new Counter()).status()))
+        .contains("only in case", "'counter'", "being deleted");
     group.elapse(5);
     Optional<RaftMember> left = on("a", raft -> raft.group(GROUP));
     assertThat(left).isEmpty();

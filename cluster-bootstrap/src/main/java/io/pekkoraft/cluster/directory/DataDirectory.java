@@ -147,7 +147,11 @@ public final class DataDirectory implements AutoCloseable {
    */
   public synchronized GroupDirectory group(String name) {
     try {
-      removeDeletedFiles(name);
+      for (String deleted : List.copyOf(deletions.keySet())) {
+        if (deleted.equalsIgnoreCase(name)) { // on some disks they would share a directory
+          removeDeletedFiles(deleted);
+        }
+      }
       if (deletions.containsKey(name) && !incarnations.containsKey(name)) {
         // INCARNATIONS has lost the line. The deleted member must not run again.
         incarnations.put(name, anotherIncarnation());

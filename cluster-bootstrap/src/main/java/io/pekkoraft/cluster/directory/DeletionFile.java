@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.directory;
 
+import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.file.DurableText;
 import io.pekkoraft.persistence.file.KeyValueText;
 import io.pekkoraft.persistence.file.KeyValueText.Line;
@@ -41,7 +42,7 @@ public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLef
   private static final DeletionFile DAMAGED = new DeletionFile(0, false, List.of());
 
   /** Reads those of all groups, by name. Blocks. */
-  static Map<String, DeletionFile> readAll(Storage directory) throws IOException {
+  public static Map<String, DeletionFile> readAll(Storage directory) throws IOException {
     Map<String, DeletionFile> all = new TreeMap<>();
     for (String file : directory.list()) {
       if (file.startsWith(PREFIX) && file.endsWith(SUFFIX)) {
@@ -67,6 +68,22 @@ public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLef
       LOG.warn("{} in {} is damaged: {}", file, directory.describe(), damaged.getMessage());
       return DAMAGED;
     }
+  }
+
+  /**
+   * Whether a log of this group's name is certainly that of a deleted member. Such a log is left by
+   * an unfinished deletion, or in a damaged journal that was set aside.
+   *
+   * @param present incarnation of the group's present member in this directory
+   */
+  public boolean covers(String persistenceId, long present) {
+    if (filesLeft) {
+      return true; // no successor has run
+    }
+    if (!equals(DAMAGED) && present == successor) {
+      return !persistenceId.endsWith(JournalSettings.suffix(successor));
+    }
+    return logsLeft.stream().map(JournalSettings::suffix).anyMatch(persistenceId::endsWith);
   }
 
   /** Durable when this returns. Blocks. */

@@ -3,6 +3,7 @@ package io.pekkoraft.cluster.recovery;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.address.Incarnation;
 import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.DeletionFile;
 import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.directory.IdentityFile;
 import io.pekkoraft.cluster.directory.IncarnationsFile;
@@ -219,12 +220,17 @@ public final class Survivor implements AutoCloseable {
       err.println(path + ": " + IncarnationsFile.NAME + " is damaged: " + damaged.getMessage());
       ownerIs = UNKNOWN;
     }
+    Map<String, DeletionFile> deletions = DeletionFile.readAll(files);
     List<Part> parts = new ArrayList<>();
     Map<String, LeftSnapshots> ofGroups = new HashMap<>();
     for (StoredLog stored : logs) {
       Founded founded = stored.log().founded();
       String group = founded.group().group();
       long present = incarnations.getOrDefault(group, ownerIs);
+      DeletionFile deletion = deletions.get(group);
+      if (deletion != null && deletion.covers(stored.persistenceId(), present)) {
+        continue;
+      }
       long own = founded.nodeIncarnation();
       boolean former = own != present && own != UNKNOWN && present != UNKNOWN;
       LeftSnapshots snapshots = ofGroups.get(group);

@@ -51,6 +51,21 @@ class DataDirectoryTest {
     }
   }
 
+  /** On a disk that ignores case, the new group would find those files, and then lose its own. */
+  @Test
+  void the_files_of_a_deleted_group_go_before_one_is_opened_whose_name_differs_only_in_case()
+      throws IOException {
+    Path path = temporary.resolve("data");
+    try (DataDirectory data = open(path, "a", 1)) {
+      data.group("counter").markStarted();
+      data.markDeleted("counter");
+    }
+    try (DataDirectory data = open(path, "a", 2)) {
+      assertThat(data.group("Counter").wasStarted()).isFalse();
+      assertThat(path.resolve("group-counter/STARTED")).doesNotExist();
+    }
+  }
+
   @Test
   void another_owner_is_refused_by_name() throws IOException {
     Path path = temporary.resolve("data");
