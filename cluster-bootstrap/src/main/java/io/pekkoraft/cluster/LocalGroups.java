@@ -139,7 +139,9 @@ final class LocalGroups {
     for (String other : beingDeleted) {
       if (obstacle == null && other.equalsIgnoreCase(group)) { // some disks ignore case
         obstacle =
-            "differs only in case from '" + other + "', which is being deleted. Wait until that is done";
+            "differs only in case from '"
+                + other
+                + "', which is being deleted. Wait until that is done";
       }
     }
     if (obstacle != null) {

@@ -7,8 +7,8 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.Ownership;
-import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.cluster.recovery.Survivor;
+import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.tool.LogTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -87,11 +87,13 @@ class DeletedGroupFilesTest {
 
     // A process that ends right after the mark leaves the whole log.
     Ownership.Claim claim = new Ownership.Claim(owner.cluster(), owner.id(), false, false, false);
-    try (DataDirectory directory = DataDirectory.open(new DirectoryStorageProvider(), data, claim, () -> 1)) {
+    try (DataDirectory directory =
+        DataDirectory.open(new DirectoryStorageProvider(), data, claim, () -> 1)) {
       directory.markDeleted("again");
     }
     requireNoGroup(data, out);
-    try (DataDirectory directory = DataDirectory.open(new DirectoryStorageProvider(), data, claim, () -> 2)) {
+    try (DataDirectory directory =
+        DataDirectory.open(new DirectoryStorageProvider(), data, claim, () -> 2)) {
       directory.removeDeletedFiles("again");
     }
     requireNoGroup(data, out);

@@ -34,11 +34,14 @@ final class AppProcess {
   final Node node;
   final ActorSystem<?> system;
 
-  /** Its own member of the ledger's group, or a remote client. */
-  final RaftClient client;
+  /** Its newest member of the ledger's group, or a remote client. */
+  RaftClient client;
 
   /** Unused in a client and in a witness. */
-  final Ledger ledger;
+  Ledger ledger;
+
+  /** The application has stopped the ledger's group here, so no service of it is expected. */
+  boolean isLedgerStopped;
 
   /** A full disk may fail a member until its process restarts. */
   boolean hadFullDisk;
@@ -50,6 +53,9 @@ final class AppProcess {
 
   /** When the newest successful request of each kind began. */
   private final Map<String, Long> served = new TreeMap<>();
+
+  /** The group that serves each expected kind. */
+  private final Map<String, Group> groups = new TreeMap<>();
 
   /** Counts only the time in which the process ran. */
   private long ranMillis;
@@ -64,16 +70,29 @@ final class AppProcess {
     this.node = node;
     this.machine = node.machine;
     this.system = system;
-    ledger =
-        run.mix.has(Mix.Feature.DURABLE_STATE)
-            ? new StoredLedger(run, node)
-            : new Ledger(run, node);
+    ledger = newLedger();
     if (node.kind != Node.Kind.CLIENT) {
       requireNotReady(run, node, system);
     }
     client = connect(Group.LEDGER, ledger);
     structures = run.mix.groups.contains(Group.STRUCTURES) ? startStructures() : null;
     every(TICK_MILLIS, this::tick, false);
+  }
+
+  private Ledger newLedger() {
+    return run.mix.has(Mix.Feature.DURABLE_STATE)
+        ? new StoredLedger(run, node)
+        : new Ledger(run, node);
+  }
+
+  /** Starts the ledger's group again, after its stop is complete. */
+  void startLedger() {
+    machine.run(
+        () -> {
+          ledger = newLedger();
+          client = connect(Group.LEDGER, ledger);
+        });
+    isLedgerStopped = false;
   }
 
   /** A probe may come before the application has started its groups. */
@@ -107,8 +126,11 @@ final class AppProcess {
     return Objects.requireNonNull(structures, "this mix has no structures");
   }
 
+  /** The application keeps its handle of the ledger, even after a deletion. */
   RaftMember member(Group group) {
-    return PekkoRaft.get(system).group(group.id).orElseThrow();
+    return group == Group.LEDGER
+        ? (RaftMember) client
+        : PekkoRaft.get(system).group(group.id).orElseThrow();
   }
 
   boolean isAlive() {
@@ -208,7 +230,8 @@ final class AppProcess {
   // --- progress
 
   /** Service has not returned until this process is {@link #served} so. */
-  void expect(String kind) {
+  void expect(Group group, String kind) {
+    groups.put(kind, group);
     served.put(kind, -1L);
   }
 
@@ -219,6 +242,7 @@ final class AppProcess {
   List<String> missing(long since) {
     return served.entrySet().stream()
         .filter(kind -> kind.getValue() < since)
+        .filter(kind -> !isLedgerStopped || groups.get(kind.getKey()) != Group.LEDGER)
         .map(kind -> kind.getKey() + " at " + node)
         .toList();
   }

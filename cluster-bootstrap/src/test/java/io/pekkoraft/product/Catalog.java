@@ -43,6 +43,19 @@ final class Catalog {
           new BulkLoadOperation(),
           new BlockingCallbackOperation());
 
+  /** Some runs go on with a fourth round, which stops the ledger's group in running processes. */
+  static final List<Operation> GROUP_OPERATIONS =
+      List.of(
+          new GroupRestartOperation(), new MemberDeletionOperation(), new GroupDeletionOperation());
+
+  /** The fifth and last round of those runs. */
+  static final List<Operation> FINAL_OPERATIONS =
+      List.of(
+          new InterruptedDeletionOperation(),
+          new SmallLogBudgetOperation(),
+          new RecoveryOperation(),
+          new LostDiskOperation());
+
   static final List<Fault> FAULTS =
       Stream.of(NetworkFaults.ALL, ProcessFaults.ALL, DiskFaults.ALL)
           .flatMap(List::stream)
@@ -58,7 +71,11 @@ final class Catalog {
         .flatMap(Stream::of)
         .forEach(one -> names.add(one.name()));
     WORKLOADS.forEach(one -> names.add(one.name()));
-    OPERATIONS.forEach(one -> names.add(one.name()));
+    Stream.of(OPERATIONS, GROUP_OPERATIONS, FINAL_OPERATIONS)
+        .flatMap(List::stream)
+        .map(Operation::name)
+        .distinct()
+        .forEach(names::add);
     FAULTS.forEach(one -> names.add(one.name()));
     return names;
   }

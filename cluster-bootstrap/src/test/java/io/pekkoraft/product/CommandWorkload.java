@@ -9,7 +9,7 @@ record CommandWorkload(Run run) implements Workload {
 
   @Override
   public void start(AppProcess process) {
-    process.expect(KIND);
+    process.expect(Group.LEDGER, KIND);
     process.every(200, () -> propose(process));
   }
 

@@ -58,6 +58,29 @@ final class Deployment {
     }
   }
 
+  /**
+   * Gives the members the settings with which a group can be formed.
+   *
+   * @return those whose settings have changed, and which need a restart
+   */
+  List<Node> configureFormation() {
+    List<Node> members = members();
+    List<String> before = members.stream().map(Deployment::formationSettings).toList();
+    configureFirstStart();
+    return members.stream()
+        .filter(node -> !formationSettings(node).equals(before.get(members.indexOf(node))))
+        .toList();
+  }
+
+  private static String formationSettings(Node node) {
+    return node.joins + " " + node.listed;
+  }
+
+  /** Founders that list only each other cannot find a member whose address in the log is old. */
+  boolean hasMoved() {
+    return hasMoved;
+  }
+
   // --- who is there
 
   List<Node> select(Predicate<Node> which) {

@@ -17,7 +17,7 @@ record EphemeralKeyWorkload(Run run) implements Workload {
 
   @Override
   public void start(AppProcess process) {
-    process.expect(KIND);
+    process.expect(Group.STRUCTURES, KIND);
     new Registration(process).begin();
   }
 

@@ -18,6 +18,8 @@ enum Invariant {
   WATCH_IS_COMPLETE("a watch delivers every change"),
   ONE_GROUP("there is one group"),
   REMOVED_STAYS_OUT("a removed member stays out"),
+  DELETED_STAYS_DELETED("a deleted group stays deleted"),
+  STOP_IS_NO_FAILURE("a stopped group leaves its process alive but not ready"),
   BACKUP_IS_COMPLETE("a backup has all confirmed writes"),
   BACKUPS_SURVIVE("backups of another group are left alone"),
   READY_IS_CURRENT("a ready process is up to date"),

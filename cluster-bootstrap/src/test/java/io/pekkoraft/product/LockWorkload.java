@@ -61,7 +61,7 @@ final class LockWorkload implements Workload {
 
   @Override
   public void start(AppProcess process) {
-    process.expect(name);
+    process.expect(Group.STRUCTURES, name);
     acquireLater(process);
   }
 

@@ -14,7 +14,7 @@ record MapWorkload(Run run) implements Workload {
 
   @Override
   public void start(AppProcess process) {
-    process.expect(KIND);
+    process.expect(Group.STRUCTURES, KIND);
     process.every(700, () -> new Key(process).put());
   }
 

@@ -18,10 +18,9 @@ final class Membership {
   /** Empty if all present members are ready, and each group has the intended voters. */
   static List<String> problems(Run run) {
     List<String> problems = new ArrayList<>();
-    List<Node> present = present(run);
     for (Group group : run.mix.groups) {
       Set<GroupIdentity> identities = new HashSet<>();
-      for (Node node : present) {
+      for (Node node : present(run, group)) {
         RaftStatus status = node.process().status(group);
         if (!RaftHealth.of(status).ready()) {
           problems.add(node + " is not ready in " + group.id);
@@ -37,20 +36,20 @@ final class Membership {
     return problems;
   }
 
-  private static List<Node> present(Run run) {
-    return run.deployment.select(node -> !node.isAway && node.kind != Node.Kind.CLIENT);
+  private static List<Node> present(Run run, Group group) {
+    return run.deployment.select(node -> node.runs(group) && node.kind != Node.Kind.CLIENT);
   }
 
   private static boolean areIntended(Run run, Group group, Configuration members) {
     int candidates = 0;
     int voters = 0;
-    for (Node node : present(run)) {
+    for (Node node : present(run, group)) {
       boolean votes = members.isVoter(node.id);
       if (!members.has(node.id, node.process().member(group).identity().incarnation())
           || (votes && node.kind == Node.Kind.LEARNER)) {
         return false;
       }
-      candidates += votes || shouldVoteIfNeeded(run, node, members) ? 1 : 0;
+      candidates += votes || shouldVoteIfNeeded(run, group, node, members) ? 1 : 0;
       voters += votes ? 1 : 0;
     }
     return !members.isJoint()
@@ -58,9 +57,10 @@ final class Membership {
   }
 
   /** The autopilot does not put a witness in the place of a full member. */
-  private static boolean shouldVoteIfNeeded(Run run, Node node, Configuration members) {
+  private static boolean shouldVoteIfNeeded(
+      Run run, Group group, Node node, Configuration members) {
     if (node.kind == Node.Kind.WITNESS && run.mix.hasAutopilot()) {
-      return run.deployment.select(away -> away.isAway && members.isVoter(away.id)).isEmpty();
+      return run.deployment.select(away -> !away.runs(group) && members.isVoter(away.id)).isEmpty();
     }
     return node.kind != Node.Kind.LEARNER;
   }
@@ -84,7 +84,7 @@ final class Membership {
   static String describe(Run run) {
     StringBuilder text = new StringBuilder();
     for (Group group : run.mix.groups) {
-      for (Node node : present(run)) {
+      for (Node node : present(run, group)) {
         RaftStatus status = node.process().status(group);
         text.append(
             "\n  %s %s: %s, term %d, applied %d of %d, [%s] %s %s"

@@ -37,6 +37,11 @@ final class Mix {
 
   private static final int ROUNDS = 3;
 
+  /** The name and the share of the runs that go on with two more rounds. */
+  private static final String GROUP_ROUNDS = "group rounds";
+
+  private static final double GROUP_ROUNDS_SHARE = 0.4;
+
   /** What is never drawn, to narrow a failure down. */
   private static final List<String> WITHOUT =
       List.of(System.getProperty("raft.swarm.without", "").split(",", -1));
@@ -64,7 +69,11 @@ final class Mix {
     groups = workloads.stream().map(Workload.Kind::group).distinct().sorted().toList();
     faults = Catalog.FAULTS.stream().filter(one -> draws(one.name(), 0.6)).toList();
     for (int round = 0; round < ROUNDS; round++) {
-      operations.add(operation(round));
+      addRound(Catalog.OPERATIONS);
+    }
+    if (draws(GROUP_ROUNDS, GROUP_ROUNDS_SHARE)) {
+      addRound(Catalog.GROUP_OPERATIONS);
+      addRound(Catalog.FINAL_OPERATIONS);
     }
   }
 
@@ -79,13 +88,14 @@ final class Mix {
   }
 
   /** Each operation draws an exponential time by its weight, and the earliest one is taken. */
-  private Operation operation(int round) {
-    return Catalog.OPERATIONS.stream()
+  private void addRound(List<Operation> choices) {
+    int round = operations.size();
+    choices.stream()
         .filter(one -> one.fits(this) && !WITHOUT.contains(one.name()))
         .min(
             Comparator.comparingDouble(
                 one -> -Math.log(stream(round + one.name()).nextDouble()) / one.weight()))
-        .orElseThrow();
+        .ifPresent(operations::add);
   }
 
   boolean has(Feature feature) {

@@ -28,6 +28,10 @@ final class Node {
 
   boolean joins;
   int newestVersion = 1;
+
+  /** Its {@code pekko-raft.total-retained-log-bytes}. */
+  String totalLogBytes = "auto";
+
   StoredLedger.Store store = new StoredLedger.Store();
 
   /** Switched off or removed for now: no fault strikes it, and no service is expected of it. */
@@ -44,6 +48,11 @@ final class Node {
 
   AppProcess process() {
     return Objects.requireNonNull(newestProcess, "it was never started");
+  }
+
+  /** Whether its member of this group is meant to run now. */
+  boolean runs(Group group) {
+    return !isAway && !(group == Group.LEDGER && process().isLedgerStopped);
   }
 
   boolean hasState() {

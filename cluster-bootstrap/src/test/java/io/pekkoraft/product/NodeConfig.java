@@ -66,13 +66,14 @@ final class NodeConfig {
     if (node.kind == Node.Kind.CLIENT) {
       return "node.members = [%s]\n".formatted(members);
     }
-    return "node { id = %s, data-dir = /data, members = [%s], join = %b, learner = %b, witness = %b }\n"
-        .formatted(
-            node,
-            members,
-            node.joins,
-            node.kind == Node.Kind.LEARNER,
-            node.joins && node.kind == Node.Kind.WITNESS);
+    return "total-retained-log-bytes = %s\n".formatted(node.totalLogBytes)
+        + "node { id = %s, data-dir = /data, members = [%s], join = %b, learner = %b, witness = %b }\n"
+            .formatted(
+                node,
+                members,
+                node.joins,
+                node.kind == Node.Kind.LEARNER,
+                node.joins && node.kind == Node.Kind.WITNESS);
   }
 
   private static String entry(Node node) {

@@ -10,7 +10,7 @@ record OnceWorkload(Run run) implements Workload {
 
   @Override
   public void start(AppProcess process) {
-    process.expect(KIND);
+    process.expect(Group.LEDGER, KIND);
     process.every(
         400, () -> propose(process, run.history.newCommand(LedgerCommand.Kind.PLAIN, 0), 1));
   }

@@ -12,7 +12,7 @@ record ReadWorkload(Run run) implements Workload {
 
   @Override
   public void start(AppProcess process) {
-    process.expect(KIND);
+    process.expect(Group.LEDGER, KIND);
     process.every(250, () -> read(process));
   }
 

@@ -21,10 +21,14 @@ record ReadinessWorkload(Run run) implements Workload {
   }
 
   private void probe(AppProcess process, Era era, State confirmed) {
+    if (PekkoRaft.get(process.system).group(Group.LEDGER.id).isEmpty()) {
+      return; // deleted here, so the process may be ready with its other groups alone
+    }
+    Ledger ledger = process.ledger;
     process.then(
         PekkoRaft.get(process.system).health(),
         health -> {
-          State own = process.ledger.state;
+          State own = ledger.state;
           run.require(
               !health.ready() || (era.has(own) && own.position >= confirmed.position),
               Invariant.READY_IS_CURRENT,

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Most members are lost, and the operator runs {@code recover} on what is left. */
 final class RecoveryOperation implements Operation {
@@ -28,6 +29,16 @@ final class RecoveryOperation implements Operation {
     Node first = run.any(run.deployment.full());
     List<Node> survivors =
         run.chance(0.5) ? List.of(first) : List.of(first, run.deployment.anyMemberBut(first));
+    recover(run, survivors, plan -> {});
+  }
+
+  /**
+   * @param survivors the first one begins the new groups
+   * @param checkPlan is given the lines that {@code recover} prints
+   */
+  static void recover(Run run, List<Node> survivors, Consumer<List<String>> checkPlan)
+      throws IOException {
+    Node first = survivors.get(0);
     run.service.disturb();
     Runnable heal = NetworkFaults.isolate(run, first);
     run.story.tell(first + " is isolated");
@@ -41,6 +52,7 @@ final class RecoveryOperation implements Operation {
     Path recovered = run.files.newDataDirectory();
     try (LostMajority lost = LostMajority.of(directories, NOWHERE)) {
       List<String> plan = lost.describe();
+      checkPlan.accept(plan);
       run.story.tell("recover from " + survivors);
       lost.recoverInto(recovered, run.random::nextLong, run.timeOfDay());
       run.history.beginEra(admitsLoss(plan) ? State.EMPTY : run.history.era().confirmed);

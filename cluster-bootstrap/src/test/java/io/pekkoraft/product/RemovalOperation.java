@@ -55,7 +55,7 @@ final class RemovalOperation implements Operation {
   }
 
   /** Beside a witness the last two full members cannot be removed. */
-  private static List<Node> removable(Run run) {
+  static List<Node> removable(Run run) {
     boolean hasWitness = run.mix.founders == Mix.Founders.TWO_AND_A_WITNESS;
     return run.deployment.members().stream()
         .filter(
@@ -129,7 +129,7 @@ final class RemovalOperation implements Operation {
     end.run();
   }
 
-  private static void removeForSure(Run run, Group group, Node node, Node asked) {
+  static void removeForSure(Run run, Group group, Node node, Node asked) {
     for (int i = 0; i < ATTEMPTS; i++) {
       if (remove(run, group, node, asked, 3_000) instanceof MembershipOutcome.Changed) {
         return;

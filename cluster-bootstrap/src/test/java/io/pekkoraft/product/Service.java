@@ -55,7 +55,8 @@ final class Service {
     }
     for (Group group : run.mix.groups) {
       RaftStatus status = process.status(group);
-      if (status.role() == RaftStatus.Role.FAILED || status.stopped() != null) {
+      if (node.runs(group)
+          && (status.role() == RaftStatus.Role.FAILED || status.stopped() != null)) {
         run.story.tell("the operator restarts " + node + ": " + status.reason());
         if (node.store.isForeign) {
           node.store = new StoredLedger.Store();

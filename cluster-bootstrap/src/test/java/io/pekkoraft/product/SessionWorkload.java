@@ -1,6 +1,7 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftSession;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,7 +26,7 @@ record SessionWorkload(Run run, String kind, int sessions) implements Workload {
 
   @Override
   public void start(AppProcess process) {
-    process.expect(kind);
+    process.expect(Group.LEDGER, kind);
     Queue<User> users = new ArrayDeque<>();
     for (int i = 0; i < sessions; i++) {
       users.add(new User(process));
@@ -42,20 +43,25 @@ record SessionWorkload(Run run, String kind, int sessions) implements Workload {
 
   private final class User {
     private final AppProcess process;
+    private RaftClient client;
     private RaftSession session;
     private long id;
 
     User(AppProcess process) {
       this.process = process;
+      this.client = process.client;
       this.session = open();
     }
 
     private RaftSession open() {
-      return process.client.session(
-          run.chance(0.5) ? AppProcess.TIME_TO_LIVE : Duration.ofMinutes(1));
+      return client.session(run.chance(0.5) ? AppProcess.TIME_TO_LIVE : Duration.ofMinutes(1));
     }
 
     void propose() {
+      if (client != process.client) { // the group was started again, with a new handle
+        client = process.client;
+        reopen();
+      }
       RaftSession used = session;
       LedgerCommand command = run.history.newCommand(LedgerCommand.Kind.PLAIN, 0);
       run.history.propose(
@@ -80,11 +86,15 @@ record SessionWorkload(Run run, String kind, int sessions) implements Workload {
         process.served(kind, command.sentNanos());
       } else if (outcome instanceof Outcome.Rejected) {
         run.story.reached(Situation.SESSION_ENDED);
-        RaftSession over = session;
-        session = open();
-        id = 0;
-        over.close();
+        reopen();
       }
+    }
+
+    private void reopen() {
+      RaftSession over = session;
+      session = open();
+      id = 0;
+      over.close();
     }
   }
 }

@@ -31,7 +31,7 @@ final class SingletonWorkload implements Workload {
             .init(
                 RaftSingletonActor.of(token -> instances.observed(token.value(), instance()), NAME)
                     .withStopMessage(STOP));
-    process.expect(NAME);
+    process.expect(Group.COORDINATION, NAME);
     process.every(
         300,
         () -> {

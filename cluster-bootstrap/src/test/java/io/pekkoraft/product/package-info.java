@@ -5,7 +5,7 @@
  * <p>A run starts the processes that its {@code Mix} draws, and then plays three rounds. Each round
  * has one {@code Operation}, a few {@code Fault}s, and a check that the {@code Service} returns.
  * {@code Workload}s use the product all the time, and check each answer against an {@code
- * Invariant}.
+ * Invariant}. Some runs go on with two more rounds, which stop, restart and delete groups.
  *
  * <p>To add a workload, an operation or a fault, write it and list it in {@code Catalog}. To add an
  * invariant, name it in {@code Invariant} and call {@code Run.require} where the facts are known.
