@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 /**
  * Decides which connections are served when there are more than the limit. A connection beyond the
  * limit may send a request, which then takes the place of the connection that has been idle for the
- * longest time. Only a complete request head or output counts as activity, so a client that sends
- * its headers slowly or reads nothing is idle too. Safe to use from any thread.
+ * longest time. A connection is busy from the complete head of a request until the end of its
+ * answer, so a client that sends its headers slowly is idle too. Safe to use from any thread.
  */
 final class ConnectionSlots {
   /** So many connections beyond the limit are kept open, to read their first request. */
@@ -61,7 +61,7 @@ final class ConnectionSlots {
     if (slot.takeFreePlace()) {
       return Optional.of(slot);
     }
-    if (beyond.size() >= BEYOND && !closeLongestIdle(beyond, other -> !other.isHandling)) {
+    if (beyond.size() >= BEYOND && !closeLongestIdle(beyond, other -> !other.isBusy())) {
       return Optional.empty();
     }
     beyond.add(slot);
@@ -76,7 +76,7 @@ final class ConnectionSlots {
             .max(Comparator.comparingLong(slot -> now - slot.activeNanos));
     idle.ifPresent(
         slot -> {
-          slot.closed();
+          slot.remove();
           slot.close.run();
         });
     return idle.isPresent();
@@ -86,27 +86,35 @@ final class ConnectionSlots {
   final class Slot {
     private final Runnable close;
     private volatile long activeNanos = nanos.getAsLong();
-    private volatile boolean isServed;
-    private volatile boolean isHandling;
-    private volatile boolean isLong;
+
+    /** The requests whose answers have not been sent completely. */
+    private int requests;
+
+    private boolean isLong;
 
     private Slot(Runnable close) {
       this.close = close;
     }
 
-    /** The head of a request has arrived. The connection stays open until it is answered. */
-    void requested() {
-      isHandling = true;
-      isLong = false;
+    /**
+     * The head of a request has arrived. The connection stays open until {@link #answered}.
+     *
+     * @return false if the connection is already being closed, so that no answer could be sent
+     */
+    boolean requested() {
+      synchronized (ConnectionSlots.this) {
+        requests++;
+        return served.contains(this) || beyond.contains(this);
+      }
     }
 
-    /**
-     * @param goesOn whether the answer is a watch, which keeps the connection while it is silent
-     */
-    void answered(boolean goesOn) {
+    /** The last part of an answer has been handed to the connection. */
+    void answered() {
       wrote();
-      isLong = goesOn;
-      isHandling = false;
+      synchronized (ConnectionSlots.this) {
+        requests--;
+        isLong &= isBusy();
+      }
     }
 
     /** Output has left for the client. */
@@ -116,11 +124,8 @@ final class ConnectionSlots {
 
     /** Returns whether the connection is within the limit, or has moved to a place that is free. */
     boolean isServed() {
-      if (isServed) {
-        return true;
-      }
       synchronized (ConnectionSlots.this) {
-        return beyond.contains(this) && takeFreePlace();
+        return served.contains(this) || (beyond.contains(this) && takeFreePlace());
       }
     }
 
@@ -141,27 +146,36 @@ final class ConnectionSlots {
       }
     }
 
-    /** May be called more than once. */
+    /** A busy connection beyond the limit gets the place. May be called more than once. */
     void closed() {
       synchronized (ConnectionSlots.this) {
-        served.remove(this);
-        beyond.remove(this);
-        used.set(served.size());
+        remove();
+        beyond.stream().filter(Slot::isBusy).findFirst().ifPresent(Slot::takeFreePlace);
       }
+    }
+
+    private void remove() {
+      served.remove(this);
+      beyond.remove(this);
+      used.set(served.size());
+    }
+
+    private boolean isBusy() {
+      return requests > 0;
     }
 
     private boolean isIdle() {
-      return !isHandling && !isLong && nanos.getAsLong() - activeNanos >= IDLE.toNanos();
+      return !isBusy() && nanos.getAsLong() - activeNanos >= IDLE.toNanos();
     }
 
     private boolean takeFreePlace() {
-      if (served.size() < limit) {
-        beyond.remove(this);
-        served.add(this);
-        used.set(served.size());
-        isServed = true;
+      if (served.size() >= limit) {
+        return false;
       }
-      return isServed;
+      beyond.remove(this);
+      served.add(this);
+      used.set(served.size());
+      return true;
     }
   }
 }

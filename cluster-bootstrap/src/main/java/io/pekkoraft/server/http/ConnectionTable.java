@@ -9,18 +9,24 @@ import io.pekkoraft.server.http.response.Problem;
 import io.pekkoraft.server.http.security.HttpProtection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.http.scaladsl.model.IllegalUriException;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,17 +70,37 @@ final class ConnectionTable {
 
   /** Answers the next request of a connection. */
   CompletionStage<HttpResponse> answer(Slot slot, HttpRequest request) {
-    slot.requested();
+    if (!slot.requested()) {
+      return refuse(api.limits().refuse(Usage.Resource.CONNECTIONS));
+    }
     LongRequest kind = longRequest(request);
     return admit(slot, request, kind)
         .thenApplyAsync(
             answer -> {
               boolean isWatch = kind == LongRequest.WATCH && answer.status().isSuccess();
-              slot.answered(isWatch);
-              // A watch has its share until the connection ends.
-              return isWatch ? closing(answer) : answer;
+              return reportingEnd(slot, isWatch ? closing(answer) : answer);
             },
             Runnable::run);
+  }
+
+  /** A listing, a backup or a watch is still in progress while its source is silent. */
+  private static HttpResponse reportingEnd(Slot slot, HttpResponse answer) {
+    ResponseEntity entity = answer.entity();
+    if (entity instanceof HttpEntity.Strict) {
+      slot.answered();
+      return answer;
+    }
+    Source<ByteString, ?> data =
+        entity
+            .getDataBytes()
+            .watchTermination(
+                (nothing, end) ->
+                    end.whenCompleteAsync((done, failure) -> slot.answered(), Runnable::run));
+    OptionalLong length = entity.getContentLengthOption();
+    return answer.withEntity(
+        length.isPresent()
+            ? HttpEntities.create(entity.getContentType(), length.getAsLong(), data)
+            : HttpEntities.create(entity.getContentType(), data));
   }
 
   private CompletionStage<HttpResponse> admit(

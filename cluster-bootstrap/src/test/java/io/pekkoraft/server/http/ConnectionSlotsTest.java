@@ -27,7 +27,8 @@ class ConnectionSlotsTest {
   @Test
   void a_request_replaces_the_longest_idle_connection_but_no_busy_one_or_watch() {
     table.get(0).requested();
-    table.get(1).answered(true);
+    table.get(1).requested();
+    table.get(1).beginLong(WATCH);
     Slot newcomer = open(8);
     assertThat(newcomer.isServed()).isFalse();
     assertThat(newcomer.replaceIdle()).as("none has been idle long enough").isFalse();
@@ -63,13 +64,21 @@ class ConnectionSlotsTest {
   }
 
   @Test
+  void a_busy_connection_beyond_the_limit_gets_the_next_free_place() {
+    open(8).requested();
+    table.get(0).closed();
+    assertThat(open(9).isServed()).isFalse();
+  }
+
+  @Test
   void watches_leave_room_for_lock_waits_and_both_leave_room_for_other_requests() {
+    table.forEach(Slot::requested);
     assertThat(table.subList(0, 6)).allMatch(slot -> slot.beginLong(WATCH));
     assertThat(table.get(6).beginLong(WATCH)).isFalse();
     assertThat(table.get(6).beginLong(LOCK_WAIT)).isTrue();
     assertThat(table.get(7).beginLong(LOCK_WAIT)).isFalse();
 
-    table.get(6).answered(false);
+    table.get(6).answered();
     table.get(0).closed();
     assertThat(table.get(7).beginLong(WATCH)).isTrue();
   }

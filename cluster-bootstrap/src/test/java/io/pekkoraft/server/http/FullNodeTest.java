@@ -172,6 +172,62 @@ class FullNodeTest {
     assertThat(node.asked).as("one read is enough for the following writes").isNull();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"a lagging node", "a full store", "a full table of keys"})
+  void the_writes_of_other_clients_do_not_hold_up_a_renewal(String obstacle) {
+    String renewal = "POST /locks/job?owner=ann&ttl=10m";
+    String granted = ask(renewal, "");
+    switch (obstacle) {
+      case "a full store" -> fill("/kv/");
+      case "a full table of keys" -> node.state.sessionsUse(1 << 20, key -> false);
+      default -> IntStream.range(0, 5).forEach(i -> ask("PUT /map/m/" + i, LARGE));
+    }
+    node.cutOff = new Outcome.TimedOut(Duration.ofSeconds(1)); // It does not catch up.
+    ask("PUT /map/m/more", LARGE, "more");
+
+    for (String key : List.of("first", "", "second")) {
+      node.elapse(Duration.ofMinutes(6));
+      assertThat(ask(renewal, "", key)).startsWith("200").isEqualTo(granted);
+    }
+    assertThat(ask("POST /locks/new?owner=bob&ttl=1s", "", "new"))
+        .startsWith("50")
+        .contains("\"done\":\"no\"");
+  }
+
+  @Test
+  void a_connection_is_not_idle_until_its_answer_is_sent() {
+    ask("PUT /kv/key", "value");
+    ConnectionTable table = new ConnectionTable(api, HttpProtection.none(), 0);
+    ConnectionSlots slots = new ConnectionSlots(1, new AtomicInteger(), nanos::get);
+    HttpResponse listing =
+        table
+            .answer(slots.open(dropped::incrementAndGet).orElseThrow(), request("GET /kv-local"))
+            .toCompletableFuture()
+            .join();
+    ConnectionSlots.Slot newcomer = slots.open(() -> {}).orElseThrow();
+    nanos.addAndGet(ConnectionSlots.IDLE.toNanos());
+    assertThat(newcomer.replaceIdle()).isFalse();
+
+    assertThat(text(listing)).startsWith("key\t");
+    await(
+        () -> {
+          nanos.addAndGet(ConnectionSlots.IDLE.toNanos());
+          return dropped.get() > 0 || newcomer.replaceIdle();
+        });
+  }
+
+  @Test
+  void a_request_is_not_executed_if_its_connection_has_just_been_replaced() {
+    ConnectionTable table = new ConnectionTable(api, HttpProtection.none(), 0);
+    ConnectionSlots slots = new ConnectionSlots(1, new AtomicInteger(), nanos::get);
+    ConnectionSlots.Slot idle = slots.open(() -> {}).orElseThrow();
+    nanos.addAndGet(ConnectionSlots.IDLE.toNanos());
+    assertThat(slots.open(() -> {}).orElseThrow().replaceIdle()).isTrue();
+
+    table.answer(idle, request("PUT /kv/new")).toCompletableFuture().join();
+    assertThat(node.index).isZero();
+  }
+
   @Test
   void a_retry_gets_its_first_answer_from_a_full_store() {
     String batch = lines(3, "{\"key\":\"%d\",\"value\":\"" + "v".repeat(40_000) + "\"}\n");

@@ -11,7 +11,7 @@ import io.pekkoraft.server.http.limits.RequestMemory;
 import io.pekkoraft.server.http.limits.Usage;
 import io.pekkoraft.server.http.request.Answers;
 import io.pekkoraft.server.http.request.Bodies;
-import io.pekkoraft.server.http.request.CatchUpGate;
+import io.pekkoraft.server.http.request.CatchUpCheck;
 import io.pekkoraft.server.http.request.IdempotencyKey;
 import io.pekkoraft.server.http.request.ServedNode;
 import io.pekkoraft.server.http.request.WaitingRequests;
@@ -42,7 +42,7 @@ public final class KeyWrites {
   private final Duration timeout;
   private final Bodies bodies;
   private final WaitingRequests waiting;
-  private final CatchUpGate gate = new CatchUpGate();
+  private final CatchUpCheck catchUp = new CatchUpCheck();
 
   public KeyWrites(
       ServedNode node,
@@ -177,7 +177,8 @@ public final class KeyWrites {
         () ->
             WriteAdmission.onlyFrees(writes)
                 ? admission.apply(remaining)
-                : gate.pass(group, bytes, writes.size(), remaining, admission, Problem::of));
+                : catchUp.whenRecent(
+                    group, bytes, writes.size(), remaining, admission, Problem::of));
   }
 
   /** Null if there is room. A retry needs none, unless it has to write the rest of a batch. */

@@ -1,9 +1,6 @@
 package io.pekkoraft.server.http.request;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.server.http.limits.NodeLimits;
 import io.pekkoraft.server.http.limits.RequestMemory;
 import io.pekkoraft.server.http.limits.Usage;
@@ -13,12 +10,10 @@ import io.pekkoraft.structures.Answer;
 import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Command.Change;
 import io.pekkoraft.structures.Layout;
-import io.pekkoraft.structures.Query;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Decides whether a write may be proposed. A full store refuses only what would enlarge it. The
@@ -72,29 +67,27 @@ public final class WriteAdmission {
         : growth <= store.left() + OVERDRAFT_BYTES;
   }
 
+  /** Whether the store takes a new owner of a lock, or a new place in its queue. */
+  public static boolean admitsOwner(NodeLimits limits) {
+    return !limits.usage(Resource.STORE).isFull();
+  }
+
   /**
-   * Proposes a command of the structures if there is room for it.
-   *
-   * @param timeout for finding out whether an owner already has its lock
+   * Proposes a command of the structures if there is room for it. A request for a lock is always
+   * proposed: only the caller knows whether it needs {@link #admitsOwner}.
    */
   public static CompletionStage<Outcome> propose(
-      RequestMemory memory,
-      RaftGroup group,
-      Command command,
-      Duration timeout,
-      Function<Duration, CompletionStage<Outcome>> proposal) {
+      RequestMemory memory, Command command, Supplier<CompletionStage<Outcome>> proposal) {
     NodeLimits limits = memory.limits();
     if (command instanceof Command.Update update && !onlyFrees(update)) {
       return admitsValues(limits, limits.state().structures().growth(update))
-          ? proposal.apply(timeout).thenApply(outcome -> counted(limits, Resource.MAPS, outcome))
+          ? proposal.get().thenApply(outcome -> counted(limits, Resource.MAPS, outcome))
           : CompletableFuture.completedFuture(memory.refuse(Resource.STORE));
     }
-    if (command instanceof Command.Acquire acquire) {
-      return limits.usage(Resource.STORE).isFull()
-          ? renewOnly(memory, group, acquire, timeout, proposal)
-          : proposal.apply(timeout).thenApply(outcome -> counted(limits, Resource.LOCKS, outcome));
+    if (command instanceof Command.Acquire) {
+      return proposal.get().thenApply(outcome -> counted(limits, Resource.LOCKS, outcome));
     }
-    return proposal.apply(timeout);
+    return proposal.get();
   }
 
   /** Maps and locks have fixed limits too. The state machine checks those; this only counts. */
@@ -105,31 +98,5 @@ public final class WriteAdmission {
       limits.refuse(resource);
     }
     return outcome;
-  }
-
-  /** An owner must not lose its lock because there is no room for others. */
-  private static CompletionStage<Outcome> renewOnly(
-      RequestMemory memory,
-      RaftGroup group,
-      Command.Acquire acquire,
-      Duration timeout,
-      Function<Duration, CompletionStage<Outcome>> proposal) {
-    long startNanos = System.nanoTime();
-    byte[] query = Layout.query(new Query(Query.Kind.LOCK, acquire.name(), acquire.owner(), 0));
-    return memory
-        .read(group, query, ReadConsistency.linearizable(), timeout)
-        .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof ReadOutcome.Answered answered)) {
-                return CompletableFuture.completedFuture(((ReadOutcome.Refused) outcome).why());
-              }
-              if (Layout.answer(answered.answer()).status() == Answer.Status.FREE) {
-                return CompletableFuture.completedFuture(memory.refuse(Resource.STORE));
-              }
-              Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
-              return left.isNegative() || left.isZero()
-                  ? CompletableFuture.completedFuture(new Outcome.TimedOut(timeout))
-                  : proposal.apply(left);
-            });
   }
 }

@@ -3,10 +3,11 @@ package io.pekkoraft.server.http.structures;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.server.http.limits.NodeLimits;
 import io.pekkoraft.server.http.limits.RequestMemory;
 import io.pekkoraft.server.http.limits.Usage;
 import io.pekkoraft.server.http.request.Answers;
-import io.pekkoraft.server.http.request.CatchUpGate;
+import io.pekkoraft.server.http.request.CatchUpCheck;
 import io.pekkoraft.server.http.request.WaitingRequests;
 import io.pekkoraft.server.http.request.WriteAdmission;
 import io.pekkoraft.server.http.response.Problem;
@@ -21,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Calls the group's structures, and turns their answers into HTTP responses. */
@@ -29,7 +30,7 @@ final class StructureCalls {
   private final Duration timeout;
   private final WaitingRequests waiting;
   private final Executor executor;
-  private final CatchUpGate gate = new CatchUpGate();
+  private final CatchUpCheck catchUp = new CatchUpCheck();
 
   /**
    * @param executor makes text of long answers, so that the member's own thread does not
@@ -84,12 +85,70 @@ final class StructureCalls {
     if (WriteAdmission.onlyFrees(command)) {
       return propose(asked, command, bytes, within);
     }
-    return gate.pass(
+    if (command instanceof Command.Acquire acquire) {
+      return acquire(asked, acquire, bytes, within);
+    }
+    return catchUp.whenRecent(
         asked.group(),
         bytes.length,
         command instanceof Command.Update update ? update.changes().size() : 1,
         within,
         left -> propose(asked, command, bytes, left),
+        StructureCalls::said);
+  }
+
+  /**
+   * An owner must not lose its lock because of what others have written. So a request that would be
+   * refused or delayed is first tried as a renewal, which needs no room and no recent state here.
+   */
+  private CompletionStage<Said> acquire(
+      StructureRequest asked, Command.Acquire acquire, byte[] bytes, Duration within) {
+    NodeLimits limits = RequestMemory.of(asked.request()).limits();
+    boolean keyFits = WriteAdmission.admitsKey(limits, asked.once(), false);
+    if (asked.once().isAnswered(limits.state(), 1)
+        || (keyFits
+            && WriteAdmission.admitsOwner(limits)
+            && catchUp.isRecentAfter(bytes.length, 1))) {
+      return propose(asked, acquire, bytes, within);
+    }
+    long startNanos = System.nanoTime();
+    Command renew = new Command.Renew(acquire.name(), acquire.owner(), acquire.timeToLiveNanos());
+    return asked
+        .group()
+        .propose(Layout.command(renew), within)
+        .thenApply(StructureCalls::said)
+        .thenCompose(
+            said -> {
+              if (!(said instanceof Said.Answered renewal)) {
+                return CompletableFuture.completedFuture(said);
+              }
+              Answer.Status status = renewal.answer().status();
+              Duration left = within.minusNanos(System.nanoTime() - startNanos);
+              if (status == Answer.Status.HELD && !(keyFits && asked.once().isGiven())) {
+                return CompletableFuture.completedFuture(said);
+              }
+              if (left.isNegative() || left.isZero()) {
+                return CompletableFuture.completedFuture(said(new Outcome.TimedOut(within)));
+              }
+              return status == Answer.Status.FREE
+                  ? addOwner(asked, acquire, bytes, left)
+                  : propose(asked, acquire, bytes, left);
+            });
+  }
+
+  private CompletionStage<Said> addOwner(
+      StructureRequest asked, Command.Acquire acquire, byte[] bytes, Duration within) {
+    NodeLimits limits = RequestMemory.of(asked.request()).limits();
+    return catchUp.whenRecent(
+        asked.group(),
+        bytes.length,
+        1,
+        within,
+        left ->
+            WriteAdmission.admitsOwner(limits) || asked.once().isAnswered(limits.state(), 1)
+                ? propose(asked, acquire, bytes, left)
+                : CompletableFuture.completedFuture(
+                    new Said.Refused(limits.refusal(Usage.Resource.STORE))),
         StructureCalls::said);
   }
 
@@ -101,12 +160,12 @@ final class StructureCalls {
       return CompletableFuture.completedFuture(
           new Said.Refused(memory.limits().refusal(Usage.Resource.IDEMPOTENCY_KEYS)));
     }
-    Function<Duration, CompletionStage<Outcome>> proposal =
-        left -> asked.once().propose(asked.group(), 0, bytes, left);
+    Supplier<CompletionStage<Outcome>> proposal =
+        () -> asked.once().propose(asked.group(), 0, bytes, within);
     CompletionStage<Outcome> outcome =
         asked.once().isAnswered(memory.limits().state(), 1)
-            ? proposal.apply(within)
-            : WriteAdmission.propose(memory, asked.group(), command, within, proposal);
+            ? proposal.get()
+            : WriteAdmission.propose(memory, command, proposal);
     return outcome.thenApply(StructureCalls::said);
   }
 

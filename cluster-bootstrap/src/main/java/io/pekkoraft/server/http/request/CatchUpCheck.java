@@ -18,7 +18,7 @@ import java.util.function.Function;
  * writes, the next ones wait for a linearizable read, which this node answers only when it has
  * caught up. Safe to use from any thread.
  */
-public final class CatchUpGate {
+public final class CatchUpCheck {
   private static final long UNCHECKED_BYTES = 1 << 20;
 
   /** About what a key, a lock or an idempotency key takes beside its own bytes. */
@@ -32,6 +32,11 @@ public final class CatchUpGate {
   /** The value of {@link #arrived} when the latest successful read began. */
   private final AtomicLong checked = new AtomicLong();
 
+  /** Counts a write, and returns whether it may go on without waiting. */
+  public boolean isRecentAfter(long bytes, int items) {
+    return arrived.addAndGet(bytes + items * BYTES_PER_ITEM) - checked.get() <= UNCHECKED_BYTES;
+  }
+
   /**
    * Goes on with a write that may enlarge the store, at once or when this node has caught up.
    *
@@ -40,17 +45,17 @@ public final class CatchUpGate {
    * @param write decides on admission and proposes, within the time that is left
    * @param refused makes the answer if this node has not caught up; nothing was proposed then
    */
-  public <T> CompletionStage<T> pass(
+  public <T> CompletionStage<T> whenRecent(
       RaftGroup group,
       long bytes,
       int items,
       Duration timeout,
       Function<Duration, CompletionStage<T>> write,
       Function<Outcome, T> refused) {
-    long total = arrived.addAndGet(bytes + items * BYTES_PER_ITEM);
-    if (total - checked.get() <= UNCHECKED_BYTES) {
+    if (isRecentAfter(bytes, items)) {
       return write.apply(timeout);
     }
+    long total = arrived.get();
     long startNanos = System.nanoTime();
     return group
         .read(SMALL_QUERY, ReadConsistency.linearizable(), timeout)
