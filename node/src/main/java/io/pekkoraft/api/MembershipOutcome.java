@@ -4,52 +4,68 @@ import io.pekkoraft.log.Configuration;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * How a change of the members ended. Others may come.
+ * How a change of a group's members ended. Later versions may add kinds of outcomes, so prefer
+ * {@link #isDone} and {@link #mayBeDone} to a list of all kinds.
  *
- * <p>Whatever it is, the same may be asked again, with the same two configurations: the group goes
- * on from where it is.
+ * <p>After any outcome it is safe to repeat the request with the same two configurations. The group
+ * continues from the point that it has reached.
  */
 @DoNotInherit
 public interface MembershipOutcome {
 
+  /** Returns whether the group now has the members that were asked for. */
+  default boolean isDone() {
+    return this instanceof Changed;
+  }
+
   /**
-   * The members are those that were wanted, and that is committed.
+   * Returns whether the change was made or may still be made, wholly or in part. If this is false,
+   * the voters are the same as before; see {@link Refused}.
+   */
+  default boolean mayBeDone() {
+    return !(this instanceof Refused);
+  }
+
+  /**
+   * The group has the members that were asked for, and a majority has stored that change.
    *
-   * @param index the entry of the log that says so; 0 if the group was formed with them
+   * @param index the position of the change in the log; 0 if the group was formed with these
+   *     members
    */
   record Changed(long index, Configuration members) implements MembershipOutcome {}
 
   /**
-   * Nobody votes who did not before, and all do that did. Newcomers may have been admitted as
-   * learners, and go on catching up.
+   * The voters are the same as before. New members may have been admitted as learners, which
+   * receive the log but do not vote. They continue to catch up.
    *
-   * @param explanation for people
+   * @param explanation the details, for people to read
    */
   record Refused(Refusal why, String explanation) implements MembershipOutcome {}
 
   /**
-   * The change may be done now, later or never, or it is done in part: a voter that is to be
-   * replaced may have been removed already. The status of any member says who the members are.
+   * The change may have been made, may be made later, or may never be made. It may also be made in
+   * part: a voter that is to be replaced may have been removed already. The status of any member
+   * lists the current members.
    */
   record Unknown(String reason) implements MembershipOutcome {}
 
-  /** Why the members do not change. Others may come. */
+  /** Why a change was refused. Later versions may add reasons. */
   enum Refusal {
-    /** The present members are not those that were expected: somebody else has changed them. */
+    /** The current members are not the expected ones, because somebody else has changed them. */
     OTHER_MEMBERS,
-    /** Another change is not finished. */
+    /** Another change has not finished yet. */
     CHANGE_UNDER_WAY,
-    /** Of the old voters or the new ones, no majority answers and stores the log. */
+    /** Among the old voters or among the new ones, no majority answers and stores the log. */
     NO_LIVE_MAJORITY,
-    /** Newcomers have not caught up in time. */
+    /** The new members did not catch up with the log in time. */
     NOT_CAUGHT_UP,
-    /** The leader is too new to know what is committed. */
+    /** The leader was elected so recently that it does not know yet what is committed. */
     NEW_LEADER,
-    /** A newcomer has the name of a member that runs. */
+    /** A new member has the name of a member that is still running. */
     STILL_RUNS,
     /** No group can have these members. */
     IMPOSSIBLE,
-    /** No leader was there to do it, or it was too busy. */
+    /** There was no leader to make the change, or the leader was too busy. */
     NOT_ASKED
   }
 }

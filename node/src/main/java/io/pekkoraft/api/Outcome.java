@@ -2,26 +2,55 @@ package io.pekkoraft.api;
 
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
+import java.util.function.Function;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
-/** How a request ended. Every request ends with one of these, at the latest at its deadline. */
+/**
+ * How a command ended. Every request ends with an outcome, at the latest when its timeout is over.
+ * Most callers need to tell only three cases apart:
+ *
+ * <pre>{@code
+ * if (outcome.isAnswered()) {
+ *   // Committed: the command took effect.
+ * } else if (outcome.mayBeDone()) {
+ *   // Indeterminate: it may have taken effect, or may do so later. Read before you repeat it.
+ * } else {
+ *   // It did not take effect and never will. The kind of outcome says why.
+ * }
+ * }</pre>
+ */
 @DoNotInherit
 public sealed interface Outcome {
 
+  /** Returns whether the command is {@link Committed}, so that there is a result. */
+  default boolean isAnswered() {
+    return this instanceof Committed;
+  }
+
   /**
-   * Whether the command has taken effect, or may do so still. If not, it can be proposed again
-   * without acting twice.
+   * Returns whether the command has taken effect or may still do so. If this is false, you can send
+   * the command again without the risk that it takes effect twice.
    */
   default boolean mayBeDone() {
     return this instanceof Committed || this instanceof Indeterminate;
   }
 
   /**
-   * The command is committed and applied.
+   * Decodes the result of a committed command. Any other outcome becomes the reason of a {@link
+   * TypedOutcome.Unanswered}. An exception of {@code decode} is passed on to the caller.
+   */
+  default <A> TypedOutcome<A> map(Function<? super byte[], ? extends A> decode) {
+    return this instanceof Committed committed
+        ? new TypedOutcome.Answered<>(committed.index(), decode.apply(committed.result()))
+        : new TypedOutcome.Unanswered<>(this);
+  }
+
+  /**
+   * A majority of the members has stored the command, and the state machine has applied it.
    *
-   * @param index where it stands in the log
-   * @param result what the state machine answered; shared, not copied
+   * @param index the position of the command in the log
+   * @param result what the state machine answered. The array is not copied, so do not change it
    */
   @SuppressWarnings("ArrayRecordComponent") // a result is handed over, not compared
   record Committed(long index, byte[] result) implements Outcome {
@@ -31,36 +60,49 @@ public sealed interface Outcome {
     }
   }
 
-  /** Certainly not done: this node does not lead. {@code leader} is the one it knows of, if any. */
+  /**
+   * The command did not take effect, because the member that was asked is not the leader.
+   *
+   * @param leader the leader that this member knows of, or null
+   */
   record NotLeader(@Nullable NodeId leader) implements Outcome {}
 
   /**
-   * Certainly not done: no leader is known. {@code reason} says why, as far as this node can tell.
+   * The command did not take effect, because no leader is known.
+   *
+   * @param reason why there is none, as far as this process can tell
    */
   record NoLeader(String reason) implements Outcome {}
 
-  /** Certainly not done: too much is waiting already. */
+  /**
+   * The command did not take effect, because too many requests are waiting already.
+   *
+   * @param retryAfter how long to wait before you try again
+   */
   record Overloaded(Duration retryAfter) implements Outcome {}
 
   /**
-   * May be done now, later or never: the leader lost its leadership, or the deadline came, after
-   * the command was appended.
+   * The command may have taken effect, may do so later, or may never do so. Typically the timeout
+   * ended, or the leader lost its leadership, after the command had been sent.
    */
   record Indeterminate(String reason) implements Outcome {}
 
-  /** Certainly not done, and would not be at another time either. */
+  /**
+   * The command was refused and did not take effect. Repeating it does not help until the cause
+   * that {@code reason} names is removed.
+   */
   record Rejected(String reason) implements Outcome {}
 
-  /** Certainly not done: the command has more bytes than {@code limitBytes}. */
+  /** The command did not take effect, because it has more than {@code limitBytes} bytes. */
   record TooLarge(long limitBytes) implements Outcome {}
 
   /**
-   * Certainly not done by this node. {@code reason} says why: its storage has failed, and it takes
-   * no part until its process restarts; or it leads, and its state machine threw at an earlier
-   * command, and applies nothing until that is mended or skipped.
+   * The command did not take effect, because the member cannot work. Either its storage has failed,
+   * or it is the leader and its state machine threw an exception at an earlier command. In the
+   * second case it applies nothing until the code is fixed or that command is skipped.
    */
   record MemberFailed(String reason) implements Outcome {}
 
-  /** Certainly not done: the deadline came before the command was appended. */
+  /** The command did not take effect, because the timeout ended before it reached the log. */
   record TimedOut(Duration after) implements Outcome {}
 }

@@ -1,18 +1,41 @@
 package io.pekkoraft.api;
 
+import java.util.function.Function;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * How a read ended. It is no {@link Outcome}, as one more of those would break each switch over it.
+ * How a read ended: it is either {@link Answered} or {@link Refused}. A read changes nothing, so it
+ * is always safe to repeat.
+ *
+ * <pre>{@code
+ * TypedOutcome<String> text = outcome.map(bytes -> new String(bytes, UTF_8));
+ * }</pre>
  */
 @DoNotInherit
 public sealed interface ReadOutcome {
 
+  /** Returns whether the state machine has answered. */
+  default boolean isAnswered() {
+    return this instanceof Answered;
+  }
+
+  /**
+   * Decodes the answer. A refusal becomes a {@link TypedOutcome.Unanswered} with the same reason.
+   * An exception of {@code decode} is passed on to the caller.
+   */
+  default <A> TypedOutcome<A> map(Function<? super byte[], ? extends A> decode) {
+    return this instanceof Answered answered
+        ? new TypedOutcome.Answered<>(answered.index(), decode.apply(answered.answer()))
+        : new TypedOutcome.Unanswered<>(((Refused) this).why());
+  }
+
   /**
    * The state machine has answered.
    *
-   * @param index the last entry that the answer includes; for {@link ReadConsistency#notBefore}
-   * @param answer what {@link StateMachine#query} returned; shared, not copied
+   * @param index the position in the log of the last entry that the answer reflects. Pass it to
+   *     {@link ReadConsistency#notBefore} so that a later read does not see an older state
+   * @param answer what {@link StateMachine#query} returned. The array is not copied, so do not
+   *     change it
    */
   @SuppressWarnings("ArrayRecordComponent") // an answer is handed over, not compared
   record Answered(long index, byte[] answer) implements ReadOutcome {
@@ -26,7 +49,7 @@ public sealed interface ReadOutcome {
    * There is no answer.
    *
    * @param why {@code NoLeader}, {@code Overloaded}, {@code Rejected}, {@code TooLarge}, {@code
-   *     MemberFailed} or {@code TimedOut}; a read has no effect, so it may always be asked again
+   *     MemberFailed} or {@code TimedOut}
    */
   record Refused(Outcome why) implements ReadOutcome {}
 }

@@ -4,27 +4,44 @@ import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
-/** How a leadership transfer ended (thesis 3.10). */
+/** How the attempt of a leader to hand its leadership to another member ended. */
 @DoNotInherit
 public sealed interface TransferOutcome {
 
-  /** Whether another member leads now. The answer does not depend on the kinds of outcomes. */
+  /** Returns whether the leadership has passed to another member. */
   default boolean isDone() {
     return this instanceof Transferred;
   }
 
-  /** This member led, and has heard the next leader: mostly the one that was asked for. */
+  /**
+   * Returns whether the leadership has passed to another member or may still do so. If this is
+   * false, the request has changed nothing.
+   */
+  default boolean mayBeDone() {
+    return this instanceof Transferred || this instanceof Aborted;
+  }
+
+  /**
+   * This member was the leader and has heard from its successor.
+   *
+   * @param leader the new leader. It is usually, but not always, the member that was asked for
+   * @param term the number of the election that the new leader won
+   */
   record Transferred(NodeId leader, long term) implements TransferOutcome {}
 
-  /** Nothing was done: this member does not lead. {@code leader} is the one it knows of, if any. */
+  /**
+   * Nothing was done, because this member is not the leader.
+   *
+   * @param leader the leader that this member knows of, or null
+   */
   record NotLeader(@Nullable NodeId leader) implements TransferOutcome {}
 
-  /** Nothing was done: it could not have succeeded. */
+  /** Nothing was done, because the transfer could not have succeeded. */
   record Refused(String reason) implements TransferOutcome {}
 
   /**
-   * Not done in time. This member goes on leading, unless it has lost its leadership meanwhile:
-   * then somebody is being elected.
+   * The transfer did not finish in time. This member remains the leader, unless it has lost its
+   * leadership meanwhile. In that case an election is under way.
    */
   record Aborted(String reason) implements TransferOutcome {}
 }

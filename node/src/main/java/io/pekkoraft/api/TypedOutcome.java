@@ -1,33 +1,73 @@
 package io.pekkoraft.api;
 
 import java.util.NoSuchElementException;
+import java.util.function.Function;
 import org.apache.pekko.annotation.DoNotInherit;
 
-/** How a command or a read of a {@link TypedRaftClient} ended. */
+/**
+ * How a request with a typed answer ended: it is either {@link Answered} or {@link Unanswered}.
+ *
+ * <pre>{@code
+ * counter.add(1).thenAccept(outcome -> {
+ *   if (outcome.isAnswered()) {
+ *     System.out.println("The sum is " + outcome.answer());
+ *   } else if (outcome.mayBeDone()) {
+ *     System.out.println("It is unknown whether 1 was added: " + outcome);
+ *   } else {
+ *     System.out.println("Nothing was added, so it is safe to try again: " + outcome);
+ *   }
+ * });
+ * }</pre>
+ *
+ * @param <A> the type of the answer
+ */
 @DoNotInherit
 public sealed interface TypedOutcome<A> {
 
   /**
-   * What the state machine has answered.
+   * Returns the answer.
    *
-   * @throws NoSuchElementException if there is no answer; says why
+   * @throws NoSuchElementException if there is no answer. Its message gives the reason
    */
   A answer();
 
+  /** Returns whether there is an {@link #answer}. */
+  default boolean isAnswered() {
+    return this instanceof Answered;
+  }
+
   /**
-   * The state machine has answered.
+   * Returns whether the request was carried out or may still be. If this is false, you can send it
+   * again without the risk that it takes effect twice.
+   */
+  default boolean mayBeDone() {
+    return !(this instanceof Unanswered<A> unanswered) || unanswered.why().mayBeDone();
+  }
+
+  /**
+   * Transforms the answer and keeps its index. An outcome without an answer keeps its reason, and
+   * {@code change} is not called. An exception of {@code change} is passed on to the caller.
+   */
+  default <B> TypedOutcome<B> map(Function<? super A, ? extends B> change) {
+    return this instanceof Answered<A> answered
+        ? new Answered<>(answered.index(), change.apply(answered.answer()))
+        : new Unanswered<>(((Unanswered<A>) this).why());
+  }
+
+  /**
+   * The request was carried out, and the state machine has answered.
    *
-   * @param index where the command stands in the log; of a read, the last entry that the answer
-   *     includes
+   * @param index for a command, its position in the log; for a read, the position of the last
+   *     command that the answer reflects
    */
   record Answered<A>(long index, A answer) implements TypedOutcome<A> {}
 
   /**
    * There is no answer.
    *
-   * @param why what became of the command, in the words of {@link Outcome}; {@code Rejected} also
-   *     if it cannot be written or read, {@code Indeterminate} also if it is done and its answer
-   *     cannot
+   * @param why what happened instead. It is also {@code Rejected} if the request could not be
+   *     serialized or deserialized, and {@code Indeterminate} if a command took effect but its
+   *     answer could not be serialized or deserialized
    */
   record Unanswered<A>(Outcome why) implements TypedOutcome<A> {
     @Override
