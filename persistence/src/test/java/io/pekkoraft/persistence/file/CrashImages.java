@@ -2,6 +2,7 @@ package io.pekkoraft.persistence.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.testkit.disk.DiskModel;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumMap;

@@ -1,5 +1,6 @@
 package io.pekkoraft.persistence.file;
 
+import io.pekkoraft.testkit.disk.DiskModel;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;

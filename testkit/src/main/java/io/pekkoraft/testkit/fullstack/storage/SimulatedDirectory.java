@@ -1,8 +1,8 @@
 package io.pekkoraft.testkit.fullstack.storage;
 
-import io.pekkoraft.persistence.file.DiskModel;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
+import io.pekkoraft.testkit.disk.DiskModel;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;

@@ -1,4 +1,4 @@
-package io.pekkoraft.persistence.file;
+package io.pekkoraft.testkit.disk;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,15 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * What a disk holds for sure, and what it may or may not hold after a power loss. It promises no
  * more than POSIX does: of all that was not flushed any part may be there, in units of a sector and
- * of a directory entry, in any order. For tests of what stores data; production code has no use for
- * it. Files are named by numbers of the caller's choice. Not safe for use by several threads.
+ * of a directory entry, in any order. Files are named by numbers of the caller's choice. Not safe
+ * for use by several threads.
  */
-@InternalApi
 public final class DiskModel {
   /** What a disk writes whole or not at all. */
   public static final int SECTOR = 512;
