@@ -100,6 +100,10 @@ public final class Subsystems {
     return applying;
   }
 
+  public LeaderStickiness stickiness() {
+    return stickiness;
+  }
+
   public StallDetector stalls() {
     return stalls;
   }

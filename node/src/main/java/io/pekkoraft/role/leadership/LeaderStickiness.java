@@ -4,6 +4,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.state.RaftEvent;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -58,6 +59,11 @@ public final class LeaderStickiness {
         electionTimeoutNanos == 0
             ? presentNanos
             : Math.max(ownNanos, Math.min(electionTimeoutNanos, LONGEST_NANOS)));
+  }
+
+  /** For each leader, the differing election timeout about which an alarm was raised. */
+  public Map<NodeId, Long> reportedTimeouts() {
+    return Collections.unmodifiableMap(alarmed);
   }
 
   /** The journal is read: what earlier runs have promised binds this one too. */

@@ -406,6 +406,12 @@ public final class SimulatedMember {
     return present == null ? StallDetector.Trouble.NONE : present.stalls().reported();
   }
 
+  /** The election timeouts of leaders about which the process has raised an alarm. */
+  public Map<NodeId, Long> reportedTimeouts() {
+    Subsystems present = runtime;
+    return present == null ? Map.of() : present.stickiness().reportedTimeouts();
+  }
+
   /** What the member says about itself. */
   public RaftStatus status() {
     RaftStatus[] answer = new RaftStatus[1];

@@ -197,7 +197,9 @@ final class LogChecks {
     long same = lastSame(w, log);
     boolean replaced = base > w.lastIndex || log.hashAt(base) != w.hashes[(int) base];
     if (w.wasLeader && w.term == state.term()) {
-      safety.leaderChanged(node, LogView.of(log), w.lastIndex, w.lastHash);
+      LogView now = LogView.of(log);
+      safety.leaderChanged(node, now, w.lastIndex, w.lastHash);
+      safety.leaderChanged(node, now, base, w.hashes[(int) base]); // compaction keeps this hash
     }
     if (same < w.lastIndex && !replaced) {
       truncated(node, w, same);

@@ -8,8 +8,6 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.SnapshotWay;
@@ -25,7 +23,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,6 +196,7 @@ public final class ProcessChecks implements NodeObserver {
     alarms.add(what);
     simulation.trace(node, "alarm: " + what);
     simulation.tell(listener -> listener.alarm(node, what));
+    boolean timeoutMismatch = isNewTimeoutMismatch();
     boolean absurdTerm = arrived != null && arrived.message().term() >= TermRule.LIMIT;
     if (absurdTerm) {
       simulation.counters().add(Counters.Kind.ABSURD_TERM);
@@ -207,33 +205,19 @@ public final class ProcessChecks implements NodeObserver {
         failureExpected
             || alarmExpected
             || absurdTerm
-            || isNewTimeoutMismatch()
+            || (timeoutMismatch && simulation.options().membersDiffer())
             || simulation.network().copies().isAny(),
         "nobody lies here, so there is no alarm",
         node,
         () -> what);
   }
 
-  /**
-   * A member raises one alarm when it hears a leader with another election timeout than its own.
-   */
+  /** Whether the alarm is about a leader's election timeout: the member notes those just before. */
   private boolean isNewTimeoutMismatch() {
-    Envelope envelope = arrived;
-    if (envelope == null || !simulation.options().membersDiffer()) {
-      return false;
-    }
-    long nanos = electionTimeoutNanos(envelope.message());
-    return nanos != 0
-        && nanos != node.electionTimeoutNanos()
-        && !Objects.equals(reportedTimeouts.put(envelope.header().from(), nanos), nanos);
-  }
-
-  /** The election timeout that a leader names in a message; 0 if there is none. */
-  private static long electionTimeoutNanos(PeerMessage message) {
-    if (message instanceof Heartbeat heartbeat) {
-      return heartbeat.electionTimeoutNanos();
-    }
-    return message instanceof AppendEntries append ? append.electionTimeoutNanos() : 0;
+    Map<NodeId, Long> now = node.reportedTimeouts();
+    boolean isNew = !now.equals(reportedTimeouts);
+    reportedTimeouts.putAll(now);
+    return isNew;
   }
 
   @Override
