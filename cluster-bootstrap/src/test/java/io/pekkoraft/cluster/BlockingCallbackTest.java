@@ -118,7 +118,7 @@ final class BlockingCallbackTest {
           stages.put("snapshot", group.snapshot(TIMEOUT));
           stages.put("backup", group.backup(directory.resolve("backup"), TIMEOUT));
           stages.put("stop", stopping.stop(TIMEOUT));
-          stages.put("map", all.map("m", Codec.text()).put("k", "v", TIMEOUT));
+          stages.put("map", all.map("m", Codec.text()).withTimeout(TIMEOUT).put("k", "v"));
           stages.put("lock", all.lock("l").acquire(TIMEOUT));
           for (int i = 0; i < 200; i++) {
             stages.put("one of many, " + i, group.propose(COMMAND, TIMEOUT));

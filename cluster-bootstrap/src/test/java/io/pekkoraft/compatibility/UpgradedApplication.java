@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Its input has the commands {@code leader ID}, {@code pause} and {@code stop}.
  */
+@SuppressWarnings("deprecation") // it also runs with the jars of the previous release
 final class UpgradedApplication {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final long MILLIS_BETWEEN_ROUNDS = 50;

@@ -49,7 +49,7 @@ final class DamageOperation implements Operation {
     boolean hasStructures = run.mix.groups.contains(Group.STRUCTURES);
     if (hasStructures) {
       RaftMap<String> map = process.structures().map("filler", Codec.text());
-      process.ask(() -> map.put("filler", "x".repeat(FILLER_BYTES), TIMEOUT));
+      process.ask(() -> map.withTimeout(TIMEOUT).put("filler", "x".repeat(FILLER_BYTES)));
     } else {
       byte[] command = run.history.newCommand(LedgerCommand.Kind.PLAIN, FILLER_BYTES).toBytes();
       process.ask(() -> process.client.propose(command, TIMEOUT));

@@ -73,7 +73,7 @@ final class ExtremeValuesOperation implements Operation {
     process.ask(() -> structures.counter("extreme").add(Long.MAX_VALUE, TIMEOUT));
     process.ask(() -> structures.lock("at " + run.now()).acquire(run.any(LONG_TIMES)));
     if (run.chance(0.5)) {
-      process.ask(() -> map.put("large", "x".repeat(8_000), TIMEOUT));
+      process.ask(() -> map.withTimeout(TIMEOUT).put("large", "x".repeat(8_000)));
       RaftMap.Step<String> step = map.step();
       for (int i = 0; i < 1_000; i++) {
         step.ifAbsent("large");

@@ -31,6 +31,7 @@ final class LockWorkload implements Workload {
     this.holders = new Holders(run, name, permits);
   }
 
+  @SuppressWarnings("deprecation") // WithLockWorkload has the newer calls
   static Workload lock(Run run) {
     return new LockWorkload(
         run,

@@ -73,7 +73,7 @@ class CallbackOutOfMemoryTest {
         };
 
     useAndWait(all -> all.map("m", Codec.text()).watch("", 0, watcher));
-    useAndWait(all -> all.map("m", Codec.text()).put("a", "1", LIMIT));
+    useAndWait(all -> all.map("m", Codec.text()).withTimeout(LIMIT).put("a", "1"));
 
     assertThat(calls).containsExactly("changed", "failed");
   }

@@ -80,12 +80,11 @@ class HoldersTest {
     return cluster.await("an answer", LIMIT, ask(process, request)).answer();
   }
 
-  private Outcome why(
-      String process,
-      Function<RaftStructures, CompletionStage<TypedOutcome<RaftHolding>>> request) {
-    TypedOutcome<RaftHolding> outcome = cluster.await("an answer", LIMIT, ask(process, request));
+  private <T> Outcome why(
+      String process, Function<RaftStructures, CompletionStage<TypedOutcome<T>>> request) {
+    TypedOutcome<T> outcome = cluster.await("an answer", LIMIT, ask(process, request));
     assertThat(outcome).isInstanceOf(TypedOutcome.Unanswered.class);
-    return ((TypedOutcome.Unanswered<RaftHolding>) outcome).why();
+    return ((TypedOutcome.Unanswered<T>) outcome).why();
   }
 
   private List<String> owners(String process, String lock) {
@@ -125,7 +124,7 @@ class HoldersTest {
     run(b, () -> timedOut.completeExceptionally(new TimeoutException())); // as orTimeout does
     cluster.elapse(SECOND);
     done(a, any -> first.release(LIMIT));
-    assertThat(done(c, one -> one.lock("queue").tryAcquire(LIMIT)).isHeld()).isTrue();
+    assertThat(done(c, one -> one.lock("queue").tryAcquire()).orElseThrow().isHeld()).isTrue();
   }
 
   @Test
@@ -164,7 +163,7 @@ class HoldersTest {
   void a_semaphore_is_refused_while_a_lock_of_its_name_is_held() {
     done(a, one -> one.lock("permits").acquire(LIMIT));
     cluster.elapse(SECOND); // version 2 comes into force with a heartbeat
-    Outcome refused = why(b, one -> one.semaphore("permits", 3).tryAcquire(LIMIT));
+    Outcome refused = why(b, one -> one.semaphore("permits", 3).tryAcquire());
     assertThat(refused.toString()).contains("is held with permits=1");
   }
 
@@ -184,8 +183,7 @@ class HoldersTest {
     Outcome outcome = cluster.await("the lock", LIMIT, asked);
     assertThat(outcome).isInstanceOf(Outcome.Committed.class);
     cluster.elapse(Duration.ofSeconds(4));
-    assertThat(why(asker, one -> one.lock("timed").tryAcquire(LIMIT)))
-        .isEqualTo(new Outcome.Rejected("others have it"));
+    assertThat(done(asker, one -> one.lock("timed").tryAcquire()).isPresent()).isFalse();
     assertThat(done(asker, one -> one.lock("timed").acquire(LIMIT)).isHeld()).isTrue();
   }
 
@@ -235,7 +233,7 @@ class HoldersTest {
 
   @Test
   void a_registration_replaces_an_ordinary_key_and_an_earlier_registration_of_its_process() {
-    done(b, one -> services(one).put("own", "ordinary", LIMIT));
+    done(b, one -> services(one).withTimeout(LIMIT).put("own", "ordinary"));
     RaftHolding first = done(a, one -> services(one).register("own", "first", LIMIT));
     RaftHolding second = done(a, one -> services(one).register("own", "second", LIMIT));
     cluster.await("the first is told", SECOND, first.lost());

@@ -53,7 +53,7 @@ final class MapCodecTest {
   void a_value_that_cannot_be_written_is_rejected_with_its_whole_step() {
     Unbound value = new Unbound();
     String reason = Unbound.class.getName();
-    assertRejected(ask(() -> map.put("key", value, TIMEOUT)), reason);
+    assertRejected(ask(() -> map.withTimeout(TIMEOUT).put("key", value)), reason);
     assertRejected(ask(() -> map.register("key", value, TIMEOUT)), reason);
     assertRejected(ask(() -> map.update("key", before -> value, TIMEOUT)), reason);
     assertRejected(ask(() -> map.step().put("key", "").put("b", value).commit(TIMEOUT)), reason);
@@ -65,14 +65,14 @@ final class MapCodecTest {
   @Test
   void an_update_that_meets_an_unreadable_value_at_its_second_attempt_is_rejected() {
     RaftMap<String> other = structures.map("map", Codec.text());
-    ask(() -> other.put("opens the session", "", TIMEOUT));
+    ask(() -> other.withTimeout(TIMEOUT).put("opens the session", ""));
     TypedOutcome<?> outcome =
         ask(
             () ->
                 map.update(
                     "contended",
                     before -> {
-                      var unused = other.put("contended", "of another codec", TIMEOUT);
+                      var unused = other.withTimeout(TIMEOUT).put("contended", "of another codec");
                       return "mine";
                     },
                     TIMEOUT));

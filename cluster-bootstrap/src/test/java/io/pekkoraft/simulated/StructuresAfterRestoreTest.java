@@ -270,7 +270,7 @@ class StructuresAfterRestoreTest {
   }
 
   private void put(String process, String value) {
-    done(process, one -> config(one).put("k", value, LIMIT));
+    done(process, one -> config(one).withTimeout(LIMIT).put("k", value));
   }
 
   private static RaftMap<String> config(RaftStructures structures) {

@@ -135,7 +135,7 @@ class WatchTest {
   }
 
   private void put(String process, String value) {
-    done(process, () -> config(process).put("k", value, LIMIT));
+    done(process, () -> config(process).withTimeout(LIMIT).put("k", value));
   }
 
   private RaftMap.Entries<String> entries(String process) {
@@ -339,7 +339,7 @@ class WatchTest {
           @Override
           public CompletionStage<?> changed(List<RaftEntry<String>> changes, long revision) {
             if (values.size() == 1) {
-              var unused = config(leader).put("k", "third", LIMIT);
+              var unused = config(leader).withTimeout(LIMIT).put("k", "third");
               cluster.work(Duration.ofSeconds(3));
               seenMeanwhile.addAll(other.values);
             }

@@ -5,6 +5,7 @@ import io.pekkoraft.api.TypedOutcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -18,8 +19,6 @@ final class HoldingRequest {
   /** Only the library's code depends on this one. */
   private final CompletableFuture<TypedOutcome<RaftHolding>> outcome = new CompletableFuture<>();
 
-  private final CompletableFuture<TypedOutcome<RaftHolding>> stage = new CompletableFuture<>();
-
   HoldingRequest(RaftStructures structures) {
     this.structures = structures;
   }
@@ -29,16 +28,26 @@ final class HoldingRequest {
    * @return the stage for the caller: not a copy, which would hide a cancellation
    */
   CompletionStage<TypedOutcome<RaftHolding>> begin(Duration timeout, Supplier<Outcome> atDeadline) {
-    structures.complete(outcome, timeout, () -> new TypedOutcome.Unanswered<>(atDeadline.get()));
-    var unused = outcome.thenAcceptAsync(this::deliver, structures.callbacks());
-    var unusedToo = stage.whenComplete((any, failure) -> reject("the caller has stopped waiting"));
-    return stage;
+    return begin(timeout, atDeadline, result -> result);
   }
 
-  private void deliver(TypedOutcome<RaftHolding> result) {
-    if (!stage.complete(result) && result instanceof TypedOutcome.Answered<RaftHolding> granted) {
-      granted.answer().abandon();
-    }
+  /** The same for a caller that gets the outcome in another form. */
+  <T> CompletionStage<T> begin(
+      Duration timeout,
+      Supplier<Outcome> atDeadline,
+      Function<TypedOutcome<RaftHolding>, T> forCaller) {
+    CompletableFuture<T> stage = new CompletableFuture<>();
+    structures.complete(outcome, timeout, () -> new TypedOutcome.Unanswered<>(atDeadline.get()));
+    var unused =
+        outcome.thenAcceptAsync(
+            result -> {
+              if (!stage.complete(forCaller.apply(result)) && result.isAnswered()) {
+                result.answer().abandon();
+              }
+            },
+            structures.callbacks());
+    var unusedToo = stage.whenComplete((any, failure) -> reject("the caller has stopped waiting"));
+    return stage;
   }
 
   /**

@@ -13,8 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands for election until it is closed, and again after a leadership that was lost or released.
- * Made by {@link RaftStructures#latch}. Candidates lead in the order of their arrival.
+ * Elects one leader among all processes that open a latch of the same name, like Curator's {@code
+ * LeaderLatch}. This leader is a role in your application, and is unrelated to the leader of the
+ * Raft group. Get a latch from {@link RaftStructures#latch}.
+ *
+ * <pre>{@code
+ * LeaderLatch latch = shared.latch("reports", new LeaderLatch.Listener() {
+ *   public void elected(RaftHolding leadership) { reports.start(leadership.token()); }
+ *   public void lost() { reports.stop(); }
+ * });
+ * }</pre>
+ *
+ * <p>Candidates become the leader in the order in which they arrived. A latch remains a candidate
+ * until it is closed: after it has lost or released the leadership, it joins the queue again.
  */
 @DoNotInherit
 public final class LeaderLatch implements AutoCloseable {
@@ -23,22 +34,26 @@ public final class LeaderLatch implements AutoCloseable {
   private static final Duration WAIT = Duration.ofMinutes(10);
 
   /**
-   * Told by any thread, one call after the other. A call that blocks delays only this listener's
-   * next one, and the latch does not stand again before {@link #lost} has returned. If {@link
-   * #elected} throws, the leadership is given up: {@link #lost} is called, and the latch stands
-   * again after a pause.
+   * Is told when this process gains or loses the leadership. Its methods are called one at a time,
+   * on any thread, and may block. The latch does not join the queue again before {@link #lost} has
+   * returned. If {@link #elected} throws, the latch calls {@link #lost}, gives the leadership up,
+   * and joins the queue again after a pause.
    */
   @ApiMayChange
   public interface Listener {
 
     /**
-     * This process leads, as long as {@code leadership} is held. {@link #lost} is not called before
-     * this method has returned, so work that is done in it has to stop at {@link RaftHolding#lost}.
-     * Releasing {@code leadership} lets the next candidate lead, without a call of {@link #lost}.
+     * This process is now the leader, for as long as {@code leadership} is held. {@link #lost} is
+     * not called before this method has returned, so work that runs inside this method must stop at
+     * {@link RaftHolding#lost}. If you release {@code leadership}, the next candidate becomes the
+     * leader, and {@link #lost} is not called.
      */
     void elected(RaftHolding leadership);
 
-    /** It leads no more: before another one can, if this process is given a processor then. */
+    /**
+     * This process is no longer the leader. Unless the process is paused, or {@link #elected} is
+     * still running, this is called before another process is elected.
+     */
     void lost();
   }
 
@@ -117,19 +132,27 @@ public final class LeaderLatch implements AutoCloseable {
                 thrown));
   }
 
-  /** True if this process leads, and nobody else, at this instant. */
+  /** Returns whether this process is certainly the only leader at this instant. */
   public synchronized boolean isLeader() {
     return leadership != null && leadership.isHeld();
   }
 
-  /** The address of the leader's actor system, and a number; empty if there is none. */
+  /**
+   * Asks who the leader is.
+   *
+   * @return a list with the address of the leader's actor system and a number, or an empty list if
+   *     there is no leader
+   */
+  public CompletionStage<TypedOutcome<List<String>>> leader() {
+    return lock.owners();
+  }
+
+  /** Like {@link #leader()}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<List<String>>> leader(Duration timeout) {
     return lock.owners(timeout);
   }
 
-  /**
-   * Gives the leadership back, or leaves the queue for it, without telling {@link Listener#lost}.
-   */
+  /** Gives up the leadership, or leaves the queue. {@link Listener#lost} is not called. */
   @Override
   public synchronized void close() {
     isClosed = true;

@@ -10,8 +10,12 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * A number of 64 bits that all share, 0 at first. Made by {@link RaftStructures#counter}. What
- * would overflow is refused.
+ * A 64-bit number that all processes share. It starts at 0. Get one from {@link
+ * RaftStructures#counter}. This class is thread-safe.
+ *
+ * <pre>{@code
+ * shared.counter("invoices").add(1).thenAccept(number -> System.out.println(number.answer()));
+ * }</pre>
  */
 @DoNotInherit
 public final class RaftCounter {
@@ -25,7 +29,20 @@ public final class RaftCounter {
     this.name = name;
   }
 
-  /** Linearizable. */
+  /**
+   * Returns the same counter with another timeout for the calls that are given none. This object is
+   * not changed.
+   */
+  public RaftCounter withTimeout(Duration timeout) {
+    return new RaftCounter(structures, map.withTimeout(timeout), name);
+  }
+
+  /** Reads the number. The answer includes every change that was confirmed before this call. */
+  public CompletionStage<TypedOutcome<Long>> get() {
+    return get(map.defaultTimeout());
+  }
+
+  /** Like {@link #get()}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<Long>> get(Duration timeout) {
     return map.get(name, timeout)
         .thenApply(
@@ -35,9 +52,16 @@ public final class RaftCounter {
   }
 
   /**
+   * Adds to the number atomically. A sum that would overflow is {@code Rejected}.
+   *
    * @param delta may be negative
-   * @return with the sum
+   * @return the new number
    */
+  public CompletionStage<TypedOutcome<Long>> add(long delta) {
+    return add(delta, map.defaultTimeout());
+  }
+
+  /** Like {@link #add(long)}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<Long>> add(long delta, Duration timeout) {
     Change add = new Change(Change.Kind.ADD, map.keyOf(name), new byte[0], delta, 0, false);
     return structures
@@ -46,8 +70,15 @@ public final class RaftCounter {
   }
 
   /**
-   * @return with whether it was {@code expected}, which it is from the beginning if that is 0
+   * Sets the number to {@code value} if it is {@code expected}.
+   *
+   * @return whether the number was set
    */
+  public CompletionStage<TypedOutcome<Boolean>> compareAndSet(long expected, long value) {
+    return compareAndSet(expected, value, map.defaultTimeout());
+  }
+
+  /** Like {@link #compareAndSet(long, long)}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<Boolean>> compareAndSet(
       long expected, long value, Duration timeout) {
     long deadlineNanos = structures.deadlineNanos(timeout);

@@ -4,10 +4,11 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key of a map as it was at some time.
+ * A key of a {@link RaftMap} with the value that it had when it was read or written.
  *
- * @param value null if the key was absent
- * @param revision where the log has its last change, which for a key that is read as absent is 0
+ * @param value null if the key is absent
+ * @param revision the position in the group's log of the key's last change. It is 0 for an absent
+ *     key, except in a watch, where it is the position of the removal
  */
 @DoNotInherit
 public record RaftEntry<V>(String key, @Nullable V value, long revision) {}

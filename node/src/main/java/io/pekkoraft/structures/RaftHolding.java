@@ -9,9 +9,15 @@ import org.apache.pekko.Done;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * One grant of a lock, a permit or a key. It belongs to this process until it is released, or the
- * process is cut off for longer than its time to live. A key is also lost when anybody changes or
- * removes it. Safe to use from any thread.
+ * One grant of a lock, of a semaphore's permit or of a registered key. This process holds it until
+ * it releases it, or until its session ends, for example because the process cannot reach the
+ * group. A registered key is also lost when anybody changes or removes it. This class is
+ * thread-safe.
+ *
+ * <pre>{@code
+ * holding.lost().thenRun(job::stop);
+ * job.run(holding.token()).whenComplete((result, failure) -> holding.release());
+ * }</pre>
  */
 @DoNotInherit
 public final class RaftHolding {
@@ -66,9 +72,10 @@ public final class RaftHolding {
   }
 
   /**
-   * The fencing token: greater than that of any earlier holder. Send it along with what you do, and
-   * let the resource refuse whatever has a smaller one than it has seen: it may come from a process
-   * that was frozen after it had looked at {@link #isHeld}.
+   * Returns the fencing token, a number that is greater than the token of every earlier holder.
+   * Send it with each write to the resource that the lock protects, and let the resource refuse a
+   * token that is smaller than one it has seen. This stops a process that was paused after it
+   * checked {@link #isHeld} and has lost the lock since.
    *
    * <p>The token of a registered key is its revision, which can be smaller after the group was
    * recovered, restored or formed again. To fence a resource, use the token of a lock or latch.
@@ -78,27 +85,33 @@ public final class RaftHolding {
   }
 
   /**
-   * True if nobody else can have it at this instant. Reads a clock, and asks nobody. Once it is
-   * false, it stays so.
+   * Returns whether this process certainly holds the grant at this instant. The method reads a
+   * local clock and sends no request. Once it has returned false, it never returns true again.
    */
   public boolean isHeld() {
     return !over.isDone() && lease.isProven();
   }
 
   /**
-   * Completed when it is over otherwise than by {@link #release}: before others can have it, if
-   * this process is given a processor then. That somebody has changed or removed a key is learned
-   * shortly afterwards. A callback that blocks or throws does not keep others from being told.
+   * Returns a stage that completes when the grant ends in any other way than by {@link #release()}.
+   * Unless this process is paused, that happens before the group gives the grant to anybody else.
+   * The exception is a registered key that somebody changes or removes: its holder learns of that
+   * shortly afterwards. A callback that blocks or throws does not delay other holders.
    */
   public CompletionStage<Done> lost() {
     return lost.isDone() ? lost.copy() : lost.thenApplyAsync(done -> done, structures.callbacks());
   }
 
   /**
-   * Gives it back. From the call on {@link #isHeld} is false. If the result is not {@code
-   * Answered}, this goes on by itself until the group has heard of it. It concerns this grant
-   * alone: a repeated or late release never frees a later one.
+   * Releases the grant. {@link #isHeld} is false from this call on. If the outcome is not answered,
+   * the release is repeated in the background until the group has received it, so you need not
+   * retry. A repeated or late release never frees a later grant.
    */
+  public CompletionStage<TypedOutcome<Done>> release() {
+    return release(structures.defaultTimeout());
+  }
+
+  /** Like {@link #release()}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<Done>> release(Duration timeout) {
     if (over.complete(Done.done())) {
       givenBack.complete(Done.done());

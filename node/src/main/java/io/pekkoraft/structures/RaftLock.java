@@ -6,24 +6,48 @@ import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.Answer.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * A lock that one process has at a time; or a semaphore, which several have. Requests are served in
- * the order in which they came. It is not reentrant: each {@link #acquire} asks for a permit of its
- * own.
+ * A lock that at most one caller holds at a time, across all processes, or a semaphore that a fixed
+ * number of callers can hold. Get one from {@link RaftStructures#lock} or {@link
+ * RaftStructures#semaphore}.
+ *
+ * <pre>{@code
+ * RaftLock lock = shared.lock("invoices");
+ * CompletionStage<TypedOutcome<Integer>> sent =
+ *     lock.withLock(holding -> invoices.sendAll(holding.token()));
+ * }</pre>
+ *
+ * <p>Waiting callers are served in the order in which the group received their requests. The lock
+ * is not reentrant, and does not belong to a thread: a second request of the same process waits
+ * like any other. This class is thread-safe.
+ *
+ * <p>To stop waiting early, call {@code cancel} or {@code orTimeout} on {@code
+ * toCompletableFuture()} of the very stage that a method returned. The request then leaves the
+ * queue, and if the lock was granted in the meantime, it is released. A stage that you derived from
+ * the returned one does not pass a cancellation on.
  */
 @DoNotInherit
 public final class RaftLock {
+  private static final String SESSION_ENDED =
+      "the session of this process ended while it waited for the lock. Unless the RaftStructures"
+          + " was closed, a new request opens a new session";
+
   private final RaftStructures structures;
   private final String name;
   private final int permits;
+  private final Duration defaultTimeout;
 
-  RaftLock(RaftStructures structures, String name, int permits) {
+  RaftLock(RaftStructures structures, String name, int permits, Duration defaultTimeout) {
     this.structures = structures;
     this.name = StructuresLimits.checkName("a lock's name", name);
     this.permits = permits;
+    this.defaultTimeout = Objects.requireNonNull(defaultTimeout, "timeout");
   }
 
   String name() {
@@ -31,31 +55,98 @@ public final class RaftLock {
   }
 
   /**
-   * Asks for the lock, and waits until it is free.
-   *
-   * <p>To give up earlier, cancel or complete {@code toCompletableFuture()} of the returned stage,
-   * as {@code orTimeout} does. The request then leaves the queue, and a grant that crosses it is
-   * given back. Stages that are derived from it do not pass a cancellation on.
-   *
-   * @param timeout how long to wait; what is granted later is given back by itself
-   * @return with the lock, or {@code Unanswered}: this process does not have it
+   * Returns the same lock with another timeout for the calls that are given none. This object is
+   * not changed.
    */
+  public RaftLock withTimeout(Duration timeout) {
+    return new RaftLock(structures, name, permits, timeout);
+  }
+
+  /**
+   * Waits for the lock, runs {@code work}, and releases the lock when the stage of the work is
+   * complete. The timeout limits the wait for the lock and the wait for its release, but not the
+   * work. The returned stage ends in one of four ways:
+   *
+   * <ul>
+   *   <li>It is answered with the result of the work, if the lock was held from start to end. The
+   *       answer is null if that result is, as with a {@code CompletionStage<Void>}.
+   *   <li>It is {@code Indeterminate}, so that {@link TypedOutcome#mayBeDone} is true, if the work
+   *       has run but the lock was lost, or released by the work, before the end. Another holder
+   *       may have worked at the same time.
+   *   <li>It is unanswered for another reason, and {@code mayBeDone} is false, if the work was not
+   *       started. The reason is {@code TimedOut} if others held the lock for the whole timeout.
+   *   <li>It fails with the exception of the work, if the work throws or its stage fails. The lock
+   *       is released in this case too.
+   * </ul>
+   *
+   * <p>Nothing interrupts the work, so long work should stop by itself at {@link RaftHolding#lost}.
+   * Cancelling the returned stage ends the wait for the lock. Once the work has started, the lock
+   * is kept until the work ends.
+   *
+   * @param work is called at most once, on a thread that may block
+   */
+  public <T> CompletionStage<TypedOutcome<T>> withLock(
+      Function<? super RaftHolding, ? extends CompletionStage<T>> work) {
+    return new LockedWork<T>(structures, this, defaultTimeout, work).begin();
+  }
+
+  /**
+   * Waits for the lock, for at most the timeout. The caller must {@linkplain RaftHolding#release()
+   * release} it; {@link #withLock} does that for you.
+   *
+   * @return the holding. If the outcome is not answered, the caller does not hold the lock, and a
+   *     grant that arrives later is released automatically
+   */
+  public CompletionStage<TypedOutcome<RaftHolding>> acquire() {
+    return acquire(defaultTimeout);
+  }
+
+  /** Like {@link #acquire()}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<RaftHolding>> acquire(Duration timeout) {
     return new Acquisition(timeout, timeout).begin();
   }
 
   /**
-   * Asks for the lock, and does not wait while others have it.
+   * Takes the lock if it is free, and does not wait while others hold it.
+   *
+   * @return the holding, which the caller must release, or an empty {@code Optional} if the lock is
+   *     busy. The outcome is unanswered only if the request has failed, for example because the
+   *     group has no leader. The caller does not hold the lock then
+   */
+  public CompletionStage<TypedOutcome<Optional<RaftHolding>>> tryAcquire() {
+    return tryAcquireWithin(Duration.ZERO);
+  }
+
+  /**
+   * Like {@link #tryAcquire()}, but waits in the queue while others hold the lock. The answer is
+   * empty if the lock is still busy after {@code wait}. If the group does not answer, the call ends
+   * after {@code wait} plus the timeout, and after 30 days at the latest.
+   */
+  public CompletionStage<TypedOutcome<Optional<RaftHolding>>> tryAcquireWithin(Duration wait) {
+    long nanos = RaftStructures.nanos(wait) + RaftStructures.nanos(defaultTimeout);
+    return new Acquisition(Duration.ofNanos(nanos), wait).beginTellingBusy();
+  }
+
+  /**
+   * Takes the lock if it is free. A busy lock is reported as {@code Rejected}.
    *
    * @param timeout how long to wait for the group's answer
-   * @return with the lock, or {@code Unanswered}: this process does not have it. {@code Rejected}
-   *     if others do
+   * @deprecated A busy lock looks like a failure here. Use {@link #tryAcquire()}.
    */
+  @Deprecated
   public CompletionStage<TypedOutcome<RaftHolding>> tryAcquire(Duration timeout) {
     return new Acquisition(timeout, Duration.ZERO).begin();
   }
 
-  /** Who has it, at most 1000: the addresses of their actor systems, with a number each. */
+  /**
+   * Lists the current holders, at most 1,000. Each is named by the address of its actor system and
+   * a number, or by its {@code owner} if it took the lock over HTTP.
+   */
+  public CompletionStage<TypedOutcome<List<String>>> owners() {
+    return owners(defaultTimeout);
+  }
+
+  /** Like {@link #owners()}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<List<String>>> owners(Duration timeout) {
     return structures
         .ask(new Query(Query.Kind.LOCK, name, "", 0), timeout)
@@ -74,6 +165,9 @@ public final class RaftLock {
     private final Duration queued;
     private final HoldingRequest request = new HoldingRequest(structures);
 
+    /** The index at which the group said that others hold the lock; 0 unless it has. */
+    private volatile long busyIndex;
+
     /**
      * @param queued how long to wait while others have it
      */
@@ -85,6 +179,24 @@ public final class RaftLock {
     CompletionStage<TypedOutcome<RaftHolding>> begin() {
       CompletionStage<TypedOutcome<RaftHolding>> stage =
           request.begin(timeout, () -> new Outcome.TimedOut(timeout));
+      ask();
+      return stage;
+    }
+
+    CompletionStage<TypedOutcome<Optional<RaftHolding>>> beginTellingBusy() {
+      CompletionStage<TypedOutcome<Optional<RaftHolding>>> stage =
+          request.begin(timeout, () -> new Outcome.TimedOut(timeout), this::emptyIfBusy);
+      ask();
+      return stage;
+    }
+
+    private TypedOutcome<Optional<RaftHolding>> emptyIfBusy(TypedOutcome<RaftHolding> outcome) {
+      return outcome.isAnswered() || busyIndex == 0
+          ? outcome.map(Optional::of)
+          : new TypedOutcome.Answered<>(busyIndex, Optional.empty());
+    }
+
+    private void ask() {
       var unused =
           structures
               .propose(
@@ -97,7 +209,6 @@ public final class RaftLock {
                       structures.timeOfDayMicros()),
                   timeout)
               .thenAccept(this::asked);
-      return stage;
     }
 
     private void asked(RaftStructures.Said said) {
@@ -112,7 +223,8 @@ public final class RaftLock {
       } else if (done.answer().status() == Status.HELD) {
         held(said.lease(), done);
       } else if (done.answer().status() == Status.FREE) {
-        request.reject("others have it");
+        busyIndex = done.index();
+        request.reject("others have it"); // callers of the deprecated tryAcquire compare this text
       } else {
         await(said.lease(), done);
       }
@@ -123,14 +235,11 @@ public final class RaftLock {
       Following turn = new Following(() -> look(lease, session, queued.index()));
       var unused =
           lease
-              .keep(
-                  this,
-                  () -> request.reject("the session ended while it waited"),
-                  structures.timeToLive())
+              .keep(this, () -> request.reject(SESSION_ENDED), structures.timeToLive())
               .thenAccept(
                   isKept -> {
                     if (!isKept) {
-                      request.reject("the session has ended");
+                      request.reject(SESSION_ENDED);
                     }
                     follow(turn, lease);
                   });
@@ -160,17 +269,27 @@ public final class RaftLock {
                 if (done.answer().status() == Status.HELD) {
                   held(lease, done);
                 } else if (done.answer().status() == Status.FREE) {
-                  request.reject("it was no longer in the queue");
+                  leftQueue(lease, done.index());
                 }
                 return false;
               });
+    }
+
+    /** The group drops a waiter when its wait is over, and also when its session is. */
+    private void leftQueue(SessionLease lease, long index) {
+      if (lease.isProven() && lease.epoch() == structures.epoch()) {
+        busyIndex = index;
+        request.refuse(new Outcome.TimedOut(timeout));
+      } else {
+        request.reject(SESSION_ENDED);
+      }
     }
 
     private void held(SessionLease lease, TypedOutcome.Answered<Answer> held) {
       request.grant(
           held.index(),
           new RaftHolding(structures, lease, release, held.answer().numbers().get(0)),
-          new Outcome.Rejected("the session ended before it was known that the lock is held"));
+          new Outcome.Rejected(SESSION_ENDED));
     }
 
     /** Leaves the queue; the group may also grant the lock after the caller has stopped waiting. */

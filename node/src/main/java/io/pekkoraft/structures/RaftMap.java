@@ -21,30 +21,80 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
-/** Text to values, in the order of the keys. Made by {@link RaftStructures#map}. */
+/**
+ * A map from text keys to values that all processes share, sorted by key. Get one from {@link
+ * RaftStructures#map}. This class is thread-safe.
+ *
+ * <pre>{@code
+ * RaftMap<String> prices = shared.map("prices", Codec.text());
+ * prices.put("tea", "2.50")
+ *     .thenCompose(written -> prices.get("tea"))
+ *     .thenAccept(read -> System.out.println(read.answer().value()));
+ * }</pre>
+ *
+ * <p>Requests that are under way at the same time take effect in any order. If the codec throws,
+ * the request is {@code Rejected} and changes nothing.
+ *
+ * @param <V> the type of the values
+ */
 @DoNotInherit
 public final class RaftMap<V> {
   private static final byte[] NO_BYTES = {};
   private static final Duration LONGEST = Duration.ofNanos((1L << 62) - 1);
 
   private final RaftStructures structures;
+  private final String name;
   private final String prefix;
   private final Codec<V> values;
+  private final Duration defaultTimeout;
 
-  RaftMap(RaftStructures structures, String name, Codec<V> values) {
+  RaftMap(RaftStructures structures, String name, Codec<V> values, Duration defaultTimeout) {
     if (name.isEmpty() || name.indexOf('/') >= 0) {
-      throw new IllegalArgumentException("the name of a map has letters and no slash: " + name);
+      throw new IllegalArgumentException(
+          "the name of a map must not be empty or contain a slash, but is '" + name + "'");
     }
     this.structures = structures;
+    this.name = name;
     this.prefix = name + "/";
     this.values = values;
+    this.defaultTimeout = Objects.requireNonNull(defaultTimeout, "timeout");
   }
 
-  /** Linearizable: sees all that anybody was told to be done before. */
+  /**
+   * Returns the same map with another timeout for the calls that are given none. This object is not
+   * changed.
+   */
+  public RaftMap<V> withTimeout(Duration timeout) {
+    return new RaftMap<>(structures, name, values, timeout);
+  }
+
+  Duration defaultTimeout() {
+    return defaultTimeout;
+  }
+
+  /**
+   * Reads a key. The read is linearizable: it sees every change that was confirmed to anybody
+   * before this call.
+   *
+   * @return the entry, whose value is null if the key is absent
+   */
+  public CompletionStage<TypedOutcome<RaftEntry<V>>> get(String key) {
+    return get(key, defaultTimeout);
+  }
+
+  /** Like {@link #get(String)}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<RaftEntry<V>>> get(String key, Duration timeout) {
     return get(key, ReadConsistency.linearizable(), timeout);
   }
 
+  /**
+   * Reads a key with the given consistency. A weaker one is faster, but may return an older value.
+   */
+  public CompletionStage<TypedOutcome<RaftEntry<V>>> get(String key, ReadConsistency consistency) {
+    return get(key, consistency, defaultTimeout);
+  }
+
+  /** Like {@link #get(String, ReadConsistency)}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<RaftEntry<V>>> get(
       String key, ReadConsistency consistency, Duration timeout) {
     return structures
@@ -57,15 +107,79 @@ public final class RaftMap<V> {
   }
 
   /**
-   * @return with whether the key was there before
+   * Stores a value. It replaces any earlier value of the key, and any time to live.
+   *
+   * @return the new entry
    */
+  public CompletionStage<TypedOutcome<RaftEntry<V>>> put(String key, V value) {
+    return step()
+        .put(key, value)
+        .ask(defaultTimeout)
+        .thenApply(result -> written(result, key, value));
+  }
+
+  /**
+   * Stores a value that the group removes after a time, unless the key is put again or {@linkplain
+   * Step#renew renewed} before. The key is never removed early, but it can stay longer, for example
+   * while the group has no leader.
+   *
+   * @param timeToLive if it is not positive, the request is {@code Rejected}
+   * @return the new entry
+   */
+  public CompletionStage<TypedOutcome<RaftEntry<V>>> putExpiring(
+      String key, V value, Duration timeToLive) {
+    if (timeToLive.isNegative() || timeToLive.isZero()) {
+      return refused(
+          new Outcome.Rejected("the time to live of a key must be positive, but is " + timeToLive));
+    }
+    return step()
+        .put(key, value, timeToLive)
+        .ask(defaultTimeout)
+        .thenApply(result -> written(result, key, value));
+  }
+
+  /**
+   * Stores a value unless the key is present. To give it a time to live as well, use a {@link
+   * #step}.
+   *
+   * @return true if this call stored the value, and false if the key was present
+   */
+  public CompletionStage<TypedOutcome<Boolean>> putIfAbsent(String key, V value) {
+    return step().ifAbsent(key).put(key, value).commit();
+  }
+
+  /** The entry that a successful step has written; a null value means that it removed the key. */
+  private TypedOutcome<RaftEntry<V>> written(
+      TypedOutcome<Answer> result, String key, @Nullable V value) {
+    long revision =
+        value != null && result instanceof TypedOutcome.Answered<Answer> done ? done.index() : 0;
+    return result.map(answer -> new RaftEntry<>(key, value, revision));
+  }
+
+  /**
+   * Stores a value.
+   *
+   * @param timeout how long to wait for the answer. It is not a time to live
+   * @return whether the key was present before
+   * @deprecated The answer {@code false} looks like a failure, and the timeout like a time to live.
+   *     Use {@link #put(String, Object)}, after {@link #withTimeout} if you need another timeout,
+   *     or {@link #putExpiring}.
+   */
+  @Deprecated
   public CompletionStage<TypedOutcome<Boolean>> put(String key, V value, Duration timeout) {
     return one(step().put(key, value), timeout);
   }
 
   /**
-   * @return with whether the key was there
+   * Removes a key.
+   *
+   * @return whether the key was present
    */
+  public CompletionStage<TypedOutcome<Boolean>> remove(String key) {
+    return remove(key, defaultTimeout);
+  }
+
+  /** Like {@link #remove(String)}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<Boolean>> remove(String key, Duration timeout) {
     return one(step().remove(key), timeout);
   }
@@ -76,57 +190,68 @@ public final class RaftMap<V> {
   }
 
   /**
-   * Replaces a value by what is made of it, and of nothing newer: asked again with what others have
-   * put there meanwhile.
+   * Replaces a value atomically with a function of it, like {@link java.util.Map#compute}. The
+   * function runs in this process. If somebody changes the key before the result is stored, the
+   * function is called again with the newer value, until the timeout is over. The new value has no
+   * time to live.
    *
-   * @param change given null if the key is absent; may be called several times, by any thread. If
-   *     it throws, nothing is changed and the stage fails with that exception
-   * @return with the new entry
+   * @param change is given null if the key is absent, and returns null to remove the key. It may be
+   *     called several times, on any thread. If it throws, nothing is changed and the stage fails
+   *     with that exception
+   * @return the new entry, whose value is null if the key was removed
    */
   public CompletionStage<TypedOutcome<RaftEntry<V>>> update(
-      String key, Function<@Nullable V, V> change, Duration timeout) {
+      String key, Function<@Nullable V, @Nullable V> change) {
+    return update(key, change, defaultTimeout);
+  }
+
+  /** Like {@link #update(String, Function)}, with a timeout for this call. */
+  public CompletionStage<TypedOutcome<RaftEntry<V>>> update(
+      String key, Function<@Nullable V, @Nullable V> change, Duration timeout) {
     long deadlineNanos = structures.deadlineNanos(timeout);
     return get(key, timeout).thenCompose(read -> update(read, change, deadlineNanos));
   }
 
   private CompletionStage<TypedOutcome<RaftEntry<V>>> update(
-      TypedOutcome<RaftEntry<V>> read, Function<@Nullable V, V> change, long deadlineNanos) {
+      TypedOutcome<RaftEntry<V>> read,
+      Function<@Nullable V, @Nullable V> change,
+      long deadlineNanos) {
     if (!(read instanceof TypedOutcome.Answered<RaftEntry<V>> found)) {
       return CompletableFuture.completedFuture(read);
     }
     RaftEntry<V> before = found.answer();
     V value = change.apply(before.value());
-    return step()
-        .ifUnchanged(before)
-        .put(before.key(), value)
+    Step<V> step = step().ifUnchanged(before);
+    return (value == null ? step.remove(before.key()) : step.put(before.key(), value))
         .ask(structures.until(deadlineNanos))
         .thenCompose(
             result ->
                 result instanceof TypedOutcome.Answered<Answer> done
                         && done.answer().status() == Status.NOT_MET
                     ? update(RaftStructures.map(done, this::firstEntry), change, deadlineNanos)
-                    : CompletableFuture.completedFuture(
-                        RaftStructures.map(
-                            result,
-                            answer ->
-                                new RaftEntry<>(
-                                    before.key(),
-                                    value,
-                                    ((TypedOutcome.Answered<Answer>) result).index()))));
+                    : CompletableFuture.completedFuture(written(result, before.key(), value)));
   }
 
   /**
-   * Puts a value that is there for as long as this process: the key is removed when the process is
-   * cut off for longer than its time to live, or closes its {@link RaftStructures}. So services
-   * make themselves known.
+   * Stores a value that lasts as long as the session of this process, like an ephemeral node in
+   * ZooKeeper. The key is removed when this process closes its {@link RaftStructures}, or when the
+   * group has not heard from it for the session's time to live. Services use this to announce
+   * themselves.
    *
-   * <p>If another process has registered the key, this waits until that one has released or lost
-   * it, and is {@code Rejected} if the timeout is over first. Any other value is replaced. A caller
-   * that cancels the stage gives up, as for {@link RaftLock#acquire}.
+   * <p>If another process has registered the key, this call waits until that process has released
+   * or lost it, and is {@code Rejected} if the timeout ends first. The key of a crashed process
+   * lasts for its session's time to live, so a restarted process needs a longer timeout than that.
+   * Any other value of the key is replaced. The wait can be cancelled like that for a {@link
+   * RaftLock}.
    *
-   * @return with the holding, whose release removes the key. It is also {@linkplain
-   *     RaftHolding#lost lost} when anybody changes or removes the key
+   * @return the holding, whose release removes the key. It is also {@linkplain RaftHolding#lost
+   *     lost} when anybody changes or removes the key
    */
+  public CompletionStage<TypedOutcome<RaftHolding>> register(String key, V value) {
+    return register(key, value, defaultTimeout);
+  }
+
+  /** Like {@link #register(String, Object)}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<RaftHolding>> register(
       String key, V value, Duration timeout) {
     TypedOutcome<byte[]> written = write(value);
@@ -141,7 +266,7 @@ public final class RaftMap<V> {
         () -> new TypedOutcome.Answered<>(0, Objects.requireNonNull(values.toBytes(value))),
         thrown ->
             new TypedOutcome.Unanswered<>(
-                new Outcome.Rejected("the value cannot be written: " + thrown)));
+                new Outcome.Rejected("the value cannot be written with this codec: " + thrown)));
   }
 
   private static <T> CompletionStage<TypedOutcome<T>> refused(Outcome why) {
@@ -149,11 +274,25 @@ public final class RaftMap<V> {
   }
 
   /**
-   * The entries whose keys begin so, all as they are at one time.
+   * Reads the first page of the entries whose keys start with a prefix. The read is linearizable,
+   * and the page shows the map at one point in time.
    *
-   * @param keyPrefix empty for all
-   * @param after begins behind this key; empty: at the first
+   * @param keyPrefix empty for all keys
    */
+  public CompletionStage<TypedOutcome<Entries<V>>> entries(String keyPrefix) {
+    return entries(keyPrefix, "");
+  }
+
+  /**
+   * Reads a further page of entries. Each page shows the map at its own point in time.
+   *
+   * @param after the last key of the previous page, or empty for the first page
+   */
+  public CompletionStage<TypedOutcome<Entries<V>>> entries(String keyPrefix, String after) {
+    return entries(keyPrefix, after, defaultTimeout);
+  }
+
+  /** Like {@link #entries(String, String)}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<Entries<V>>> entries(
       String keyPrefix, String after, Duration timeout) {
     Query query =
@@ -186,13 +325,14 @@ public final class RaftMap<V> {
   }
 
   /**
-   * What {@link #entries} finds.
+   * One page of entries, sorted by key.
    *
-   * @param entries up to 1000, and about 4 MiB
-   * @param revision up to where changes are included: {@link #watch} from there
-   * @param hasMore whether there are others behind the last
+   * @param entries at most 1,000 entries, and at most about 4 MiB
+   * @param revision the page includes all changes up to this revision. A watch that starts after it
+   *     misses nothing
+   * @param hasMore whether more entries follow the last one
    * @param epoch the {@linkplain io.pekkoraft.api.RaftClient#epoch epoch} that the revision belongs
-   *     to; 0 if it is unknown
+   *     to, or 0 if it is unknown
    */
   @DoNotInherit
   public record Entries<V>(List<RaftEntry<V>> entries, long revision, boolean hasMore, long epoch) {
@@ -211,14 +351,14 @@ public final class RaftMap<V> {
   public interface Watcher<V> {
 
     /**
-     * The next changes, in their order. The changes of one step have the same revision, and come in
-     * one call.
+     * Receives the next changes, in order. The changes of one step have the same revision, and
+     * arrive in one call.
      *
-     * @param changes with null in place of the value of a key that is gone
-     * @param revision up to which they go. To resume later, store this once all of them are
-     *     handled, not the revision of a single entry
-     * @return completed when they are handled; no method is called until then. If it fails, the
-     *     watch ends
+     * @param changes the changed entries. A removed key has the value null
+     * @param revision the revision up to which these changes go. To resume later, store this number
+     *     once all changes are handled, and not the revision of a single entry
+     * @return a stage that completes when the changes are handled. No method is called until then.
+     *     If the stage fails, the watch ends
      */
     CompletionStage<?> changed(List<RaftEntry<V>> changes, long revision);
 
@@ -253,8 +393,8 @@ public final class RaftMap<V> {
    * another process, use {@link #watch(String, long, long, Watcher)}.
    *
    * @param keyPrefix empty for all
-   * @param after the revision after which to begin, as {@link Entries#revision} has it
-   * @return cancels the watch; the watcher is not told of that
+   * @param after the revision after which to begin, usually {@link Entries#revision}
+   * @return an action that cancels the watch. The watcher is not told of that
    * @throws IllegalArgumentException if no key can have that prefix, or {@code after} is negative
    */
   public Runnable watch(String keyPrefix, long after, Watcher<V> watcher) {
@@ -262,8 +402,8 @@ public final class RaftMap<V> {
   }
 
   /**
-   * The same from a revision of a given epoch. In another epoch the watcher is told {@link
-   * Watcher#forgotten}.
+   * Watches from a revision of a given epoch. If the group is in another epoch, the watcher is told
+   * {@link Watcher#forgotten}.
    *
    * @param epoch from {@link Entries#epoch} or {@link WatchFailure#epoch}; 0 accepts any
    */
@@ -295,14 +435,20 @@ public final class RaftMap<V> {
     return timeToLive.compareTo(LONGEST) < 0 ? timeToLive.toNanos() : LONGEST.toNanos();
   }
 
-  /** Begins a step that changes several keys, if that is how they are. */
+  /** Starts a transaction that changes several keys of this map atomically, if conditions hold. */
   public Step<V> step() {
     return new Step<>(this);
   }
 
   /**
-   * Changes of several keys that happen together, if all conditions hold; else nothing happens.
-   * Each key can be changed once. Not for use by several threads.
+   * A transaction on one map. If all its conditions hold, all its changes happen atomically.
+   * Otherwise nothing happens. Nothing is sent before {@link #commit()}.
+   *
+   * <pre>{@code
+   * prices.step().ifValue("tea", "2.50").put("tea", "2.70").remove("coffee").commit();
+   * }</pre>
+   *
+   * <p>A step can change each key only once. This class is not thread-safe.
    */
   @DoNotInherit
   public static final class Step<V> {
@@ -318,23 +464,26 @@ public final class RaftMap<V> {
     }
 
     /**
-     * If nobody has changed the key since it was read. For a key that was absent this is {@link
-     * #ifAbsent}: it also holds if the key was put and removed again in between.
+     * Requires that nobody has changed the key since it was read. For a key that was absent, this
+     * is the same as {@link #ifAbsent}: it also holds if the key was put and removed again in
+     * between.
      */
     public Step<V> ifUnchanged(RaftEntry<V> read) {
       return condition(
           read.key(), Condition.Test.REVISION, read.value() == null ? 0 : read.revision(), null);
     }
 
+    /** Requires that the key is absent. */
     public Step<V> ifAbsent(String key) {
       return condition(key, Condition.Test.REVISION, 0, null);
     }
 
+    /** Requires that the key is present. */
     public Step<V> ifPresent(String key) {
       return condition(key, Condition.Test.PRESENT, 0, null);
     }
 
-    /** If the key has this value: the same bytes. */
+    /** Requires that the key has this value. Values are compared by their encoded bytes. */
     public Step<V> ifValue(String key, V value) {
       return condition(key, Condition.Test.VALUE, 0, value);
     }
@@ -354,32 +503,48 @@ public final class RaftMap<V> {
       return written.answer();
     }
 
+    /** Stores a value without a time to live. */
     public Step<V> put(String key, V value) {
       return put(key, value, Duration.ZERO);
     }
 
     /**
-     * @param timeToLive the key is removed then, unless it is put or renewed before; zero: never
+     * Stores a value that expires.
+     *
+     * @param timeToLive the key is removed after this time, unless it is put again or renewed
+     *     before. With zero it never expires
      */
     public Step<V> put(String key, V value, Duration timeToLive) {
       changes.add(map.change(Change.Kind.PUT, key, bytes(value), timeToLive));
       return this;
     }
 
-    /** Lets a key live for so long from now on; it stays as it is, and no watcher is told. */
+    /**
+     * Gives a key a new time to live, counted from now; with zero it never expires. Its value and
+     * revision stay the same, and watchers are not told. An absent key stays absent.
+     */
     public Step<V> renew(String key, Duration timeToLive) {
       changes.add(map.change(Change.Kind.RENEW, key, NO_BYTES, timeToLive));
       return this;
     }
 
+    /** Removes a key if it is present. */
     public Step<V> remove(String key) {
       changes.add(map.change(Change.Kind.REMOVE, key, NO_BYTES, Duration.ZERO));
       return this;
     }
 
     /**
-     * @return with true if the conditions held, and all is done; with false if they did not
+     * Sends the step to the group.
+     *
+     * @return true if the conditions held and all changes were made, and false if a condition did
+     *     not hold
      */
+    public CompletionStage<TypedOutcome<Boolean>> commit() {
+      return commit(map.defaultTimeout);
+    }
+
+    /** Like {@link #commit()}, with a timeout for this call. */
     public CompletionStage<TypedOutcome<Boolean>> commit(Duration timeout) {
       return ask(timeout)
           .thenApply(

@@ -7,7 +7,17 @@ import java.util.function.Function;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
-/** A value that all share. Made by {@link RaftStructures#reference}. */
+/**
+ * A single value that all processes share. Get one from {@link RaftStructures#reference}. This
+ * class is thread-safe.
+ *
+ * <pre>{@code
+ * RaftReference<String> banner = shared.reference("banner", Codec.text());
+ * banner.set("Closed on Monday").thenCompose(written -> banner.get());
+ * }</pre>
+ *
+ * @param <V> the type of the value
+ */
 @DoNotInherit
 public final class RaftReference<V> {
   private final RaftMap<V> map;
@@ -18,33 +28,79 @@ public final class RaftReference<V> {
     this.name = name;
   }
 
-  /** Linearizable; the entry's value is null if none was set. */
+  /**
+   * Returns the same reference with another timeout for the calls that are given none. This object
+   * is not changed.
+   */
+  public RaftReference<V> withTimeout(Duration timeout) {
+    return new RaftReference<>(map.withTimeout(timeout), name);
+  }
+
+  /**
+   * Reads the value. The answer includes every change that was confirmed before this call.
+   *
+   * @return the entry, whose value is null if none is set
+   */
+  public CompletionStage<TypedOutcome<RaftEntry<V>>> get() {
+    return map.get(name);
+  }
+
+  /** Like {@link #get()}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<RaftEntry<V>>> get(Duration timeout) {
     return map.get(name, timeout);
   }
 
   /**
-   * @return with whether there was a value before
+   * Sets the value.
+   *
+   * @return the new entry
    */
+  public CompletionStage<TypedOutcome<RaftEntry<V>>> set(V value) {
+    return map.put(name, value);
+  }
+
+  /**
+   * Sets the value.
+   *
+   * @return whether there was a value before
+   * @deprecated The answer {@code false} looks like a failure. Use {@link #set(Object)}, after
+   *     {@link #withTimeout} if you need another timeout.
+   */
+  @Deprecated
   public CompletionStage<TypedOutcome<Boolean>> set(V value, Duration timeout) {
     return map.put(name, value, timeout);
   }
 
   /**
-   * Sets it if it has a value of the same bytes.
+   * Sets the value if the current one equals {@code expected}. Values are compared by their encoded
+   * bytes.
    *
-   * @param expected null: none
-   * @return with whether that was so
+   * @param expected null to set the value only if there is none
+   * @return whether the value was set
    */
+  public CompletionStage<TypedOutcome<Boolean>> compareAndSet(@Nullable V expected, V value) {
+    return compareAndSet(expected, value, map.defaultTimeout());
+  }
+
+  /** Like {@link #compareAndSet(Object, Object)}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<Boolean>> compareAndSet(
       @Nullable V expected, V value, Duration timeout) {
     RaftMap.Step<V> step = map.step().put(name, value);
     return (expected == null ? step.ifAbsent(name) : step.ifValue(name, expected)).commit(timeout);
   }
 
-  /** As {@link RaftMap#update}. */
+  /**
+   * Replaces the value atomically with a function of it, as {@link RaftMap#update(String,
+   * Function)} does for a key.
+   */
   public CompletionStage<TypedOutcome<RaftEntry<V>>> update(
-      Function<@Nullable V, V> change, Duration timeout) {
+      Function<@Nullable V, @Nullable V> change) {
+    return map.update(name, change);
+  }
+
+  /** Like {@link #update(Function)}, with a timeout for this call. */
+  public CompletionStage<TypedOutcome<RaftEntry<V>>> update(
+      Function<@Nullable V, @Nullable V> change, Duration timeout) {
     return map.update(name, change, timeout);
   }
 }

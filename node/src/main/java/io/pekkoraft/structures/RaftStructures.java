@@ -12,6 +12,7 @@ import io.pekkoraft.client.LeaderWait;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.client.ResultType;
 import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.RequestTimeout;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -25,13 +26,28 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps, counters, references, locks, semaphores and leader latches that a group keeps whose state
- * machine is {@link Structures}, or has one. All of this object's belong to one session: what a
- * process holds is free for others when it is closed, or not heard of for its time to live.
+ * The entry point to maps, counters, references, locks, semaphores and leader latches that several
+ * processes share. They are stored in a Raft group whose state machine is {@link Structures}, or
+ * contains one. Create one instance in each process:
  *
- * <p>Each request takes effect once at most, and ends by its deadline, never with an exception.
- * Safe to use from any thread; callbacks of its stages may block, as those of a {@link RaftClient}
- * may.
+ * <pre>{@code
+ * Structures state = new Structures();
+ * RaftGroup group = PekkoRaft.get(system).start("shared", state);
+ * RaftStructures shared = RaftStructures.of(system, group, state, Duration.ofSeconds(10));
+ *
+ * shared.map("prices", Codec.text()).put("tea", "2.50");
+ * shared.lock("invoices").withLock(holding -> invoices.sendAll(holding.token()));
+ * }</pre>
+ *
+ * <p>The locks and registered keys of one instance belong to one <em>session</em>, which the
+ * instance keeps alive. The group frees them when the instance is closed, or when it has not heard
+ * from the instance for the session's time to live. After a session has ended, the next request
+ * opens a new one, unless the instance is closed.
+ *
+ * <p>Each request takes effect at most once, and ends with a {@link TypedOutcome} within its
+ * timeout. A call without a timeout uses the setting {@code pekko-raft.request-timeout}. A stage
+ * fails with an exception only if a function that you passed in has failed. This class is
+ * thread-safe. Callbacks of its stages may block, as those of a {@link RaftClient} may.
  */
 @DoNotInherit
 public final class RaftStructures implements AutoCloseable {
@@ -41,6 +57,7 @@ public final class RaftStructures implements AutoCloseable {
   private final TimeAndChance time;
   private final RaftClient client;
   private final Duration timeToLive;
+  private final Duration defaultTimeout;
   private final ChangeFeed feed;
   private final Executor callbacks;
   private final LeaderWait untilLed;
@@ -52,13 +69,15 @@ public final class RaftStructures implements AutoCloseable {
   private RaftStructures(
       ActorSystem<?> system, RaftClient client, @Nullable Structures here, Duration timeToLive) {
     if (timeToLive.isNegative() || timeToLive.isZero()) {
-      throw new IllegalArgumentException("a time to live has to be positive, not " + timeToLive);
+      throw new IllegalArgumentException(
+          "the time to live of a session must be positive, but is " + timeToLive);
     }
     SessionLease.driftBound(system); // so that a wrong setting is not left to the first request
     this.system = system;
     this.time = TimeAndChance.of(system);
     this.client = client;
     this.timeToLive = RequestQueue.bounded(timeToLive);
+    this.defaultTimeout = RequestTimeout.of(system);
     this.feed = new ChangeFeed(this, system, client, here);
     this.callbacks = Completions.of(system).executor();
     this.untilLed = new LeaderWait(time::monotonicNanos, this::pause);
@@ -66,20 +85,24 @@ public final class RaftStructures implements AutoCloseable {
   }
 
   /**
-   * For a process without a member of the group; also for one with a member. While anybody waits
-   * for a lock or for changes, it asks five times a second whether there are any.
+   * Creates an instance for a process that runs no member of the group. While it waits for a lock,
+   * holds a registered key or watches a map, it asks the group for changes five times a second.
    *
-   * @param timeToLive how long the group waits for this process when it does not hear of it: at
-   *     least three election timeouts
+   * @param client usually a {@code DistantGroup}, but any client of the group works
+   * @param timeToLive how long the group keeps the locks and registered keys of this process after
+   *     it last heard from it. Choose at least three election timeouts
+   * @throws IllegalArgumentException if {@code timeToLive} is not positive
    */
   public static RaftStructures of(ActorSystem<?> system, RaftClient client, Duration timeToLive) {
     return new RaftStructures(system, client, null, timeToLive);
   }
 
   /**
-   * For a process with a member: changes are seen as soon as they are applied there.
+   * Creates an instance for a process that runs a member of the group. It sees changes as soon as
+   * that member has applied them.
    *
-   * @param here the state machine of {@code member}
+   * @param member the group, as {@code PekkoRaft.start} returned it
+   * @param here the state machine with which {@code member} was started
    * @param timeToLive as for {@link #of(ActorSystem, RaftClient, Duration)}
    */
   public static RaftStructures of(
@@ -88,54 +111,59 @@ public final class RaftStructures implements AutoCloseable {
   }
 
   /**
-   * A map: text to values.
+   * Returns the map of this name. Maps need not be created: a map is empty until a key is put.
    *
-   * @param name without a slash
+   * @param name not empty, and without a slash
+   * @param values converts values to bytes and back. All processes need compatible codecs
    */
   public <V> RaftMap<V> map(String name, Codec<V> values) {
-    return new RaftMap<>(this, name, values);
+    return new RaftMap<>(this, name, values, defaultTimeout);
   }
 
-  /** A value that all share: the key {@code name} of the map {@code references}. */
+  /** Returns a shared value. It is stored as the key {@code name} of the map {@code references}. */
   public <V> RaftReference<V> reference(String name, Codec<V> values) {
     return new RaftReference<>(map("references", values), name);
   }
 
-  /** A number that all share: the key {@code name} of the map {@code counters}. */
+  /** Returns a shared number. It is stored as the key {@code name} of the map {@code counters}. */
   public RaftCounter counter(String name) {
     return new RaftCounter(this, map("counters", Codec.text()), name);
   }
 
-  /** A lock, which one has at a time. */
+  /** Returns the lock of this name. Locks, semaphores and latches share one set of names. */
   public RaftLock lock(String name) {
-    return new RaftLock(this, name, 1);
+    return new RaftLock(this, name, 1, defaultTimeout);
   }
 
   /**
-   * A semaphore.
+   * Returns a semaphore: a lock that several callers can hold at once, with one permit each.
    *
-   * @param permits how many can have one at a time; alike for all who use it. While the name has
-   *     holders, a request with another number is {@code Rejected}; in {@linkplain
-   *     Structures#useVersion version} 1 the last number counts
+   * @param permits the number of permits. Use the same number everywhere: while the semaphore has
+   *     holders, a request with another number is {@code Rejected}. In {@linkplain
+   *     Structures#useVersion version} 1 of the state machine, the latest number counts instead
    */
   public RaftLock semaphore(String name, int permits) {
     if (permits < 1) {
-      throw new IllegalArgumentException("a semaphore has one permit at least, not " + permits);
+      throw new IllegalArgumentException(
+          "a semaphore needs at least one permit, but was given " + permits);
     }
-    return new RaftLock(this, name, permits);
+    return new RaftLock(this, name, permits, defaultTimeout);
   }
 
   /**
-   * Stands for election: one of all that do so under this name leads, until it releases, or is cut
-   * off.
+   * Makes this process a candidate in the election of one leader among all processes that call this
+   * method with the same name.
    *
-   * @param name of the lock that the leader has
+   * @param name the name of the lock that the leader holds
    */
   public LeaderLatch latch(String name, LeaderLatch.Listener listener) {
     return new LeaderLatch(this, lock(name), listener);
   }
 
-  /** Gives all back that belongs to this process, and takes no more requests. Does not block. */
+  /**
+   * Ends the session, which frees all its locks and registered keys, and refuses further writes.
+   * This method does not block.
+   */
   @Override
   public void close() {
     SessionLease present;
@@ -178,6 +206,10 @@ public final class RaftStructures implements AutoCloseable {
 
   long epoch() {
     return client.epoch();
+  }
+
+  Duration defaultTimeout() {
+    return defaultTimeout;
   }
 
   Duration timeToLive() {
@@ -254,16 +286,12 @@ public final class RaftStructures implements AutoCloseable {
   /** The same with another answer; {@code Rejected} if that cannot be made of it. */
   static <T, U> TypedOutcome<U> map(
       TypedOutcome<T> outcome, Function<? super T, ? extends U> change) {
-    if (outcome instanceof TypedOutcome.Answered<T> answered) {
-      try {
-        return new TypedOutcome.Answered<>(answered.index(), change.apply(answered.answer()));
-      } catch (Throwable unreadable) {
-        UserCode.rethrowIfFatal(unreadable);
-        return new TypedOutcome.Unanswered<>(
-            new Outcome.Rejected("the answer cannot be read: " + unreadable));
-      }
-    }
-    return new TypedOutcome.Unanswered<>(((TypedOutcome.Unanswered<T>) outcome).why());
+    return UserCode.<TypedOutcome<U>>call(
+        () -> outcome.map(change),
+        thrown ->
+            new TypedOutcome.Unanswered<>(
+                new Outcome.Rejected(
+                    "the stored value cannot be read with this codec: " + thrown)));
   }
 
   private static TypedOutcome<Answer> result(long index, byte[] bytes) {

@@ -67,7 +67,10 @@ final class Registration {
     if (left.isZero() || request.isOver()) {
       return CompletableFuture.completedFuture(false);
     }
-    atDeadline = new Outcome.Indeterminate("no answer in time; if the key is put, it is removed");
+    atDeadline =
+        new Outcome.Indeterminate(
+            "the group did not answer in time. If it has registered the key, the key is removed"
+                + " again");
     Change put = new Change(Change.Kind.PUT, key, value, 0, 0, true);
     return structures
         .propose(ifAt(revision, put), left.plus(structures.timeToLive()))
@@ -124,7 +127,11 @@ final class Registration {
     RaftHolding holding = new RaftHolding(structures, lease, ifAt(revision, remove), revision);
     Following guard = new Following(() -> loseIfChanged(holding));
     holding.whenOver(guard::end);
-    request.grant(revision, holding, new Outcome.Indeterminate("the session may be over already"));
+    request.grant(
+        revision,
+        holding,
+        new Outcome.Indeterminate(
+            "the key was registered, but the session of this process may have ended since"));
     structures.follow(guard, key);
   }
 

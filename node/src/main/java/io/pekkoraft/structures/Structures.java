@@ -24,13 +24,19 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The state machine behind {@link RaftStructures}: keys with values, and locks. Start a group with
- * it; or let your own state machine have one, and hand on to it the commands and queries that
- * {@link #owns} finds, all timers and ends of sessions, and its part of the snapshot, which ends
- * where it ends.
+ * The state machine that stores the maps and locks of {@link RaftStructures}. Start a group with a
+ * new instance in each member's process:
  *
- * <p>A state machine that contains one also decides which of its versions is in force: see {@link
- * #useVersion}. Without that call it stays at version 1.
+ * <pre>{@code
+ * Structures state = new Structures();
+ * RaftGroup group = PekkoRaft.get(system).start("shared", state);
+ * }</pre>
+ *
+ * <p>Your own state machine can contain an instance instead, so that one group serves both. It must
+ * then use time, and pass on the commands and queries for which {@link #owns} is true, all timers
+ * and all ends of sessions. It must also include the instance in its snapshot; {@link #restore}
+ * reads exactly the bytes that {@link #writeSnapshot} wrote. The contained instance stays at
+ * version 1 until you call {@link #useVersion}.
  */
 @DoNotInherit
 public final class Structures implements StateMachine {
@@ -49,7 +55,7 @@ public final class Structures implements StateMachine {
   private volatile long claimBytes;
   private volatile Rules rules = new Rules(1);
 
-  /** Whether a command or a query is for these structures. */
+  /** Returns whether a command or a query is meant for this state machine. */
   public static boolean owns(byte[] command) {
     return command.length > 0 && command[0] == Layout.MAGIC;
   }
@@ -60,12 +66,12 @@ public final class Structures implements StateMachine {
     return changes;
   }
 
-  /** True if nothing has changed them since they were made. */
+  /** Returns whether no key or lock has changed since this instance was created or cleared. */
   public boolean isNew() {
     return changed == 0;
   }
 
-  /** About how much memory keys and values take. May be asked by any thread. */
+  /** Returns roughly how much memory the keys and values take. Any thread may call this. */
   public long bytes() {
     return bytes;
   }
@@ -104,12 +110,14 @@ public final class Structures implements StateMachine {
   }
 
   /**
-   * Version 2 refuses another number of permits while a lock has holders, lets no request shorten a
-   * holding, understands releases that name their token, and keeps answers small.
+   * Sets the version of the rules by which commands are applied. Compared with version 1, version 2
+   * refuses another number of permits while a lock has holders, lets no request shorten a grant,
+   * understands releases that name their token, and keeps answers small.
    *
-   * <p>A state machine that contains these structures raises its own version by one, say to 5, and
-   * calls {@code structures.useVersion(version >= 5 ? 2 : 1)} from its own {@code useVersion}. It
-   * must not pass on version 2 for a version of its own that was in force with an older library.
+   * <p>If your state machine contains this one, raise your own newest version by one, say to 5, and
+   * call {@code structures.useVersion(version >= 5 ? 2 : 1)} from your own {@code useVersion}. Do
+   * not pass version 2 for one of your versions that was already in force with an older release of
+   * this library: the log would be replayed by other rules than it was written by.
    */
   @Override
   public void useVersion(int version) {
@@ -126,7 +134,10 @@ public final class Structures implements StateMachine {
     throw new UnsupportedOperationException("structures need to know the time of a command");
   }
 
-  /** What makes no sense is answered so, alike on all members. */
+  /**
+   * Applies a command. A malformed command changes nothing, and all members answer it with the same
+   * refusal.
+   */
   @Override
   public byte[] apply(CommandContext context, byte[] bytes) {
     Command command;
@@ -265,7 +276,10 @@ public final class Structures implements StateMachine {
     replace(Snapshot.read(in, restoredEntries, restoredClaims, entries));
   }
 
-  /** Makes them new, as an application does that restores a state of before it had them. */
+  /**
+   * Removes all keys and locks. A state machine that contains this one calls it when it restores a
+   * snapshot that was written before it contained structures.
+   */
   public void clear() {
     replace(
         new Snapshot(

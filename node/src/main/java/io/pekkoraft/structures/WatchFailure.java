@@ -5,8 +5,8 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a watch has ended, and where it can be resumed without losing a change. Given to {@link
- * RaftMap.Watcher#failed}.
+ * Says why a watch has ended, and where it can be resumed without losing a change. It is passed to
+ * {@link RaftMap.Watcher#failed}.
  */
 @DoNotInherit
 public final class WatchFailure {
@@ -54,21 +54,22 @@ public final class WatchFailure {
     this.resume = resume;
   }
 
+  /** Returns what ended the watch. */
   public Reason reason() {
     return reason;
   }
 
-  /** The details, for people. */
+  /** Returns the details, for people to read. */
   public String message() {
     return message;
   }
 
-  /** What the watcher or the codec threw; otherwise null. */
+  /** Returns what the watcher or the codec threw, or null if neither threw. */
   public @Nullable Throwable cause() {
     return cause;
   }
 
-  /** The epoch that {@link #revision} belongs to; 0 if it is unknown. */
+  /** Returns the epoch that {@link #revision} belongs to, or 0 if it is unknown. */
   public long epoch() {
     return epoch;
   }

@@ -1,7 +1,7 @@
 /**
- * Structures that are ready to use on any group: map, counter, reference, lock, semaphore, leader
- * latch. Start with {@link io.pekkoraft.structures.RaftStructures}, which users have, and {@link
- * io.pekkoraft.structures.Structures}, the state machine behind it.
+ * Maps, counters, references, locks, semaphores and leader latches that several processes share.
+ * Start with {@link io.pekkoraft.structures.RaftStructures}. The state machine that stores them is
+ * {@link io.pekkoraft.structures.Structures}.
  */
 @NullMarked
 package io.pekkoraft.structures;

@@ -40,7 +40,7 @@ final class Shared {
     // docs: begin map
     RaftMap<String> prices = shared.map("prices", Codec.text());
     return prices
-        .put("tea", "2.50", TIMEOUT)
+        .put("tea", "2.50")
         .thenCompose(put -> prices.get("tea", TIMEOUT))
         .thenCompose(
             read -> // only if nobody has changed it since, and there is no coffee

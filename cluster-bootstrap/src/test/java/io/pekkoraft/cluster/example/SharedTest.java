@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.Codec;
-import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.cluster.DistantGroup;
@@ -103,10 +102,8 @@ class SharedTest {
   @Test
   void a_lock_is_lost_before_another_process_has_it() {
     RaftHolding first = done(a, one -> one.lock("l").acquire(LIMIT));
-    TypedOutcome<RaftHolding> taken = answer(b, one -> one.lock("l").tryAcquire(LIMIT));
-    assertThat(taken)
-        .isEqualTo(new TypedOutcome.Unanswered<>(new Outcome.Rejected("others have it")));
-    assertThat(done(b, one -> one.lock("free").tryAcquire(LIMIT)).isHeld()).isTrue();
+    assertThat(done(b, one -> one.lock("l").tryAcquire()).isPresent()).isFalse();
+    assertThat(done(b, one -> one.lock("free").tryAcquire()).orElseThrow().isHeld()).isTrue();
     CompletionStage<TypedOutcome<RaftHolding>> waiting =
         cluster.on(b, system -> of(b).lock("l").acquire(LIMIT));
     List<Long> tokens = new ArrayList<>();
@@ -194,12 +191,12 @@ class SharedTest {
     CompletableFuture<String> dealtWith = new CompletableFuture<>();
     List<Long> slow = new ArrayList<>();
     List<Long> quick = new ArrayList<>();
-    done(a, one -> one.map("m", Codec.text()).put("k", "0", LIMIT));
+    done(a, one -> one.map("m", Codec.text()).withTimeout(LIMIT).put("k", "0"));
     watch(slow, dealtWith);
     watch(quick, CompletableFuture.completedFuture(""));
     cluster.await("the first", LIMIT, () -> slow.size() == 1 && quick.size() == 1);
     for (int i = 0; i < 20; i++) {
-      done(b, one -> one.map("m", Codec.text()).put("k", "v", LIMIT));
+      done(b, one -> one.map("m", Codec.text()).withTimeout(LIMIT).put("k", "v"));
     }
     cluster.await("all", LIMIT, () -> quick.size() == 21);
     assertThat(slow).hasSize(1);
@@ -314,7 +311,7 @@ class SharedTest {
   @Test
   void half_of_a_character_is_no_other_key() {
     RaftMap<String> map = of(a).map("half", Codec.text());
-    done(a, any -> map.put("?", "v", LIMIT));
+    done(a, any -> map.withTimeout(LIMIT).put("?", "v"));
     TypedOutcome<RaftEntry<String>> read = answer(a, any -> map.get("\uD800", LIMIT));
     assertThat(read).isInstanceOf(TypedOutcome.Unanswered.class);
   }

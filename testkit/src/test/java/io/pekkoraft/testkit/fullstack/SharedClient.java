@@ -183,7 +183,7 @@ final class SharedClient {
           done(
               "put",
               timeout,
-              prices.put(key(), String.valueOf(swarm.newId()), timeout),
+              prices.withTimeout(timeout).put(key(), String.valueOf(swarm.newId())),
               answer -> {});
       case 2 -> done("remove", timeout, prices.remove(key(), timeout), answer -> {});
       case 3 -> putTwo(timeout);
