@@ -43,11 +43,16 @@ import java.util.stream.Collectors;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Restores groups from the states that backups have of them ({@link
- * io.pekkoraft.api.RaftGroup#backup}), with one process as their only member, as groups of another
- * identity. So earlier members are no members any more, and can never be counted again.
+ * Restores groups from the backups that {@link io.pekkoraft.api.RaftGroup#backup} wrote. Each
+ * restored group has one process as its only member, and gets a new identity. The earlier members
+ * therefore do not belong to it and can never count towards its majority.
  *
- * <p>Everything here blocks.
+ * <pre>{@code
+ * BackedUpGroups backups = BackedUpGroups.of(List.of(Path.of("backups")), System.err::println);
+ * backups.restore(new NodeId("a"), "", Path.of("data"), false, new SecureRandom()::nextLong);
+ * }</pre>
+ *
+ * <p>The methods of this class block.
  */
 @ApiMayChange
 public final class BackedUpGroups {
@@ -61,11 +66,11 @@ public final class BackedUpGroups {
   /**
    * Reads and verifies backups.
    *
-   * @param paths files, one for each group; or directories, of which for each group the whole file
-   *     with the most entries is taken
-   * @param unusable told why a file of a directory was passed over
-   * @throws OperatorException if a file cannot be used, there is none, or a directory has backups
-   *     of several groups of one name
+   * @param paths backup files, one for each group, or directories. From a directory, the intact
+   *     backup with the most entries is chosen for each group
+   * @param unusable receives the reason for each file in a directory that is skipped
+   * @throws OperatorException if a named file cannot be used, if there is no backup, or if a
+   *     directory has backups of different groups with the same name
    */
   public static BackedUpGroups of(List<Path> paths, Consumer<String> unusable) throws IOException {
     Map<String, StoredBackup> groups = new TreeMap<>();
@@ -175,7 +180,7 @@ public final class BackedUpGroups {
     return backups.stream().map(one -> one.header().time()).toList();
   }
 
-  /** What there is of each group, line by line. */
+  /** Returns one line for each group that describes its backup. */
   public List<String> describe() throws IOException {
     List<String> lines = new ArrayList<>();
     for (StoredBackup backup : groups.values()) {
@@ -197,7 +202,10 @@ public final class BackedUpGroups {
     return lines;
   }
 
-  /** Where {@link #restore} would keep the present data directory; empty if there is none. */
+  /**
+   * Returns the path to which {@link #restore} would move the present data directory, or an empty
+   * result if that directory is missing or empty.
+   */
   public static Optional<Path> kept(Path into) throws IOException {
     return DirectoryRewrite.isEmpty(LocalDirectory.requireUnambiguous(into))
         ? Optional.empty()
@@ -205,23 +213,28 @@ public final class BackedUpGroups {
   }
 
   /**
-   * Writes the data directory of the process with which the groups begin. It is there only when all
-   * of it is.
+   * Writes the data directory for the process that will be the only member of the restored groups.
+   * The directory becomes usable only when it is complete.
    *
-   * @param node the process: its {@code pekko-raft.node.id}
-   * @param cluster its {@code pekko-raft.node.cluster}; empty for that of the backups. A group of
-   *     another cluster has nothing to do with the one that was backed up, which may go on
+   * @param node the {@code pekko-raft.node.id} of that process
+   * @param cluster its {@code pekko-raft.node.cluster}, or an empty string for the cluster name in
+   *     the backups. A group with another cluster name is independent of the original group, which
+   *     may keep running
    * @param into the data directory
-   * @param replaces whether one that is there gives way: it is kept, under another name
-   * @param random draws identities
-   * @throws OperatorException if there is one, and it stays
+   * @param replaces whether to replace an existing data directory, which is then kept under another
+   *     name
+   * @param random the source of random numbers for the new identities
+   * @throws OperatorException if a data directory exists and {@code replaces} is false
    */
   public void restore(NodeId node, String cluster, Path into, boolean replaces, LongSupplier random)
       throws IOException {
     restore(node, cluster, into, replaces, random, RecoveredGroup.now());
   }
 
-  /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
+  /**
+   * Restores the groups with an explicit time of day. If a group is restored or recovered twice,
+   * the one with the later time replaces the other.
+   */
   public void restore(
       NodeId node, String cluster, Path into, boolean replaces, LongSupplier random, Instant time)
       throws IOException {

@@ -24,18 +24,25 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * A group whose members run in other processes, for a process that need not have any. Safe to use
- * from any thread.
+ * A client of a group whose members run in other processes. This process does not need a member of
+ * its own. The client finds the leader, follows membership changes, and retries each request until
+ * its timeout. It is thread-safe.
  *
- * <p>It finds the leader, follows changes of the members, and asks again within the time of a
- * request. A command takes effect once: it goes by a session that is opened by itself, and another
- * one when that is over. So {@code Indeterminate} means that the time was over first, or that the
- * group had not heard of this client for a minute: the command may have taken effect, once at most,
- * and to propose it again may be a second time.
+ * <pre>{@code
+ * DistantGroup counter = DistantGroup.at(system, "counter", "pekko://shop@10.0.0.1:2551");
+ * counter.propose(command, Duration.ofSeconds(5)).thenAccept(System.out::println);
+ * counter.close(); // the command above is still answered
+ * }</pre>
  *
- * <p>Reads {@code atMost}, {@code notBefore} and {@code local} are answered by all members in turn:
- * a {@code local} one may show less than the one before, unless it is asked {@code notBefore} that
- * one's index.
+ * <p>A command takes effect at most once, because the client sends it through a session. The client
+ * opens that session automatically, and opens another when it ends. The outcome is {@code
+ * Indeterminate} only if the timeout passed or the session ended, as it does when the group has not
+ * heard from this client for a minute. The command may then have taken effect, and proposing it
+ * again may apply it a second time.
+ *
+ * <p>Reads with {@code atMost}, {@code notBefore} and {@code local} consistency go to all members
+ * in turn. A {@code local} read may therefore see an older state than the previous read. To prevent
+ * that, use {@code notBefore} with the index of the previous read.
  */
 @ApiMayChange
 public final class DistantGroup implements RaftClient, AutoCloseable {
@@ -49,17 +56,19 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
   }
 
   /**
-   * A group that has members at some of these addresses. Where the others are is learnt from them,
-   * also when all of these are gone one day.
+   * Creates a client from the addresses of some of the group's members. The client learns the other
+   * addresses from them, so it keeps working if all the given members are later replaced.
    *
-   * @param system of this process; needs remoting, and nothing else of pekko-raft
-   * @param group its name
-   * @param processes Artery addresses, as {@code pekko://shop@10.0.0.1:2551}; one that answers is
-   *     enough
-   * @return to be closed when it is no longer needed
-   * @throws IllegalArgumentException if there is no address, or one that is none, or if no group
-   *     can have that name
-   * @throws IllegalStateException if the system's remoting would lose messages; says what to set
+   * @param system the actor system of this process. It needs Pekko remoting, but no pekko-raft
+   *     settings
+   * @param group the name of the group
+   * @param processes Artery addresses, such as {@code pekko://shop@10.0.0.1:2551}. It is enough
+   *     that one of them answers
+   * @return the client, which the caller must close
+   * @throws IllegalArgumentException if no address is given, if an address is malformed, or if the
+   *     group name is not valid
+   * @throws IllegalStateException if the system's remoting settings would lose messages; the
+   *     message says what to set
    */
   public static DistantGroup at(ActorSystem<?> system, String group, String... processes) {
     RemotingCheck.check(system);
@@ -81,14 +90,15 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
   }
 
   /**
-   * A group whose members are where the configuration says, as for a member that joins: at the
-   * hosts and ports of {@code pekko-raft.node.members}, or where {@code pekko-raft.addresses} finds
-   * them, by Pekko Discovery or in Pekko Cluster.
+   * Creates a client that finds the members from the configuration, as a joining member does. It
+   * uses the hosts and ports in {@code pekko-raft.node.members}, or Pekko Discovery or Pekko
+   * Cluster if {@code pekko-raft.addresses} says so.
    *
-   * @param system of this process; has the name of the members' actor systems
-   * @param group its name
-   * @return to be closed when it is no longer needed
-   * @throws OperatorException if the configuration is wrong; the message names the key
+   * @param system the actor system of this process, which must have the same name as the members'
+   *     actor systems
+   * @param group the name of the group
+   * @return the client, which the caller must close
+   * @throws OperatorException if the configuration is wrong; the message names the setting
    */
   public static DistantGroup find(ActorSystem<?> system, String group) {
     NodeConfiguration configuration = NodeConfiguration.of(system.settings().config());
@@ -110,8 +120,9 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
   }
 
   /**
-   * The same group, for commands that may take effect twice, or whose outcome need not be known:
-   * they go without a session, and are not asked again once they may have taken effect.
+   * Returns a client of the same group that sends commands without a session. It does not retry a
+   * command that may already have taken effect. Use it for commands that are safe to apply twice,
+   * or whose outcome you do not need to know.
    */
   public RaftClient withoutSession() {
     return client.withoutSession();
@@ -150,8 +161,8 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
   }
 
   /**
-   * Takes no more requests, and ends its session when those that wait have their answers. Does not
-   * block.
+   * Refuses new requests, and ends the client's session once the pending requests are answered.
+   * This method does not block.
    */
   @Override
   public void close() {

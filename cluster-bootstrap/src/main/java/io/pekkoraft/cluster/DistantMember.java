@@ -22,11 +22,17 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of groups in another process, for a process that need not have any: shows how they
- * are, and changes who the members are. Safe to use from any thread.
+ * Administers the members that run in another process: it reads their status, changes the members
+ * of a group and transfers leadership. This process does not need a member of its own. The class is
+ * thread-safe, and every request ends within its timeout.
  *
- * <p>Every request ends when its timeout is over, at the latest. Any process that can speak to that
- * process over Artery may do all of this.
+ * <pre>{@code
+ * DistantMember member = DistantMember.at(system, "pekko://shop@10.0.0.1:2551");
+ * member.status("counter", Duration.ofSeconds(5)).thenAccept(System.out::println);
+ * }</pre>
+ *
+ * <p>There is no further access control: any process that can reach the other one over Artery may
+ * do all of this.
  */
 @ApiMayChange
 public final class DistantMember {
@@ -41,11 +47,14 @@ public final class DistantMember {
   }
 
   /**
-   * The members in a process.
+   * Creates a handle for the members in one process.
    *
-   * @param system of this process; needs remoting, and nothing else of pekko-raft
-   * @param process Artery address of the other one, as {@code pekko://shop@10.0.0.1:2551}
-   * @throws IllegalStateException if the system's remoting would lose messages; says what to set
+   * @param system the actor system of this process. It needs Pekko remoting, but no pekko-raft
+   *     settings
+   * @param process the Artery address of the other process, such as {@code
+   *     pekko://shop@10.0.0.1:2551}
+   * @throws IllegalStateException if the system's remoting settings would lose messages; the
+   *     message says what to set
    */
   public static DistantMember at(ActorSystem<?> system, String process) {
     RemotingCheck.check(system);
@@ -53,11 +62,12 @@ public final class DistantMember {
   }
 
   /**
-   * The groups that have a member there; the one behind singletons and leases, if it runs, is the
-   * last.
+   * Lists the groups that have a member in that process. If the coordination group runs there, it
+   * comes last.
    *
-   * @return fails with a {@link TimeoutException} if nobody answers in time, and with an {@link
-   *     UnsupportedOperationException} if the process has another version of pekko-raft
+   * @return a stage with the names. It fails with a {@link TimeoutException} if the process does
+   *     not answer in time, and with an {@link UnsupportedOperationException} if the process runs
+   *     an incompatible version of pekko-raft
    */
   public CompletionStage<List<String>> groups(Duration timeout) {
     return ask(new RemoteQuestion.Groups(), timeout)
@@ -65,10 +75,10 @@ public final class DistantMember {
   }
 
   /**
-   * How the group's member there is.
+   * Returns the status of the group's member in that process.
    *
-   * @return fails as {@link #groups} does, and with a {@link NoSuchElementException} if the group
-   *     has no member there
+   * @return a stage that fails like that of {@link #groups}, and also with a {@link
+   *     NoSuchElementException} if the group has no member there
    */
   public CompletionStage<RaftStatus> status(String group, Duration timeout) {
     return ask(new RemoteQuestion.Status(group), timeout)
@@ -82,9 +92,9 @@ public final class DistantMember {
   }
 
   /**
-   * As {@link io.pekkoraft.api.RaftGroup#why}.
+   * Calls {@link io.pekkoraft.api.RaftGroup#why} in that process.
    *
-   * @return fails as {@link #status} does
+   * @return a stage that fails like that of {@link #status}
    */
   public CompletionStage<Explanation> why(String group, Duration timeout) {
     return ask(new RemoteQuestion.Why(group), timeout)
@@ -98,9 +108,10 @@ public final class DistantMember {
   }
 
   /**
-   * As {@link io.pekkoraft.api.RaftGroup#changeMembers}.
+   * Calls {@link io.pekkoraft.api.RaftGroup#changeMembers} in that process.
    *
-   * @return {@code Unknown} if there is no answer in time; fails as {@link #status} does otherwise
+   * @return a stage that completes with {@code Unknown} if no answer arrives in time, and otherwise
+   *     fails like that of {@link #status}
    */
   public CompletionStage<MembershipOutcome> changeMembers(
       String group, Configuration expected, Configuration wanted, Duration timeout) {
@@ -115,9 +126,10 @@ public final class DistantMember {
   }
 
   /**
-   * As {@link io.pekkoraft.api.RaftGroup#transferLeadership}.
+   * Calls {@link io.pekkoraft.api.RaftGroup#transferLeadership} in that process.
    *
-   * @return {@code Aborted} if there is no answer in time; fails as {@link #status} does otherwise
+   * @return a stage that completes with {@code Aborted} if no answer arrives in time, and otherwise
+   *     fails like that of {@link #status}
    */
   public CompletionStage<TransferOutcome> transferLeadership(
       String group, @Nullable NodeId to, Duration timeout) {

@@ -7,7 +7,8 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * For Pekko Management: whether the members of this process are {@link RaftHealth#alive alive}.
+ * A liveness check for Pekko Management, which passes if all members in this process are {@link
+ * RaftHealth#alive alive}. Enable it in the configuration:
  *
  * <pre>{@code
  * pekko.management.health-checks.liveness-checks.pekko-raft = "io.pekkoraft.cluster.LivenessCheck"
@@ -17,12 +18,15 @@ import org.apache.pekko.annotation.DoNotInherit;
 public final class LivenessCheck implements Supplier<CompletionStage<Boolean>> {
   private final ActorSystem system;
 
-  /** Called by Pekko Management. */
+  /** Creates the check. Pekko Management calls this constructor. */
   public LivenessCheck(ActorSystem system) {
     this.system = system;
   }
 
-  /** Fails with the reason if they are not: Pekko Management says it. */
+  /**
+   * Runs the check. If a member is not alive, the stage fails with the reason, which Pekko
+   * Management reports.
+   */
   @Override
   public CompletionStage<Boolean> get() {
     return ReadinessCheck.require(system, RaftHealth::alive);

@@ -3,21 +3,28 @@ package io.pekkoraft.cluster;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Something that only the operator can put right. Its message is all that is shown: it says what is
- * wrong and what to do, so no stack trace is needed.
+ * A problem that only the operator can fix. The message says what is wrong and what to do, so the
+ * exception has no stack trace.
  */
 @ApiMayChange
 public final class OperatorException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** A wrong configuration, a port in use, a data directory of another node. */
+  /**
+   * The exit code for a wrong configuration, a port that is in use, or a data directory that
+   * belongs to another node.
+   */
   public static final int CONFIGURATION = 2;
 
-  /** The node must not take part as it is: a wiped disk, a second bootstrap. */
+  /**
+   * The exit code for a node that must not take part in its present state, for example after a
+   * wiped disk or a second bootstrap.
+   */
   public static final int REFUSED = 3;
 
   /**
-   * The node ran and failed: its storage, its state machine. A restart verifies everything again.
+   * The exit code for a node whose storage or state machine failed while it ran. A restart verifies
+   * everything again.
    */
   public static final int FAILED = 4;
 
@@ -36,36 +43,43 @@ public final class OperatorException extends RuntimeException {
     this.takesPart = takesPart;
   }
 
-  /** What is configured cannot be; the message names the key. */
+  /** Creates an exception for an invalid configuration. The message should name the setting. */
   public static OperatorException configuration(String message) {
     return new OperatorException(CONFIGURATION, message);
   }
 
-  /** The node must not take part as it is. */
+  /** Creates an exception for a node that must not take part in its present state. */
   public static OperatorException refused(String message) {
     return new OperatorException(REFUSED, message);
   }
 
-  /** The node failed while it ran. */
+  /** Creates an exception for a node that failed while it ran. */
   public static OperatorException failed(String message) {
     return new OperatorException(FAILED, message);
   }
 
-  /** The state machine threw: the node applies no more commands, and takes part as before. */
+  /**
+   * Creates an exception for a node whose state machine threw. The node has stopped applying
+   * commands, but it still votes and replicates.
+   */
   public static OperatorException stoppedApplying(String message) {
     return new OperatorException(FAILED, message, true);
   }
 
-  /** True if the node goes on voting and replicating, so that its process should go on too. */
+  /**
+   * Returns true if the node still votes and replicates, in which case its process should keep
+   * running.
+   */
   public boolean takesPart() {
     return takesPart;
   }
 
+  /** Returns {@link #CONFIGURATION}, {@link #REFUSED} or {@link #FAILED}. */
   public int exitCode() {
     return exitCode;
   }
 
-  /** The message; never null. */
+  /** Returns the message, which is never null. */
   @Override
   public String getMessage() {
     String message = super.getMessage();

@@ -15,29 +15,39 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * Runs Raft groups in an application's own actor system. Configured under {@code pekko-raft};
- * {@code reference.conf} explains each key. Safe to use from any thread.
+ * The Pekko extension that runs Raft groups in an application's own actor system. Its settings are
+ * under {@code pekko-raft}, and {@code reference.conf} explains each of them. It is thread-safe.
  *
- * <p>The process is a <em>member</em> if its {@code pekko-raft.node.id} is one of {@code
- * pekko-raft.node.members}. Otherwise it is a <em>client</em>, which hosts no group but has a
- * {@link #session}.
+ * <p>Every member process starts the group with the same name and its own instance of the {@link
+ * StateMachine}:
  *
- * <p>Abstract so that tests can put a stand-in in its place, by {@link PekkoRaftSetup}; not meant
- * for other inheritance.
+ * <pre>{@code
+ * ActorSystem<Void> shop = ActorSystem.create(Behaviors.empty(), "shop");
+ * RaftGroup counter = PekkoRaft.get(shop).start("counter", new Counter());
+ * // The outcome is NoLeader until the group has formed and elected a leader.
+ * counter.propose(new byte[0], Duration.ofSeconds(5)).thenAccept(System.out::println);
+ * }</pre>
+ *
+ * <p>A process is a <em>member</em> if its {@code pekko-raft.node.id} is listed in {@code
+ * pekko-raft.node.members}. Otherwise it is a <em>client</em>, which hosts no group but can use
+ * singletons and leases through its {@link #session}.
+ *
+ * <p>The class is abstract so that tests can replace it with a stand-in through {@link
+ * PekkoRaftSetup}. Do not extend it for any other purpose.
  */
 @DoNotInherit
 public abstract class PekkoRaft implements Extension {
 
-  /** For those who replace it in tests. */
+  /** The constructor for stand-ins in tests. */
   protected PekkoRaft() {}
 
-  /** The extension's name, for {@code pekko.actor.typed.extensions}. */
+  /** The id of the extension, for {@code pekko.actor.typed.extensions}. */
   public static final class Id extends ExtensionId<PekkoRaft> {
     private static final Id INSTANCE = new Id();
 
     private Id() {}
 
-    /** Called by Pekko when it loads extensions by name. */
+    /** Returns the id. Pekko calls this method when it loads extensions by name. */
     public static Id getInstance() {
       return INSTANCE;
     }
@@ -49,102 +59,115 @@ public abstract class PekkoRaft implements Extension {
   }
 
   /**
-   * The extension of an actor system, made when it is first asked for.
+   * Returns the extension of an actor system, and creates it on the first call.
    *
-   * @throws OperatorException if it cannot run as it is configured; the message names the key
+   * @throws OperatorException if the configuration is wrong; the message names the setting
    */
   public static PekkoRaft get(ActorSystem<?> system) {
     return Id.INSTANCE.apply(system);
   }
 
   /**
-   * Starts this process's member of a group, and helps to form the group if it does not exist yet.
-   * To be called on every member, with the same name. Returns at once, formed or not.
+   * Starts this process's member of a group. If the group does not exist yet, the member forms it
+   * together with the others. Call this method with the same name in every member process. It
+   * returns at once, without waiting for the group to form.
    *
-   * <p>A group whose member was {@link RaftMember#stop stopped} can be started again when that stop
-   * is complete. The result is a new handle, which goes on from the data directory as after a
-   * restart of the process. The old handle, its sessions and its subscriptions stay ended.
+   * <p>You can start a group again once the {@link RaftMember#stop stop} of its member is complete.
+   * The result is a new handle, which continues from the data directory as after a restart of the
+   * process. The old handle, its sessions and its subscriptions stay ended.
    *
-   * @param group its name: 1 to 64 of the characters {@code A-Z a-z 0-9 . _ -}
-   * @param stateMachine fresh and empty; from now on in the member's hands
-   * @throws OperatorException if this process cannot host it; the message names the key
-   * @throws IllegalStateException if its member has not been stopped or is still stopping, if it is
-   *     being deleted, or if the actor system is ending
-   * @throws IllegalArgumentException if the stopped member had this very state machine, and that is
-   *     no {@link io.pekkoraft.api.DurableState}
+   * @param group the name of the group: 1 to 64 of the characters {@code A-Z a-z 0-9 . _ -}
+   * @param stateMachine a new, empty state machine. The member owns it from now on
+   * @throws OperatorException if this process cannot host the group; the message names the setting
+   * @throws IllegalStateException if the group's member is running or still stopping, if the group
+   *     is being deleted, or if the actor system is terminating
+   * @throws IllegalArgumentException if the stopped member used the same state machine instance,
+   *     unless that is a {@link io.pekkoraft.api.DurableState}
    */
   public final RaftMember start(String group, StateMachine stateMachine) {
     return start(RaftGroupSetup.of(group, stateMachine));
   }
 
-  /** As {@link #start(String, StateMachine)}, with whatever else the group's setup says. */
+  /** Starts a member like {@link #start(String, StateMachine)}, with the options in the setup. */
   public RaftMember start(RaftGroupSetup group) {
     return start(group.name(), group.stateMachine(), group.failureListener());
   }
 
   /**
-   * As {@link #start(String, StateMachine)}.
+   * Starts a member like {@link #start(String, StateMachine)}, with a failure listener.
    *
-   * @param onFailure told at most once, by any thread, if the member finds later that it cannot
-   *     take part; its status says so too
-   * @deprecated {@link #start(RaftGroupSetup)} has room for more; stand-ins implement this one
+   * @param onFailure called at most once, on any thread, if the member later finds that it cannot
+   *     take part. The member's status reports the problem too
+   * @deprecated Use {@link #start(RaftGroupSetup)}, which can take more options. Stand-ins still
+   *     implement this method.
    */
   @Deprecated
   public abstract RaftMember start(
       String group, StateMachine stateMachine, Consumer<OperatorException> onFailure);
 
   /**
-   * Deletes this process's log and snapshots of a group, for good. To delete a whole group, stop it
-   * on all members, then call this on each. To take it off one process, remove that member from the
-   * group, stop it, and call this there. Deleting a group that is not here succeeds too.
+   * Permanently deletes this process's log and snapshots of a group. To delete a whole group, stop
+   * it on all members and then call this method on each. To take a group off one process, remove
+   * that member from the group, stop it, and call this method there. The call also succeeds if this
+   * process has no such group.
    *
-   * <p>A later start of the name behaves as it would with an empty data directory: it makes a new
-   * member, which never votes in the place of the deleted one. After a crash the group is either
-   * untouched or deleted. Backups, and the store of a {@link io.pekkoraft.api.DurableState}, are
-   * left to the application.
+   * <p>A later start with the same name behaves as with an empty data directory: it creates a new
+   * member, which never votes in place of the deleted one. After a crash, the group is either
+   * untouched or deleted. The application has to delete backups and the store of a {@link
+   * io.pekkoraft.api.DurableState} itself.
    *
-   * @param timeout how long the result may take. The other processes are asked first, and one that
-   *     is down delays the deletion by three seconds
-   * @return completed when the data is gone. It fails with an {@link IllegalStateException}, and
-   *     nothing is deleted, if another process answers that it runs the group with this member. It
-   *     fails with a {@link java.util.concurrent.TimeoutException} while the deletion goes on.
-   *     After a failure of the disk the group may be deleted or not: call this again
-   * @throws IllegalStateException if the group's member here has not been {@link RaftMember#stop
-   *     stopped} or is still stopping, if it is being deleted, or if the actor system is ending
-   * @throws OperatorException if this process hosts no groups, or the name is not valid or is that
-   *     of the coordination group
+   * @param timeout how long to wait for the result. The other processes are asked first, and one
+   *     that is down delays the deletion by three seconds
+   * @return a stage that completes when the data is gone. It fails with an {@link
+   *     IllegalStateException}, and nothing is deleted, if another process answers that it still
+   *     runs the group with this member. It fails with a {@link
+   *     java.util.concurrent.TimeoutException} if the timeout passes, but the deletion continues.
+   *     After a disk failure the group may or may not be deleted, so call this method again
+   * @throws IllegalStateException if the local member has not been {@link RaftMember#stop stopped}
+   *     or is still stopping, if the group is being deleted, or if the actor system is terminating
+   * @throws OperatorException if this process hosts no groups, if the name is not valid, or if it
+   *     is the name of the coordination group
    */
   public CompletionStage<Done> delete(String group, Duration timeout) {
     throw new UnsupportedOperationException(getClass().getName() + " deletes no groups");
   }
 
   /**
-   * The member of a group that was started here last, even if stopped; empty once it is deleted.
+   * Returns the member of the group that this process started last, even if it has stopped. The
+   * result is empty if the group was never started here or has been deleted.
    */
   public abstract Optional<RaftMember> group(String name);
 
   /**
-   * Returns the health of all members of this process together. A process that is listed as a
-   * member is not ready until it has started a group, and every group that its data directory holds
-   * and {@code pekko-raft.node.optional-groups} does not name, and those in {@code
-   * pekko-raft.node.required-groups}. If only the coordination group is missing, this call starts
-   * it.
+   * Returns the combined health of all members in this process. A process that is listed as a
+   * member is not ready until it has started all of these:
+   *
+   * <ul>
+   *   <li>at least one group;
+   *   <li>every group in its data directory, except those in {@code
+   *       pekko-raft.node.optional-groups};
+   *   <li>every group in {@code pekko-raft.node.required-groups}.
+   * </ul>
+   *
+   * <p>If only the coordination group is missing, this call starts it.
    */
   public CompletionStage<RaftHealth> health() {
     return CompletableFuture.completedFuture(RaftHealth.GOOD);
   }
 
   /**
-   * This process's session with the coordination group, the ground of singletons and leases. A
-   * member starts its part of the group, {@code pekko-raft.coordination.group}, when this is called
-   * first; so it is to be called on every member, or {@code pekko-raft.coordination.start} to be
-   * {@code at-once}. A client has a session too.
+   * Returns this process's session with the coordination group, the built-in group that grants
+   * singletons and leases. A client process has a session too.
    *
-   * <p>It stays for programs that call it. New ones use {@code RaftSingleton}, {@code RaftLease} or
-   * the locks of {@code RaftStructures}, and that setting.
+   * <p>A member process starts its member of that group, which is named by {@code
+   * pekko-raft.coordination.group}, on the first call. So either call this method in every member
+   * process, or set {@code pekko-raft.coordination.start = at-once}.
    *
-   * @throws OperatorException if the group cannot be started here; the message names the key
-   * @throws IllegalStateException if the actor system is ending
+   * <p>The method remains for existing programs. New programs should use that setting together with
+   * {@code RaftSingleton}, {@code RaftLease} or the locks of {@code RaftStructures}.
+   *
+   * @throws OperatorException if the group cannot be started here; the message names the setting
+   * @throws IllegalStateException if the actor system is terminating
    */
   public abstract Session session();
 }

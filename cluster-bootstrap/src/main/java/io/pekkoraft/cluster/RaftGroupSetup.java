@@ -5,7 +5,17 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.pekko.annotation.DoNotInherit;
 
-/** What {@link PekkoRaft#start(RaftGroupSetup)} starts a member with. Immutable. */
+/**
+ * The name, state machine and options for {@link PekkoRaft#start(RaftGroupSetup)}. The class is
+ * immutable.
+ *
+ * <pre>{@code
+ * RaftGroupSetup setup =
+ *     RaftGroupSetup.of("counter", new Counter())
+ *         .onFailure(failure -> System.err.println(failure.getMessage()));
+ * RaftMember counter = PekkoRaft.get(system).start(setup);
+ * }</pre>
+ */
 @DoNotInherit
 public final class RaftGroupSetup {
   private final String name;
@@ -20,16 +30,20 @@ public final class RaftGroupSetup {
   }
 
   /**
-   * @param name of the group: 1 to 64 of the characters {@code A-Z a-z 0-9 . _ -}
-   * @param stateMachine fresh and empty; from the start on in the member's hands
+   * Creates a setup without a failure listener.
+   *
+   * @param name the name of the group: 1 to 64 of the characters {@code A-Z a-z 0-9 . _ -}
+   * @param stateMachine a new, empty state machine. The member owns it once it has started
    */
   public static RaftGroupSetup of(String name, StateMachine stateMachine) {
     return new RaftGroupSetup(name, stateMachine, failure -> {});
   }
 
   /**
-   * @param listener told at most once, by any thread, if the member finds later that it cannot take
-   *     part; its status says so too
+   * Returns a copy with a failure listener.
+   *
+   * @param listener called at most once, on any thread, if the member later finds that it cannot
+   *     take part. The member's status reports the problem too
    */
   public RaftGroupSetup onFailure(Consumer<OperatorException> listener) {
     return new RaftGroupSetup(name, stateMachine, listener);
@@ -43,7 +57,7 @@ public final class RaftGroupSetup {
     return stateMachine;
   }
 
-  /** As given to {@link #onFailure}. */
+  /** Returns the listener that was given to {@link #onFailure}. */
   public Consumer<OperatorException> failureListener() {
     return failureListener;
   }

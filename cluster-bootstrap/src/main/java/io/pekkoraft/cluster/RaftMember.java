@@ -5,15 +5,21 @@ import io.pekkoraft.cluster.formation.Identity;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * This process's member of a group. Until the group is formed, requests are refused with what is
- * missing. Safe to use from any thread.
+ * This process's member of a group, as returned by {@link PekkoRaft#start}. Until the group has
+ * formed, requests are refused with a reason that says what is missing. It is thread-safe.
  */
 @DoNotInherit
 public interface RaftMember extends RaftGroup {
 
-  /** Who this member is: names from the configuration, incarnation from its data directory. */
+  /**
+   * Returns the identity of this member. The names come from the configuration, and the incarnation
+   * comes from the data directory.
+   */
   Identity identity();
 
-  /** Why this member does not run yet, or not any more, for people; empty while it runs. */
+  /**
+   * Returns a human-readable reason why this member is not running yet or has stopped, or an empty
+   * string while it runs.
+   */
   String whyNotStarted();
 }

@@ -9,7 +9,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * For Pekko Management: whether the members of this process are {@link RaftHealth#ready ready}.
+ * A readiness check for Pekko Management, which passes if all members in this process are {@link
+ * RaftHealth#ready ready}. Enable it in the configuration:
  *
  * <pre>{@code
  * pekko.management.health-checks.readiness-checks.pekko-raft = "io.pekkoraft.cluster.ReadinessCheck"
@@ -19,12 +20,15 @@ import org.apache.pekko.annotation.DoNotInherit;
 public final class ReadinessCheck implements Supplier<CompletionStage<Boolean>> {
   private final ActorSystem system;
 
-  /** Called by Pekko Management. */
+  /** Creates the check. Pekko Management calls this constructor. */
   public ReadinessCheck(ActorSystem system) {
     this.system = system;
   }
 
-  /** Fails with the reason if they are not: Pekko Management says it. */
+  /**
+   * Runs the check. If a member is not ready, the stage fails with the reason, which Pekko
+   * Management reports.
+   */
   @Override
   public CompletionStage<Boolean> get() {
     return require(system, RaftHealth::ready);

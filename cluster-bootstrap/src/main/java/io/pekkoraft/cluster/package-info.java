@@ -1,7 +1,7 @@
 /**
- * Groups in an application's own actor system: the extension {@link
- * io.pekkoraft.cluster.PekkoRaft}, its configuration, the data directory, and where the members
- * are. Start at {@link io.pekkoraft.cluster.PekkoRaft}.
+ * Runs Raft groups in an application's own actor system. Start with the extension {@link
+ * io.pekkoraft.cluster.PekkoRaft}. A process that has no member of a group reaches it through
+ * {@link io.pekkoraft.cluster.DistantGroup}.
  */
 @NullMarked
 package io.pekkoraft.cluster;

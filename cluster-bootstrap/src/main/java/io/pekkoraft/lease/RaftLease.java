@@ -31,13 +31,23 @@ import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContextExecutor;
 
 /**
- * A lease that the leader of the coordination group grants, with a time to live. Pekko creates it
- * where a configuration names this class as {@code lease-class}, such as {@code pekko-raft.lease};
- * {@code docs/singleton.md} says what it promises.
+ * A Pekko {@code Lease} with a time to live, granted by the leader of the coordination group. Pekko
+ * creates it from a configuration section whose {@code lease-class} names this class, such as
+ * {@code pekko-raft.lease}. {@code docs/leases.md} describes the guarantees.
  *
- * <p>Safe to use from any thread; nothing blocks. Operations of one lease run one after another, in
- * the order they were asked for, and each ends within the operation timeout of its own call.
- * Callbacks run on {@code pekko-raft.callback-dispatcher}, and may block.
+ * <pre>{@code
+ * Lease lease = LeaseProvider.get(system).getLease("report", "pekko-raft.lease", "node-a");
+ * lease.acquire(cause -> System.out.println("Lost: " + cause)).thenAccept(granted -> {
+ *   if (granted && lease.checkLease()) {
+ *     System.out.println("This process holds the lease.");
+ *   }
+ *   lease.release();
+ * });
+ * }</pre>
+ *
+ * <p>A lease is thread-safe, and no method blocks. The operations of one lease run one after
+ * another, in the order of the calls, and each ends within the operation timeout, counted from its
+ * own call. Callbacks run on {@code pekko-raft.callback-dispatcher} and may block.
  */
 @ApiMayChange
 public final class RaftLease extends Lease {
@@ -69,10 +79,11 @@ public final class RaftLease extends Lease {
   private long resignedCalls;
 
   /**
-   * As Pekko's lease provider calls it, perhaps more than once for one lease.
+   * Creates a lease. Pekko's lease provider calls this constructor, possibly more than once for the
+   * same lease.
    *
-   * @throws RuntimeException if the lease or the group behind it is not configured, or wrongly; the
-   *     message names the key
+   * @throws RuntimeException if the configuration of the lease or the coordination group is missing
+   *     or wrong; the message names the setting
    */
   public RaftLease(LeaseSettings settings, ExtendedActorSystem system) {
     this(settings, system, LeaseSession.of(system));
@@ -106,8 +117,9 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * True if this lease is held for certain at this instant: it was granted, and its time is not
-   * over. One volatile read and the clock.
+   * Returns true if this lease is certainly held at this instant: it was granted and has not
+   * expired. The call only reads memory and the clock, so it is cheap enough to precede every
+   * action.
    */
   @Override
   public boolean checkLease() {
@@ -116,21 +128,25 @@ public final class RaftLease extends Lease {
     return acquired != 0 && present != null && present.holds(name, acquired);
   }
 
-  /** As {@link #acquire(Consumer)}, and who was to be told of a loss still is. */
+  /**
+   * Acquires the lease like {@link #acquire(Consumer)}. If the lease is already held, its callback
+   * for a loss stays registered.
+   */
   @Override
   public CompletionStage<Boolean> acquire() {
     return ask(null);
   }
 
   /**
-   * Asks for the lease.
+   * Tries to acquire the lease.
    *
-   * @param leaseLost called at most once, with the cause, after the stage was completed with true,
-   *     when the lease is over other than by {@link #release}. If the lease is held already, it
-   *     takes the place of the one given before. The call waits for the stage's callbacks, until a
-   *     tenth of the time to live has passed since the grant
-   * @return true: held, also if it was before; false: certainly not; failed with a {@link
-   *     LeaseTimeoutException}: nobody can say, and if it is granted later it is given back
+   * @param leaseLost called at most once, with the cause, if the lease ends other than by {@link
+   *     #release}. If the lease is already held, this callback replaces the previous one. It is
+   *     called only after the stage has completed with true, and it waits for the stage's own
+   *     callbacks until a tenth of the time to live has passed since the grant
+   * @return a stage with true if the lease is held, even if it was held before, or with false if it
+   *     is certainly not held. The stage fails with a {@link LeaseTimeoutException} if the result
+   *     is unknown; a lease that is granted later is then released automatically
    */
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLost) {
@@ -148,11 +164,11 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * Gives the lease back. From the call on {@link #checkLease} is false.
+   * Releases the lease. {@link #checkLease} returns false from the moment of this call.
    *
-   * @return true: certainly not held any more, also if it was not before; failed with a {@link
-   *     LeaseTimeoutException}: nobody can say, and giving it back goes on until it has succeeded
-   *     or the lease is asked for again
+   * @return a stage with true if the lease is certainly not held any more, even if it was not held
+   *     before. The stage fails with a {@link LeaseTimeoutException} if the result is unknown; the
+   *     release is then retried until it succeeds or the lease is acquired again
    */
   @Override
   public CompletionStage<Boolean> release() {

@@ -1,6 +1,7 @@
 /**
- * Pekko's Lease interface on the coordination group, for stock Cluster Singleton, Cluster Sharding
- * and the Split Brain Resolver. Start at {@link io.pekkoraft.lease.RaftLease}.
+ * Implements Pekko's {@code Lease} interface with the coordination group, for Pekko's own Cluster
+ * Singleton, Cluster Sharding and Split Brain Resolver. Start with {@link
+ * io.pekkoraft.lease.RaftLease}.
  */
 @NullMarked
 package io.pekkoraft.lease;

@@ -29,8 +29,15 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of an actor system as meters of Micrometer, for whatever registry the application
- * has; docs/operations/metrics.md lists them. Needs {@code io.micrometer:micrometer-core}.
+ * Publishes the metrics of an actor system's members to a Micrometer registry. {@code
+ * docs/operations/metrics.md} lists the meters. The application needs the dependency {@code
+ * io.micrometer:micrometer-core}.
+ *
+ * <pre>{@code
+ * MeterRegistry registry = new SimpleMeterRegistry();
+ * RaftMetrics.bind(system, registry); // before any group starts
+ * RaftGroup counter = PekkoRaft.get(system).start("counter", new Counter());
+ * }</pre>
  */
 @DoNotInherit
 public final class RaftMetrics {
@@ -60,8 +67,8 @@ public final class RaftMetrics {
   }
 
   /**
-   * Has all members that are started in {@code system} from now on tell {@code registry} what they
-   * do. To be called once, before groups, singletons and leases are started.
+   * Registers meters in {@code registry} for all members that are started in {@code system} from
+   * now on. Call this method once, before you start groups, singletons or leases.
    */
   public static void bind(ActorSystem<?> system, MeterRegistry registry) {
     RaftMetrics metrics = new RaftMetrics(system, registry);

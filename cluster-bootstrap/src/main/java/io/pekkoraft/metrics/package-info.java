@@ -1,6 +1,6 @@
 /**
- * What members do as meters of Micrometer, which the application brings. Start with {@link
- * io.pekkoraft.metrics.RaftMetrics}.
+ * Publishes the members' metrics to Micrometer, which the application has to add as a dependency.
+ * Start with {@link io.pekkoraft.metrics.RaftMetrics}.
  */
 @NullMarked
 package io.pekkoraft.metrics;

@@ -8,11 +8,14 @@ import java.util.function.Consumer;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * This process's session with the leader of the coordination group: which names it holds, and
- * whether it may act on them now. Each actor system has one for as long as it runs. It is safe to
- * use from any thread, and no method blocks. Callbacks are called one at a time, in the order of
- * the events, so one that blocks delays the later ones. It does not delay stages, singletons or the
- * renewal of leases.
+ * This process's session with the leader of the coordination group. It tracks which names the
+ * process holds and whether it may act on them now. Singletons and leases are built on it, and most
+ * applications should use {@code RaftSingleton} or {@code RaftLease} instead. It is unrelated to
+ * {@link io.pekkoraft.api.RaftSession}, which deduplicates commands.
+ *
+ * <p>Each actor system has one session for as long as it runs. The session is thread-safe, and no
+ * method blocks. Callbacks are called one at a time, in the order of the events, so a callback that
+ * blocks delays the later ones. It does not delay stages, singletons or the renewal of leases.
  */
 @DoNotInherit
 public interface Session {
@@ -20,106 +23,127 @@ public interface Session {
   SessionId id();
 
   /**
-   * True if this process, at this instant, is for certain the only one that may act under the name:
-   * it was granted with this token and the lease is not over. To be read just before each act. One
-   * volatile read and the clock.
+   * Returns true if this process is certainly the only one that may act under the name at this
+   * instant: the name was granted with this token, and the lease has not expired. Call it just
+   * before each action. It only reads memory and the clock.
    */
   boolean holds(String name, long token);
 
-  /** Why nothing can be held now, for people; empty while all is well. */
+  /**
+   * Returns a human-readable reason why the session cannot hold any name now, or an empty string if
+   * it can.
+   */
   String reason();
 
   // --- names that the leader assigns to one of the processes that offer to host them
 
-  /** Offers to host the name until {@link #withdraw}. A second offer of a name is refused. */
+  /**
+   * Offers to host the name until {@link #withdraw} is called. The leader assigns the name to one
+   * of the processes that offer it. A second offer of the same name is refused.
+   */
   void offer(String name, Offer offer);
 
-  /** No longer offered; if it is held, {@link Offer#handOver} follows. */
+  /** Withdraws the offer. If this process holds the name, {@link Offer#handOver} is called next. */
   void withdraw(String name);
 
   /**
-   * What happens to an offered name. If {@code assigned}, {@code resumed} or {@code handOver}
+   * The callbacks for an offered name. If {@code assigned}, {@code resumed} or {@code handOver}
    * throws, the offer is withdrawn and the name is released, so that another process can host it.
    */
   interface Offer {
-    /** From now on this process hosts it, as far as {@link Session#holds} says so. */
+    /**
+     * The name is now assigned to this process, which may act while {@link Session#holds} returns
+     * true.
+     */
     void assigned(long token);
 
     /**
-     * Somebody else shall have it: stop the instance, and when it has stopped call {@link
-     * Session#released}.
+     * The name is to move to another process. Stop the instance, and call {@link Session#released}
+     * when it has stopped.
      */
     void handOver(long token);
 
-    /** It is somebody else's now, or nobody's: stop at once; there is nothing to release. */
+    /**
+     * This process no longer has the name. Stop the instance at once; there is nothing to release.
+     */
     void lost(long token);
 
     /**
-     * The lease is over, the assignment is not: pause. This is a hint; {@link Session#holds}
-     * decides.
+     * The lease has expired, but the name is still assigned to this process. Pause the instance.
+     * This call is only a hint, and {@link Session#holds} decides.
      */
     void lapsed(long token);
 
-    /** The lease is valid again: go on. */
+    /** The lease is valid again, so the instance may continue. */
     void resumed(long token);
   }
 
-  /** The instance of an assigned name has been started and can be reached there. */
+  /**
+   * Reports that the instance of an assigned name has started and can be reached at {@code
+   * actorPath}.
+   */
   void acting(String name, long token, String actorPath);
 
-  /** The instance of a name has stopped and will do nothing any more. */
+  /** Reports that the instance of a name has stopped and will not act again. */
   void released(String name, long token);
 
   // --- where a name acts
 
-  /** An instance: its token, and the address-complete path of the actor to talk to. */
+  /** The location of an instance: its token and its actor path, including the address. */
   record Location(long token, String actorPath) {}
 
   /**
-   * Tells where the name acts, now and at each change; empty while nobody is known to act.
+   * Reports the location of the name's instance to {@code watcher}, now and after each change. The
+   * value is empty while no instance is known to be active.
    *
-   * @return run it to be told no more
+   * @return an action that cancels the watch
    */
   Runnable watch(String name, Consumer<Optional<Location>> watcher);
 
   // --- leases that an owner asks for
 
   /**
-   * Asks for a lease; the same owner of the same session gets it again.
+   * Tries to acquire a lease. If the same owner already holds it in this session, it is granted
+   * again.
    *
-   * @param owner who asks, as users know it; told to others that are refused
-   * @param timeToLive how long silence of this process leaves it in its possession
-   * @param lost called at most once, when it is certain that the lease is lost after it was granted
-   * @return completed within the timeout: never exceptionally
+   * @param owner a name for the requester, which is shown to others whose requests are refused
+   * @param timeToLive how long this process keeps the lease after the leader last heard from it
+   * @param lost called at most once, when a granted lease is certainly lost
+   * @return a stage that completes within the timeout, and never completes exceptionally
    */
   CompletionStage<Acquired> acquire(
       String name, String owner, Duration timeToLive, Duration timeout, Consumer<String> lost);
 
-  /** How asking for a lease ended. */
+  /** The result of {@link #acquire}. */
   sealed interface Acquired {
+    /** The lease was granted with this fencing token. */
     record Granted(long token) implements Acquired {}
 
-    /** Certainly not: somebody else has it. */
+    /** The lease was certainly not granted, because another owner holds it. */
     record HeldBy(String owner) implements Acquired {}
 
-    /** Nobody can say: no answer in time. It may be granted later; releasing it makes sure. */
+    /**
+     * No answer arrived in time. The lease may still be granted later; release it to be sure that
+     * it is not held.
+     */
     record Unknown(String reason) implements Acquired {}
   }
 
   /**
-   * Gives a lease back, also one whose acquisition is unknown.
+   * Releases a lease, including one whose acquisition had an unknown result.
    *
-   * @return true when it is certainly not held by this owner and session any more; false if that is
-   *     unknown at the timeout
+   * @return a stage with true once this owner and session certainly do not hold the lease, or with
+   *     false if that is still unknown at the timeout
    */
   CompletionStage<Boolean> release(String name, String owner, Duration timeout);
 
   // --- the end
 
   /**
-   * Hands over all that is held and takes nothing new; leases are kept until they are released.
+   * Hands over all assigned names and accepts no new ones. Leases are kept until they are released.
    *
-   * @return completed when nothing that was assigned is held here, or the timeout is over
+   * @return a stage that completes when this process holds no assigned name, or when the timeout
+   *     has passed
    */
   CompletionStage<Void> leave(Duration timeout);
 }

@@ -1,7 +1,7 @@
 /**
- * The public view of what a process holds in the coordination group, and for how long it may act on
- * it: {@link io.pekkoraft.session.Session}. It is implemented in {@code
- * io.pekkoraft.coordination.actor}.
+ * The low-level interface beneath singletons and leases: {@link io.pekkoraft.session.Session} tells
+ * which names a process holds in the coordination group, and whether it may act on them. The
+ * implementation is in {@code io.pekkoraft.coordination.actor}.
  */
 @NullMarked
 package io.pekkoraft.session;

@@ -3,11 +3,14 @@ package io.pekkoraft.singleton;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Identifies one tenure of a singleton. A later tenure has a greater token, in whichever process it
- * runs, and also after a restart of all processes. A resource that remembers the greatest token and
- * refuses smaller ones cannot be changed by an instance that has been replaced without knowing it.
+ * A number that identifies one instance of a singleton. A later instance has a greater token, in
+ * whichever process it runs, and even after a restart of all processes.
  *
- * <p>Tokens are not consecutive, and those of different names are comparable but say nothing.
+ * <p>Send the token with each write to an external resource. If the resource remembers the greatest
+ * token and refuses smaller ones, an instance that was replaced without noticing it cannot change
+ * the resource.
+ *
+ * <p>Tokens are not consecutive. Comparing the tokens of different singletons has no meaning.
  */
 @ApiMayChange
 public record FencingToken(long value) implements Comparable<FencingToken> {

@@ -13,9 +13,19 @@ import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * Serves {@code ClusterSingleton.get(system).init(...)} of an existing application by {@link
- * RaftSingleton}: give {@link #setup} to the creation of the actor system, and change nothing else.
- * Pekko's classic {@code ClusterSingletonManager}, as its Sharding uses it, is not replaced.
+ * Makes an existing application's calls of {@code ClusterSingleton.get(system).init(...)} use
+ * {@link RaftSingleton}. Pass {@link #setup} when you create the actor system, and change nothing
+ * else:
+ *
+ * <pre>{@code
+ * ActorSystem.create(
+ *     guardian,
+ *     "billing",
+ *     ActorSystemSetup.create(BootstrapSetup.create(config), RaftClusterSingleton.setup()));
+ * }</pre>
+ *
+ * <p>This does not replace Pekko's classic {@code ClusterSingletonManager}, which Cluster Sharding
+ * uses.
  */
 @ApiMayChange
 public final class RaftClusterSingleton extends ClusterSingleton {
@@ -27,17 +37,17 @@ public final class RaftClusterSingleton extends ClusterSingleton {
     this.system = system;
   }
 
-  /**
-   * For {@code ActorSystem.create(guardian, name,
-   * ActorSystemSetup.create(BootstrapSetup.create(config), RaftClusterSingleton.setup()))}.
-   */
+  /** Returns the setup that replaces Pekko's {@code ClusterSingleton} extension with this class. */
   public static ClusterSingletonSetup setup() {
     return new ClusterSingletonSetup(RaftClusterSingleton::new);
   }
 
   /**
-   * @throws IllegalArgumentException as {@link RaftSingleton#init}, but without a stop message the
-   *     instance is stopped, as Pekko does; also if a data center other than this one is asked for
+   * Starts a singleton with {@link RaftSingleton#init}. As in Pekko, the stop message is optional,
+   * and an instance without one is simply stopped.
+   *
+   * @throws IllegalArgumentException in the other cases in which {@link RaftSingleton#init} throws
+   *     it, and if the settings name a data center other than this node's
    */
   @Override
   public <M> ActorRef<M> init(SingletonActor<M> singleton) {

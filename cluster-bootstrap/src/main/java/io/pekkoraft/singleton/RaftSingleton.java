@@ -16,9 +16,23 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Actors of which one instance acts at a time in all processes of a coordination group: in the
- * shape of Pekko's typed {@code ClusterSingleton}, without a downing strategy. What is promised,
- * and what is not, is in {@code docs/singleton.md}. Safe to use from any thread.
+ * Runs actors of which only one instance is active at a time among all processes that use a
+ * coordination group. The API follows Pekko's typed {@code ClusterSingleton}, but it needs no
+ * downing strategy. The extension is thread-safe.
+ *
+ * <p>Every process calls {@link #init} and gets a proxy that forwards messages to the instance:
+ *
+ * <pre>{@code
+ * ActorRef<Command> numbers =
+ *     RaftSingleton.get(system)
+ *         .init(
+ *             RaftSingletonActor.of(token -> InvoiceNumbers.create(table, token), "invoice-numbers")
+ *                 .withStopMessage(Stop.STOP));
+ * }</pre>
+ *
+ * <p>An instance begins to handle a message only while its process holds the lease. Use the {@link
+ * FencingToken} to protect external resources from an instance that was frozen in the middle of a
+ * message. {@code docs/singleton.md} lists the guarantees and their limits.
  */
 @ApiMayChange
 public final class RaftSingleton implements Extension {
@@ -39,23 +53,27 @@ public final class RaftSingleton implements Extension {
   }
 
   /**
-   * Of this actor system; starts what it rests on.
+   * Returns the extension of an actor system. The first call starts the session with the
+   * coordination group.
    *
-   * @throws OperatorException if {@link PekkoRaft} cannot run as it is configured
-   * @throws IllegalArgumentException if {@code pekko-raft.singleton} has a value that cannot be
-   *     used; it names the key
+   * @throws OperatorException if the configuration of {@link PekkoRaft} is wrong
+   * @throws IllegalArgumentException if a setting under {@code pekko-raft.singleton} is invalid;
+   *     the message names it
    */
   public static RaftSingleton get(ActorSystem<?> system) {
     return Id.INSTANCE.apply(system);
   }
 
   /**
-   * Offers to host the singleton, if this process has the role, and gives a proxy to it. Once per
-   * process and name: later calls return the same proxy, and their behaviour is not used.
+   * Returns a proxy to the singleton, and offers to host the instance if this process has the
+   * required role. Only the first call for a name in a process starts anything. Later calls return
+   * the same proxy and ignore their behaviour.
    *
-   * @return takes messages for the instance wherever it is; lives as long as the actor system
-   * @throws IllegalArgumentException if the name is not one of {@code pekko-raft.singleton.names},
-   *     a stop message is required and missing, or the name was given before with another role
+   * @return a proxy that forwards messages to the instance, wherever it runs. The proxy lives as
+   *     long as the actor system
+   * @throws IllegalArgumentException if {@code pekko-raft.singleton.names} lists names and this is
+   *     not one of them, if a required stop message is missing, or if the name was initialized
+   *     earlier with another role
    */
   public <M> ActorRef<M> init(RaftSingletonActor<M> singleton) {
     if (configuration.requireStopMessage() && singleton.stopMessage().isEmpty()) {
@@ -120,7 +138,10 @@ public final class RaftSingleton implements Extension {
     return new Started(settings, proxy, counters);
   }
 
-  /** The singleton as this process sees it now; empty if it was never given to {@link #init}. */
+  /**
+   * Returns this process's view of the singleton, or an empty result if {@link #init} was never
+   * called for the name.
+   */
   public synchronized Optional<SingletonStatus> status(String name) {
     return Optional.ofNullable(started.get(name)).map(one -> one.counters().status());
   }

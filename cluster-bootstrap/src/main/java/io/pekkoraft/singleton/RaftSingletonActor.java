@@ -10,8 +10,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * What {@link RaftSingleton#init} starts: a behaviour, under a name that is the same on all nodes.
- * Immutable.
+ * Describes a singleton for {@link RaftSingleton#init}: its behaviour, and a name that is the same
+ * on all nodes. The class is immutable.
  */
 @ApiMayChange
 public final class RaftSingletonActor<M> {
@@ -38,18 +38,24 @@ public final class RaftSingletonActor<M> {
   }
 
   /**
-   * @param behavior started again whenever this process is assigned the name
-   * @param name as for an actor; at most 200 characters
-   * @throws IllegalArgumentException if the name cannot be one
+   * Describes a singleton that does not need a fencing token.
+   *
+   * @param behavior the behaviour, which is started each time the singleton is assigned to this
+   *     process
+   * @param name a valid actor name of at most 200 characters
+   * @throws IllegalArgumentException if the name is not valid
    */
   public static <M> RaftSingletonActor<M> of(Behavior<M> behavior, String name) {
     return of(token -> behavior, name);
   }
 
   /**
-   * @param factory makes the behaviour of a tenure from its token; called in the instance's actor
-   * @param name as for an actor; at most 200 characters
-   * @throws IllegalArgumentException if the name cannot be one
+   * Describes a singleton whose instances receive their fencing token.
+   *
+   * @param factory creates the behaviour of an instance from its token. It runs inside the
+   *     instance's actor
+   * @param name a valid actor name of at most 200 characters
+   * @throws IllegalArgumentException if the name is not valid
    */
   public static <M> RaftSingletonActor<M> of(
       Function<FencingToken, Behavior<M>> factory, String name) {
@@ -66,19 +72,22 @@ public final class RaftSingletonActor<M> {
   }
 
   /**
-   * @param newStopMessage given to the instance when another node is to have it, after all that was
-   *     sent before; the instance must then stop, and nobody acts until it has
+   * Returns a copy with a stop message.
+   *
+   * @param newStopMessage the message that the instance gets when the singleton moves to another
+   *     node, after all messages that were sent earlier. The instance must then stop, and the next
+   *     instance does not start until it has
    */
   public RaftSingletonActor<M> withStopMessage(M newStopMessage) {
     return new RaftSingletonActor<>(factory, name, Optional.of(newStopMessage), props, settings);
   }
 
-  /** Of the instance: its dispatcher, its mailbox. */
+  /** Returns a copy with props for the instance, such as its dispatcher or mailbox. */
   public RaftSingletonActor<M> withProps(Props newProps) {
     return new RaftSingletonActor<>(factory, name, stopMessage, newProps, settings);
   }
 
-  /** Instead of what is configured. */
+  /** Returns a copy that uses these settings instead of the configured ones. */
   public RaftSingletonActor<M> withSettings(RaftSingletonSettings newSettings) {
     return new RaftSingletonActor<>(factory, name, stopMessage, props, Optional.of(newSettings));
   }

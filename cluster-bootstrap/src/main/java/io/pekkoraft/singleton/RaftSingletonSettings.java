@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.ApiMayChange;
 
-/** How one singleton is hosted and reached by this process. Immutable. */
+/** The settings with which this process hosts and reaches one singleton. The class is immutable. */
 @ApiMayChange
 public final class RaftSingletonSettings {
   private final Optional<String> role;
@@ -16,9 +16,10 @@ public final class RaftSingletonSettings {
   }
 
   /**
-   * From {@code pekko-raft.singleton} of the system's configuration; for any role.
+   * Reads the settings from {@code pekko-raft.singleton} in the system's configuration. They
+   * require no role.
    *
-   * @throws IllegalArgumentException if a value there cannot be used; it names the key
+   * @throws IllegalArgumentException if a setting is invalid; the message names it
    */
   public static RaftSingletonSettings create(ActorSystem<?> system) {
     return SingletonConfiguration.of(system).settings();
@@ -29,21 +30,28 @@ public final class RaftSingletonSettings {
   }
 
   /**
-   * Only processes with this role host an instance: one of {@code pekko.cluster.roles} or {@code
-   * pekko-raft.singleton.roles}. All others have a proxy.
+   * Returns a copy with which only processes that have this role host the instance. A process has
+   * the roles in {@code pekko.cluster.roles} and {@code pekko-raft.singleton.roles}. All other
+   * processes get only a proxy.
    */
   public RaftSingletonSettings withRole(String newRole) {
     return new RaftSingletonSettings(Optional.of(newRole), bufferSize);
   }
 
-  /** Every process that calls {@link RaftSingleton#init} may host the instance. */
+  /**
+   * Returns a copy with which every process that calls {@link RaftSingleton#init} may host the
+   * instance.
+   */
   public RaftSingletonSettings withNoRole() {
     return new RaftSingletonSettings(Optional.empty(), bufferSize);
   }
 
   /**
-   * @param newSize how many messages wait in the proxy while nobody acts, and again as many in a
-   *     paused instance; the oldest are dropped; 0 keeps none
+   * Returns a copy with another buffer size.
+   *
+   * @param newSize how many messages the proxy buffers while no instance is active. A paused
+   *     instance buffers the same number. When a buffer is full, the oldest message is dropped; 0
+   *     turns buffering off
    */
   public RaftSingletonSettings withBufferSize(int newSize) {
     if (newSize < 0) {

@@ -5,17 +5,19 @@ import java.util.OptionalLong;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * A singleton as this process sees it.
+ * One process's view of a singleton.
  *
- * @param name as given to {@link RaftSingletonActor}
+ * @param name the name given to {@link RaftSingletonActor}
  * @param offered true if this process may host the instance
- * @param token of the instance that is here; empty if there is none
- * @param paused true if the instance here waits for its lease
- * @param actingAt path of where the proxy sends to; empty while nobody is known to act
- * @param buffered messages that wait in the proxy now
- * @param kept messages that wait now for an instance here that is paused
- * @param dropped messages that were dropped here since the start, because too many waited
- * @param pauses how often an instance here was paused since the start
+ * @param token the token of the instance in this process, or empty if there is none
+ * @param paused true if the instance in this process is waiting for its lease
+ * @param actingAt the actor path to which the proxy forwards, or empty while no instance is known
+ *     to be active
+ * @param buffered the number of messages that are waiting in the proxy
+ * @param kept the number of messages that are waiting for a paused instance in this process
+ * @param dropped the number of messages that this process has dropped since it started, because a
+ *     buffer was full
+ * @param pauses how often an instance in this process has paused since the process started
  */
 @ApiMayChange
 public record SingletonStatus(

@@ -1,7 +1,7 @@
 /**
- * One acting instance of an actor, leased by a quorum and fenced by a token. Start at {@link
- * io.pekkoraft.singleton.RaftSingleton}; what lets a message through to an instance is {@link
- * io.pekkoraft.singleton.LeaseInterceptor}.
+ * Runs one active instance of an actor across all processes. A majority grants the instance its
+ * lease, and a fencing token protects external resources from earlier instances. Start with {@link
+ * io.pekkoraft.singleton.RaftSingleton}.
  */
 @NullMarked
 package io.pekkoraft.singleton;

@@ -7,17 +7,23 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * Commands and reads as spans of OpenTelemetry, across processes; docs/operations/metrics.md shows
- * them. Needs {@code io.opentelemetry:opentelemetry-api}.
+ * Records commands and reads as OpenTelemetry spans, across processes. {@code
+ * docs/operations/metrics.md} describes the spans. The application needs the dependency {@code
+ * io.opentelemetry:opentelemetry-api}.
+ *
+ * <pre>{@code
+ * RaftTracing.bind(system, GlobalOpenTelemetry.get()); // before any group starts
+ * RaftGroup counter = PekkoRaft.get(system).start("counter", new Counter());
+ * }</pre>
  */
 @DoNotInherit
 public final class RaftTracing {
   private RaftTracing() {}
 
   /**
-   * Gives each request that is made within a sampled span a span of its own, in all groups and
-   * clients that are started in {@code system} from now on. To be called once, before those are
-   * started, and in every process that is to show its part.
+   * Enables tracing for all groups and clients that are started in {@code system} from now on. Each
+   * request that is made within a sampled span gets a span of its own. Call this method once,
+   * before you start groups or clients, in every process that should appear in the traces.
    */
   public static void bind(ActorSystem<?> system, OpenTelemetry telemetry) {
     Tracer tracer = telemetry.getTracer("io.pekkoraft");

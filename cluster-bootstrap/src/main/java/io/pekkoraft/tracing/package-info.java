@@ -1,6 +1,6 @@
 /**
- * Requests as spans of OpenTelemetry, which the application brings. Start with {@link
- * io.pekkoraft.tracing.RaftTracing}.
+ * Traces requests with OpenTelemetry, which the application has to add as a dependency. Start with
+ * {@link io.pekkoraft.tracing.RaftTracing}.
  */
 @NullMarked
 package io.pekkoraft.tracing;

@@ -17,11 +17,32 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map for {@link StateMachine#capture}: a view of how it was costs nothing to take,
- * however many keys there are. As long as the view is open, the first change of each key keeps the
- * value before it.
+ * A sorted map that can take a point-in-time view of itself in constant time, for use in {@link
+ * StateMachine#capture}. While a view is open, the first change of each key saves the previous
+ * value for that view.
  *
- * <p>Changed by one thread; read by any. Values must not be changed once they are here.
+ * <pre>{@code
+ * public CapturedState capture() {
+ *   CapturableMap.View<String, Long> view = balances.capture();
+ *   return new CapturedState() {
+ *     public void writeTo(OutputStream out) throws IOException {
+ *       DataOutputStream data = new DataOutputStream(out);
+ *       data.writeInt(view.size());
+ *       for (Map.Entry<String, Long> entry : view) {
+ *         data.writeUTF(entry.getKey());
+ *         data.writeLong(entry.getValue());
+ *       }
+ *     }
+ *
+ *     public void close() {
+ *       view.close();
+ *     }
+ *   };
+ * }
+ * }</pre>
+ *
+ * <p>Only one thread at a time may change the map, and any thread may read it. Do not modify a
+ * value after you have put it into the map.
  */
 @ApiMayChange
 public final class CapturableMap<K extends Comparable<K>, V> {
@@ -51,7 +72,9 @@ public final class CapturableMap<K extends Comparable<K>, V> {
   }
 
   /**
-   * @return the value before
+   * Sets the value of a key.
+   *
+   * @return the previous value, or null if there was none
    */
   public @Nullable V put(K key, V value) {
     keepFor(open, key);
@@ -64,7 +87,9 @@ public final class CapturableMap<K extends Comparable<K>, V> {
   }
 
   /**
-   * @return the value before
+   * Removes a key.
+   *
+   * @return the previous value, or null if there was none
    */
   public @Nullable V remove(K key) {
     keepFor(open, key);
@@ -114,13 +139,14 @@ public final class CapturableMap<K extends Comparable<K>, V> {
     return size;
   }
 
-  /** Shows changes while they happen. */
+  /** Returns a read-only, live view of the map, which shows changes as they happen. */
   public NavigableMap<K, V> asMap() {
     return Collections.unmodifiableNavigableMap(present);
   }
 
   /**
-   * How the map is now. To be closed when it is not needed any more: until then it takes memory.
+   * Returns a view of the map as it is now. Close the view when you no longer need it: until then
+   * it keeps the old values in memory.
    */
   public View<K, V> capture() {
     View<K, V> view = new View<>(this);
@@ -136,7 +162,10 @@ public final class CapturableMap<K extends Comparable<K>, V> {
     open = Arrays.stream(open).filter(other -> other != view).toList().toArray(none());
   }
 
-  /** The map as it was when this was taken, in order. Read by one thread, whichever that is. */
+  /**
+   * The entries of the map at the time of the capture, in key order. Any thread may read a view,
+   * but only one at a time.
+   */
   public static final class View<K extends Comparable<K>, V>
       implements Iterable<Map.Entry<K, V>>, AutoCloseable {
     private final CapturableMap<K, V> map;

@@ -5,22 +5,26 @@ import java.io.OutputStream;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * The state as it was between two commands, whatever is applied since. Used by one thread, another
- * one than that of the state machine.
+ * A point-in-time view of a state machine's state, taken between two commands by {@link
+ * StateMachine#capture}. Later commands must not change it. It is used by a single thread, which is
+ * not the thread of the state machine.
  */
 @ApiMayChange
 public interface CapturedState extends AutoCloseable {
 
   /**
-   * Writes what {@link StateMachine#writeSnapshot} would have written when this was captured. At
-   * most once. Under load {@code out} takes its time ({@code
-   * pekko-raft.snapshot-bytes-per-second-under-load}): hold no lock that {@code apply} needs.
+   * Writes the bytes that {@link StateMachine#writeSnapshot} would have written at the time of the
+   * capture. The member calls this method at most once.
    *
-   * @throws IOException passed through from {@code out}, which also throws when the member stops
+   * <p>Under load, writes to {@code out} are throttled to {@code
+   * pekko-raft.snapshot-bytes-per-second-under-load}, so do not hold a lock that {@code apply}
+   * needs.
+   *
+   * @throws IOException if {@code out} throws it, which also happens when the member stops
    */
   void writeTo(OutputStream out) throws IOException;
 
-  /** It is needed no longer, written or not. */
+  /** Releases the view. The member calls this method whether or not the view was written. */
   @Override
   default void close() {}
 }

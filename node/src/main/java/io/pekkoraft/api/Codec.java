@@ -7,8 +7,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Values as bytes, and back. Must be safe to use from any thread; either method may throw if it
- * cannot.
+ * Converts values to bytes and back. An implementation must be thread-safe. Either method may throw
+ * if it cannot convert its argument.
  */
 @ApiMayChange
 public interface Codec<T> {
@@ -17,12 +17,12 @@ public interface Codec<T> {
 
   T fromBytes(byte[] bytes);
 
-  /** Text as UTF-8. */
+  /** Returns a codec that writes strings as UTF-8. */
   static Codec<String> text() {
     return of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8));
   }
 
-  /** A pair of functions. */
+  /** Returns a codec that uses the two given functions. */
   static <T> Codec<T> of(
       Function<? super T, byte[]> toBytes, Function<byte[], ? extends T> fromBytes) {
     return new Codec<>() {
@@ -39,12 +39,13 @@ public interface Codec<T> {
   }
 
   /**
-   * Whatever Pekko's serializers are configured to write, as for messages between actors; also
-   * strings and numbers.
+   * Returns a codec that uses Pekko Serialization, as messages between actors do. It handles
+   * strings, numbers and every class that is bound to a serializer.
    *
-   * @param system of this process; all that use the codec need the same serializers
-   * @param type usually an interface; {@code Object} for any value, {@code Void} for none. A
-   *     concrete class that is bound to no serializer causes a warning
+   * @param system the actor system of this process. All processes that use the codec need the same
+   *     serializers
+   * @param type the type of the values, usually an interface. Use {@code Object} for any value and
+   *     {@code Void} for none. A concrete class that is not bound to a serializer causes a warning
    */
   static <T> Codec<T> serialization(ActorSystem<?> system, Class<T> type) {
     return new SerializationCodec<>(system, type);

@@ -5,24 +5,26 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * How the commands, queries and answers of a group are written: the same for its {@link
- * TypedStateMachine} and for each {@link TypedRaftClient}.
+ * The codecs for the commands, queries and answers of a group. The group's {@link
+ * TypedStateMachine} and every {@link TypedRaftClient} must use the same ones.
  *
- * @param answers to commands and to queries
+ * @param commands the codec for commands
+ * @param queries the codec for queries
+ * @param answers the codec for the answers to both commands and queries
  */
 @ApiMayChange
 public record Codecs<C, Q, A>(Codec<C> commands, Codec<Q> queries, Codec<A> answers) {
 
   /**
-   * What a {@link TypedStateMachine} answered, for whoever proposed the command as bytes.
+   * Decodes the answer of a {@link TypedStateMachine} to a command that was proposed as bytes.
    *
-   * @throws NoSuchElementException if there is no answer; says why
+   * @throws NoSuchElementException if the outcome contains no answer; the message says why
    */
   public A answer(Outcome.Committed done) {
     return TypedAnswers.read(done, answers).answer();
   }
 
-  /** By Pekko Serialization. */
+  /** Returns codecs that use Pekko Serialization; see {@link Codec#serialization}. */
   public static <C, Q, A> Codecs<C, Q, A> serialization(
       ActorSystem<?> system, Class<C> commands, Class<Q> queries, Class<A> answers) {
     return new Codecs<>(

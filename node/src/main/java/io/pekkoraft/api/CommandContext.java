@@ -4,51 +4,60 @@ import java.time.Duration;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * What a state machine may know beside the command, and ask for: alike on all members. Valid during
- * the call that it is given to, and for its thread.
+ * Gives a state machine information about the current log entry, and lets it start timers and
+ * request side effects. The values are the same on all members. A context is valid only during the
+ * call that receives it, and only on that thread.
  */
 @DoNotInherit
 public interface CommandContext {
 
-  /** The place in the log; grows, not always by one. */
+  /** Returns the index of the entry in the log. Indexes grow, but not always by one. */
   long index();
 
-  /** The term of the leader that appended it. */
+  /** Returns the term of the leader that appended the entry. */
   long term();
 
   /**
-   * Log time: by the clocks of the leaders, since the group first needed it. Never goes back, and
-   * stands still without a leader. With a command it is that of the newest entry that says one,
-   * unless {@link StateMachine#usesTime}.
+   * Returns the <em>log time</em>: the time that has passed on the leaders' clocks since the group
+   * first needed it. Log time never goes back, and it stands still while there is no leader. It is
+   * not the time of day.
+   *
+   * <p>A command has a timestamp of its own only if {@link StateMachine#usesTime} returns true.
+   * Otherwise it sees the time of the latest entry that has one.
    */
   Duration time();
 
-  /** The version in force, as {@link StateMachine#useVersion} was told it. */
+  /** Returns the active version of the state machine; see {@link StateMachine#useVersion}. */
   int version();
 
-  /** The session that the command came by, as {@link RaftSession#id} has it; 0 if by none. */
+  /**
+   * Returns the {@link RaftSession#id id} of the session through which the command was proposed, or
+   * 0 if it was proposed without a session.
+   */
   long session();
 
   /**
-   * Has {@link StateMachine#timer} called once, when log time has gone on for so long: at the same
-   * entry on all members, never earlier, and never in this call. Takes the place of a timer of the
-   * same name.
+   * Starts a timer that calls {@link StateMachine#timer} once, when log time has advanced by {@code
+   * after}. The timer fires at the same log entry on all members. It never fires early, and never
+   * during this call. It replaces a timer of the same name.
    *
-   * @param name up to 255 bytes of UTF-8
-   * @throws IllegalArgumentException if the name is longer
-   * @throws IllegalStateException if there are 100,000 timers: answer the command so, or use one
-   *     for many things
+   * @param name the name of the timer, at most 255 bytes in UTF-8
+   * @throws IllegalArgumentException if the name is too long
+   * @throws IllegalStateException if 100,000 timers are running. Catch it and answer the command
+   *     with an error, or use one timer for many deadlines
    */
   void startTimer(String name, Duration after);
 
-  /** If there is none of that name, nothing is done. */
+  /** Cancels the timer with this name. Does nothing if there is no such timer. */
   void cancelTimer(String name);
 
   /**
-   * Has the leader do something outside of the state machine, by {@link StateMachine#carryOut}.
+   * Requests a side effect, such as sending a mail. The leader performs it by calling {@link
+   * StateMachine#carryOut}.
    *
-   * @param content says what
-   * @throws IllegalStateException if 10,000 wait to be done, or 16 MiB: answer the command so
+   * @param content a description of the effect, in a format of your choice
+   * @throws IllegalStateException if the limit of 10,000 pending effects or 16 MiB is reached.
+   *     Catch it and answer the command with an error
    */
   void effect(byte[] content);
 }

@@ -5,38 +5,43 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link StateMachine} implements too if its state is in a durable store of its own, as a
- * database. Then a start applies only what came after the last {@link #commit}, however large the
- * state is, and snapshots are written for other members alone.
+ * An additional interface for a {@link StateMachine} that keeps its state in a durable store of its
+ * own, such as a database. After a restart, the member applies only the commands since the last
+ * {@link #commit}, however large the state is. It writes snapshots only to send them to other
+ * members.
  *
- * <p>The store belongs to one member of one group. It may be lost, or be an older copy: then the
- * member gets the state from the others.
+ * <p>A store belongs to one member of one group. If the store is lost or replaced by an older copy,
+ * the member gets the state from the other members.
  *
- * <p>After a recovery, a restore or a second formation of the group, a store from before is used
- * only if the new log contains the store's last entry. Otherwise the member stops applying and
- * leaves the store untouched, since it may hold the only copy of later writes. Move it aside, and
- * start the member with an empty store.
+ * <p>After a group was recovered, restored or formed a second time, an earlier store is used only
+ * if the new log contains the store's last entry. Otherwise the member stops applying and leaves
+ * the store untouched, since it may hold the only copy of later writes. Move the store aside, and
+ * start the member with an empty one.
  */
 @ApiMayChange
 public interface DurableState {
 
   /**
-   * Makes durable all that was applied, together with these bytes: after a crash the store has both
-   * or neither. Called when the log has grown enough, in place of {@link
-   * StateMachine#writeSnapshot}, and after {@link StateMachine#restore}; the log is cut only up to
-   * here. All commands until the next call are one transaction.
+   * Makes all applied commands durable, atomically with {@code place}: after a crash the store must
+   * have both or neither. All commands between two calls form one transaction.
    *
-   * @param place how far the log is applied, with what the group keeps beside the state
-   * @throws IOException if nothing was made durable; then it is tried again later
+   * <p>The member calls this method instead of {@link StateMachine#writeSnapshot} when the log has
+   * grown enough, and also after {@link StateMachine#restore}. It discards log entries only up to
+   * the last commit.
+   *
+   * @param place opaque bytes that record how far the log is applied, and the data that the group
+   *     keeps beside the state
+   * @throws IOException if nothing was made durable; the member tries again later
    */
   void commit(byte[] place) throws IOException;
 
   /**
-   * Goes back to the state of the last {@link #commit}. Called before anything else, and when a
-   * command has to be undone.
+   * Returns the store to the state of the last {@link #commit}. The member calls this method before
+   * it uses the state, and whenever a command has to be undone.
    *
-   * @return what that was given; null if there has been none, or if {@link StateMachine#restore}
-   *     has not come to its end: then the state is to be the one before any command
+   * @return the bytes that the last commit was given. Return null if there has been no commit or if
+   *     a {@link StateMachine#restore} did not finish; in both cases, reset the store to the empty
+   *     state
    */
   byte @Nullable [] rollback() throws IOException;
 }

@@ -3,27 +3,30 @@ package io.pekkoraft.api;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * What a state machine wants done outside of it: a mail to be sent, a payment to be made. Data of
- * the replicated state until it is done.
+ * A side effect that a state machine has requested with {@link CommandContext#effect}, such as
+ * sending a mail or making a payment. It is part of the replicated state until it has been carried
+ * out.
  *
- * @param index the place in the log of the command that led to it
- * @param number among the effects of that place, from 0
- * @param content what {@link CommandContext#effect} was given; shared, not to be changed
- * @param origin a hash of the {@linkplain RaftClient#epoch epoch} and the term in which it arose; 0
- *     if not all members were known to understand epochs then
+ * @param index the log index of the command that requested the effect
+ * @param number the position among the effects of that index, starting at 0
+ * @param content the bytes given to {@link CommandContext#effect}. The array is shared, so do not
+ *     modify it
+ * @param origin a hash of the {@linkplain RaftClient#epoch epoch} and the term in which the effect
+ *     was requested, or 0 if not all members were known to support epochs at that time
  */
 @ApiMayChange
 @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
 public record Effect(long index, int number, byte[] content, long origin) {
 
-  /** One without an origin. */
+  /** Creates an effect whose origin is 0. */
   public Effect(long index, int number, byte[] content) {
     this(index, number, content, 0);
   }
 
   /**
-   * No other effect of the group has it; the same however often this one is carried out. That holds
-   * across a recovery, a restore or a second formation too, if the effect has an origin.
+   * Returns an id that is unique in the group and stays the same each time this effect is carried
+   * out. Use it to detect duplicates. If the origin is not 0, the id also stays unique after the
+   * group was recovered, restored or formed a second time.
    */
   public String id() {
     return (origin == 0 ? "" : Long.toHexString(origin) + "-") + index + "-" + number;

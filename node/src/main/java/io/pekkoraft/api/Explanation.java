@@ -5,14 +5,16 @@ import java.util.List;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Why a member is as it is, for people: {@link RaftGroup#why}.
+ * A human-readable diagnosis of a member, as returned by {@link RaftGroup#why}.
  *
- * @param status how it is; its {@code reason} says why there is no leader
- * @param members what each other member waits for; empty if this one does not lead
- * @param requests what the clients' requests here wait for, the oldest first; empty if none does
- * @param votes that were refused lately, by this member or to it, the newest last
- * @param queues how full they are here: what does not fit is refused as {@link Outcome.Overloaded}
- * @param changes that this member has seen lately, the newest last
+ * @param status the member's status. If there is no leader, its {@code reason} says why
+ * @param members what each of the other members is waiting for; empty if this member is not the
+ *     leader
+ * @param requests what the client requests at this member are waiting for, oldest first
+ * @param queues how full this member's queues are. A request that does not fit is refused with
+ *     {@link Outcome.Overloaded}
+ * @param votes the votes that this member recently refused or was refused, newest last
+ * @param changes the changes that this member has recently seen, newest last
  */
 @ApiMayChange
 public record Explanation(
@@ -24,27 +26,31 @@ public record Explanation(
     List<Change> changes) {
 
   /**
-   * What waits, of what may.
+   * The fill level of one queue.
    *
-   * @param name {@code requests} without an answer, {@code uncommitted} bytes that this leader has
-   *     appended, bytes of the {@code log} in memory
+   * @param name {@code requests} for unanswered requests, {@code uncommitted} for the bytes that
+   *     this leader has appended but not committed, or {@code log} for the bytes of the log in
+   *     memory
+   * @param holds the present size
+   * @param limit the maximum size
    */
   public record Queue(String name, long holds, long limit) {}
 
   /**
-   * Something that has happened.
+   * A recent event.
    *
-   * @param ago when it did, or did last
-   * @param times how often it has happened, as far as is remembered
+   * @param ago how long ago it last happened
+   * @param times how often it has happened, as far as the member remembers
+   * @param what a description of the event
    */
   public record Change(Duration ago, int times, String what) {}
 
-  /** Of a member of which no more is known. */
+  /** Creates an explanation that contains only a status. */
   public Explanation(RaftStatus status) {
     this(status, List.of(), List.of(), List.of(), List.of(), List.of());
   }
 
-  /** Who leads; or why nobody does, as far as this member knows. */
+  /** Returns one line that names the leader, or says why this member knows of none. */
   public String summary() {
     String node = status.node().value();
     String reason = status.reason();

@@ -6,38 +6,40 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of a member and its group, as a listener of the application is told it: {@link
- * RaftGroup#subscribe}. Others may follow: a {@code switch} needs a branch for them.
+ * An event about a member or its group, delivered to the listeners of {@link RaftGroup#subscribe}.
+ * Later releases may add events, so a {@code switch} needs a default branch.
  */
 @DoNotInherit
 public interface GroupEvent {
 
   /**
-   * This member leads, and its state holds all that was committed before.
+   * This member has become the leader, and its state contains all earlier committed commands.
    *
-   * @param leadership says at any instant whether it still does
+   * @param leadership tells at any moment whether the member is still the leader
    */
   record LeadershipGranted(Leadership leadership) implements GroupEvent {}
 
   /**
-   * The leadership that was granted last is over, or is being handed over. Another member may lead
-   * by the time this is heard: what must not be done by two asks {@link Leadership#holds}.
+   * The leadership that was last granted has ended or is being transferred. Another member may
+   * already be the leader when this event arrives, so guard exclusive work with {@link
+   * Leadership#holds}.
    */
   record LeadershipRevoked(long term) implements GroupEvent {}
 
   /**
-   * Another member leads, as far as this one knows, or the same in another term.
+   * This member has learned of another leader, or of the same leader in another term.
    *
-   * @param leader null while none is known
+   * @param leader the leader, or null while none is known
+   * @param term the member's current term
    */
   record LeaderChanged(@Nullable NodeId leader, long term) implements GroupEvent {}
 
-  /** Who the members are from now on. */
+  /** The members of the group have changed, and {@code members} is the new configuration. */
   record MembersChanged(Configuration members) implements GroupEvent {}
 
   /**
-   * This member takes no part any more, unless it comes back as a new one: then it hears a leader
-   * again.
+   * This member no longer takes part in the group. If it rejoins as a new member, the listener is
+   * told of a leader again.
    */
   record MemberFailed(String reason) implements GroupEvent {}
 }

@@ -5,13 +5,24 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One leadership of this member, from when an entry of its term was applied here until it is over.
- * It says, at any instant and on any thread, whether this member still leads for certain: the lease
- * of thesis 6.4.1. It ends for good when a leadership transfer begins; if that is aborted, another
- * instance of the same term begins, which counts nothing that was sent before. So it does while the
- * state is made anew without a skipped command, until that is as new as it was.
+ * One period in which this member is the leader. The period begins when the member has applied an
+ * entry of its own term. Any thread can call {@link #holds} to learn whether the member is
+ * certainly still the leader; the answer relies on the leader's lease (thesis 6.4.1).
  *
- * <p>Times are this process's monotonic clock ({@link System#nanoTime} in production).
+ * <pre>{@code
+ * Leadership leadership = group.leadership();
+ * if (leadership != null && leadership.holds(System.nanoTime())) {
+ *   // No other member can be the leader of a later term at this instant.
+ * }
+ * }</pre>
+ *
+ * <p>An instance ends permanently when a leadership transfer begins. If the transfer is aborted, a
+ * new instance begins in the same term, and its lease does not count messages that were sent
+ * earlier. An instance also ends while the state is rebuilt without a {@linkplain RaftGroup#skip
+ * skipped} command; a new one begins when the state has caught up.
+ *
+ * <p>All times are readings of this process's monotonic clock, which is {@link System#nanoTime} in
+ * production.
  */
 @ApiMayChange
 public final class Leadership {
@@ -26,21 +37,26 @@ public final class Leadership {
   /** The member's own, of which this one is shown; null in the member's own. */
   private final @Nullable Leadership own;
 
-  /** As the other one; leases given under the leader before last no longer than this one's. */
+  /**
+   * Creates a leadership whose {@code earlierLeasesNanos} is 0, which means that the leases granted
+   * under the previous leader last no longer than this leader's.
+   */
   public Leadership(
       long term, long electedNanos, boolean byTransfer, long leaseNanos, long quorumSentNanos) {
     this(term, electedNanos, byTransfer, 0, leaseNanos, quorumSentNanos);
   }
 
   /**
-   * @param electedNanos when this member was elected
-   * @param byTransfer elected by a leadership transfer, without waiting for the leases that rest on
-   *     the leader before
-   * @param earlierLeasesNanos for how long after a transfer leases may last that rest on leaders
-   *     before
-   * @param leaseNanos for how long an acknowledgement of a majority proves the leadership, counted
-   *     from when that was sent which they acknowledged
-   * @param quorumSentNanos when that was sent which a majority acknowledged last
+   * Creates a leadership. An application gets its instances from {@link RaftGroup#leadership}.
+   *
+   * @param electedNanos the time at which this member was elected
+   * @param byTransfer whether it was elected by a leadership transfer, which does not wait for the
+   *     leases that depend on the previous leader
+   * @param earlierLeasesNanos how long leases that depend on earlier leaders may last after a
+   *     transfer
+   * @param leaseNanos how long a majority's acknowledgement proves the leadership, counted from the
+   *     send time of the acknowledged message
+   * @param quorumSentNanos the send time of the latest message that a majority acknowledged
    */
   public Leadership(
       long term,
@@ -82,53 +98,60 @@ public final class Leadership {
   }
 
   /**
-   * True if leases given under the leader before may outlive this member's election, by an election
-   * timeout at most, or by {@link #earlierLeasesNanos} if that is longer.
+   * Returns whether this member was elected by a leadership transfer. In that case, leases granted
+   * under the previous leader may outlast the election by up to one election timeout, or by {@link
+   * #earlierLeasesNanos} if that is longer.
    */
   public boolean byTransfer() {
     return byTransfer;
   }
 
   /**
-   * For how long after this member's election leases may last that rest on leaders before, whose
-   * election timeout may be longer than that of this member; 0 unless {@link #byTransfer}.
+   * Returns how long after this member's election the leases that depend on earlier leaders may
+   * last. Those leaders may have had a longer election timeout than this member. The value is 0
+   * unless {@link #byTransfer} is true.
    */
   public long earlierLeasesNanos() {
     return earlierLeasesNanos;
   }
 
   /**
-   * When that was sent which a majority acknowledged last; the election itself never counts. What a
-   * voter acknowledged that holds off for less than this leader's election timeout counts as sent
-   * earlier, by the difference.
+   * Returns the send time of the latest message that a majority acknowledged. The votes of the
+   * election do not count. If a voter promises to refuse other candidates for less than this
+   * leader's election timeout, its acknowledgement is backdated by the difference.
    */
   public long quorumSentNanos() {
     return own == null ? quorumSentNanos : own.quorumSentNanos;
   }
 
-  /** For how long a proof of {@link #quorumSentNanos} holds, with the drift bound taken off. */
+  /**
+   * Returns how long the lease lasts after {@link #quorumSentNanos}. The allowance for clock drift
+   * is already subtracted.
+   */
   public long leaseNanos() {
     return leaseNanos;
   }
 
   /**
-   * True if no other member can lead a later term yet.
+   * Returns true if no other member can be the leader of a later term yet.
    *
-   * @param nowNanos the clock, read after whatever the answer is to protect was begun
+   * @param nowNanos a reading of the clock, taken after the start of the operation that this check
+   *     protects
    */
   public boolean holds(long nowNanos) {
     return !isOver() && nowNanos - quorumSentNanos() < leaseNanos;
   }
 
-  /** True once this member leads no longer, or is giving its leadership away. */
+  /** Returns true once this member has lost the leadership or has begun to transfer it. */
   public boolean isOver() {
     return own == null ? over : own.over;
   }
 
   /**
-   * A majority acknowledged what was sent then.
+   * Records that a majority has acknowledged the message that was sent at {@code sentNanos}.
    *
-   * @deprecated for the member's actor alone: of a member's leadership it changes nothing
+   * @deprecated Only the member itself uses this method. It has no effect on an instance that the
+   *     application got from a member.
    */
   @Deprecated
   public void acknowledged(long sentNanos) {
@@ -141,9 +164,11 @@ public final class Leadership {
   }
 
   /**
-   * To be called before anything that lets another member be elected.
+   * Ends this leadership. The member calls it before it does anything that allows another member to
+   * be elected.
    *
-   * @deprecated for the member's actor alone: of a member's leadership it changes nothing
+   * @deprecated Only the member itself uses this method. It has no effect on an instance that the
+   *     application got from a member.
    */
   @Deprecated
   public void end() {

@@ -5,18 +5,20 @@ import java.time.Duration;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * How far a member is, as its leader knows it.
+ * The replication progress of one member, as the leader knows it.
  *
- * @param answers whether it has answered the leader within an election timeout
- * @param lacks so many entries of the leader's log are not known to be on its disk; of one that has
- *     never answered this leader, all
- * @param snapshotBytes so many bytes are still to come of a snapshot that is on its way to it; 0 if
- *     there is none
- * @param version the newest that its state machine knows; 0 if it has not said so to this leader
- * @param differsAt the first command that is known to have had another result there than at this
- *     leader; 0 if there is none
- * @param silence for how long it has not answered, of the time since this leader was elected; zero
- *     if it answers
+ * @param member the member that is described
+ * @param answers whether the member has answered the leader within the last election timeout
+ * @param lacks the member's lag: the number of entries in the leader's log that are not known to be
+ *     on its disk. If it has never answered this leader, all entries count
+ * @param snapshotBytes the remaining bytes of a snapshot that is being sent to it, or 0 if none is
+ *     being sent
+ * @param version the newest version that its state machine supports, or 0 if it has not told this
+ *     leader
+ * @param differsAt the index of the first command that is known to have had a different result on
+ *     that member than on the leader, or 0 if there is none
+ * @param silence how long it has not answered, counted at most from this leader's election; zero
+ *     while it answers
  */
 @ApiMayChange
 public record MemberProgress(

@@ -6,37 +6,55 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * Commands to a group, and questions about its state: from a process with a member ({@link
- * RaftGroup}), or without. Safe to use from any thread.
+ * Sends commands and queries to a group. In a process that has a member of the group, the client is
+ * a {@link RaftGroup}. A process without a member uses {@code io.pekkoraft.cluster.DistantGroup}. A
+ * client is thread-safe.
  *
- * <p>Callbacks of all stages that a client, its sessions or a group return may block: they run on
- * threads of their own, and hold up no member, other request or deadline. Those of different
- * requests may run at the same time, in any order. With {@code pekko-raft.direct-completion = on}
- * they run on the library's threads instead, and must not block.
+ * <pre>{@code
+ * Duration timeout = Duration.ofSeconds(5);
+ * client.propose(command, timeout).thenAccept(outcome -> {
+ *   if (outcome instanceof Outcome.Committed committed) {
+ *     System.out.println("Applied at index " + committed.index());
+ *   } else if (outcome.mayBeDone()) {
+ *     System.out.println("The command may still take effect: " + outcome);
+ *   } else {
+ *     System.out.println("The command had no effect: " + outcome);
+ *   }
+ * });
+ * client.read(query, ReadConsistency.linearizable(), timeout).thenAccept(System.out::println);
+ * }</pre>
+ *
+ * <p>Callbacks may block on any stage that a client, a session or a group returns. They run on a
+ * separate thread pool, so they do not delay a member, another request or a deadline. Callbacks of
+ * different requests may run concurrently and in any order. With {@code
+ * pekko-raft.direct-completion = on} they run on the library's own threads instead, and must not
+ * block.
  */
 @DoNotInherit
 public interface RaftClient {
 
   /**
-   * Proposes a command. It finds its way to the leader.
+   * Proposes a command to the group. The command is forwarded to the leader, wherever that is.
    *
-   * @param command opaque to the protocol; must not be changed afterwards
-   * @param timeout how long the answer is worth waiting for; if it is not positive, nothing is done
-   * @return completed with the outcome, at the latest when {@code timeout} is over; never with an
-   *     exception
+   * @param command the bytes for {@link StateMachine#apply}. Do not modify the array afterwards
+   * @param timeout how long to wait for the outcome. If it is zero or negative, the command is not
+   *     sent
+   * @return a stage that completes with the outcome within {@code timeout}, and never completes
+   *     exceptionally
    * @throws NullPointerException if an argument is null
    */
   CompletionStage<Outcome> propose(byte[] command, Duration timeout);
 
   /**
-   * Asks a member's state machine ({@link StateMachine#query}) once its state is as new as the read
-   * wants. Costs neither an entry of the log nor a flush.
+   * Reads from the group's state. A member calls {@link StateMachine#query} as soon as its state is
+   * recent enough for {@code consistency}. A read needs neither a log entry nor a disk flush.
    *
-   * @param query opaque to the protocol; must not be changed afterwards
-   * @param consistency what the answer has to include
-   * @param timeout how long the answer is worth waiting for; if it is not positive, nothing is done
-   * @return completed with the answer, or with the reason why there is none, at the latest when
-   *     {@code timeout} is over; never with an exception
+   * @param query the bytes for {@link StateMachine#query}. Do not modify the array afterwards
+   * @param consistency which writes the answer must include
+   * @param timeout how long to wait for the answer. If it is zero or negative, the query is not
+   *     sent
+   * @return a stage that completes within {@code timeout}, with the answer or with the reason why
+   *     there is none. It never completes exceptionally
    * @throws NullPointerException if an argument is null
    */
   default CompletionStage<ReadOutcome> read(
@@ -46,12 +64,13 @@ public interface RaftClient {
   }
 
   /**
-   * Opens a session, whose commands take effect once though they are asked again until their result
-   * is known. To {@link #propose} again after {@code Indeterminate} may act twice.
+   * Opens a session, which retries each command until its result is known and applies it at most
+   * once. Without a session, a command that you {@link #propose} again after {@code Indeterminate}
+   * may take effect twice.
    *
-   * @param timeToLive how long the group remembers the answers when it no longer hears of this
-   *     client: longer than the client may be cut off, as a minute; by the clocks of the leaders,
-   *     while there is one
+   * @param timeToLive how long the group keeps the session after it last heard from this client.
+   *     Choose more than the longest network outage that you expect, for example one minute. The
+   *     time is measured by the leader and stands still while there is none
    * @throws IllegalArgumentException if {@code timeToLive} is not positive
    */
   default RaftSession session(Duration timeToLive) {
@@ -59,15 +78,18 @@ public interface RaftClient {
   }
 
   /**
-   * Proposes a command that takes effect once for each key, also if it is asked again by another
-   * process, or at another member: each time the answer is that of the first.
+   * Proposes a command with an idempotency key. The command takes effect at most once per key, even
+   * if another process proposes it again or uses another member. Every retry gets the answer of the
+   * first attempt.
    *
-   * @param key 1 to 255 bytes of UTF-8; nobody may use it for another command
-   * @param remembered how long after it took effect, by the clocks of the leaders
-   * @return as for {@link RaftSession#propose}; {@code Rejected} if the key was used for another
-   *     command
-   * @throws IllegalArgumentException if {@code key} is empty or too long, or {@code remembered} not
-   *     positive
+   * @param key 1 to 255 bytes in UTF-8, such as an order number. It must not be used for a
+   *     different command
+   * @param remembered how long the group remembers the key after the command took effect, as
+   *     measured by the leader
+   * @return the same as {@link RaftSession#propose}. The outcome is {@code Rejected} if the key was
+   *     used for a different command
+   * @throws IllegalArgumentException if {@code key} is empty or too long, or if {@code remembered}
+   *     is not positive
    */
   default CompletionStage<Outcome> proposeOnce(
       String key, Duration remembered, byte[] command, Duration timeout) {
@@ -75,23 +97,26 @@ public interface RaftClient {
   }
 
   /**
-   * The group's epoch, as far as this client knows. It changes when the group is recovered,
-   * restored or formed again. Log indexes may then repeat, so an index, a revision or a session id
-   * has a meaning only together with its epoch. Compare epochs for equality only.
+   * Returns the group's epoch, as far as this client knows it. The epoch changes when the group is
+   * recovered, restored or formed again. Log indexes may then repeat, so an index, a revision or a
+   * session id has a meaning only together with its epoch. Compare epochs for equality only.
    *
-   * @return 0 while it is unknown; of a view made by {@link #inEpoch}, the epoch it is bound to
+   * @return the epoch, or 0 while it is unknown. A view from {@link #inEpoch} returns the epoch
+   *     that it is bound to
    */
   default long epoch() {
     return 0;
   }
 
   /**
-   * A view of this client whose commands, reads and sessions are served in one epoch only, so that
-   * each of its answers belongs to the view's {@link #epoch}. In another epoch a request is {@code
-   * Rejected}, or {@code Indeterminate} if an earlier attempt may have taken effect; this client's
-   * {@link #epoch} differs from the view's by then. A view need not be closed.
+   * Returns a view of this client whose commands, reads and sessions are served in one epoch only.
+   * Every answer therefore belongs to the view's {@link #epoch}. A view does not need to be closed.
    *
-   * @param epoch 0 binds the view to the epoch that serves its first request
+   * <p>Once the group is in another epoch, a request is {@code Rejected}, or {@code Indeterminate}
+   * if an earlier attempt may have taken effect. By then this client's {@link #epoch} differs from
+   * the view's.
+   *
+   * @param epoch the epoch to bind to, or 0 for the epoch that serves the view's first request
    */
   default RaftClient inEpoch(long epoch) {
     long present = epoch();

@@ -13,53 +13,69 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a group that runs in this actor system: reads are answered by its own state machine.
- * Safe to use from any thread.
+ * A handle to the member of a group that runs in this actor system. It is a {@link RaftClient}
+ * whose reads are answered by the local state machine, and it adds methods to observe and
+ * administer the group. It is thread-safe.
+ *
+ * <pre>{@code
+ * RaftGroup group = PekkoRaft.get(system).start("counter", new Counter());
+ * group.subscribe(event -> System.out.println(event));
+ * group.propose(command, Duration.ofSeconds(5)).thenAccept(System.out::println);
+ * group.why().thenAccept(why -> System.out.println(why.summary()));
+ * }</pre>
+ *
+ * <p>Until the group has formed and elected a leader, proposals end with {@link Outcome.NoLeader}.
  */
 @DoNotInherit
 public interface RaftGroup extends RaftClient {
 
   /**
-   * Proposes a command only if this member leads, in exactly this term: never forwarded, and so
-   * never appended in a later term.
+   * Proposes a command only if this member is the leader in exactly the given term. The command is
+   * never forwarded, so it is never appended in a later term.
    *
-   * @return as for {@link #propose}; {@code NotLeader} if it does not lead in that term
+   * @return the same as {@link #propose}. The outcome is {@code NotLeader} if this member is not
+   *     the leader in that term
    */
   CompletionStage<Outcome> proposeInTerm(long term, byte[] command, Duration timeout);
 
   /**
-   * This member's leadership: from when an entry of its term was applied here, until it is over;
-   * null otherwise, and while the state is made anew without a skipped command. A volatile read.
+   * Returns this member's current leadership, or null if it has none. A leadership begins when the
+   * leader has applied an entry of its own term. The result is also null while the state is rebuilt
+   * without a skipped command. The call costs only a volatile read.
    */
   @Nullable Leadership leadership();
 
   /**
-   * Hands this member's leadership to another voter (thesis 3.10). Meanwhile {@link #leadership} is
-   * null and requests wait: for the new leader, or for this one if the transfer is aborted.
+   * Transfers this member's leadership to another voter (thesis 3.10). During the transfer, {@link
+   * #leadership} returns null and requests wait. They are then served by the new leader, or by this
+   * member if the transfer is aborted.
    *
-   * @param to a voter; null for the one that has most of the log and was heard last
-   * @param timeout how long to try; an election timeout at most, since nothing is committed
-   *     meanwhile
-   * @return completed when the transfer has ended, at the latest when {@code timeout} is over;
-   *     never with an exception
+   * @param to the voter that should become the leader, or null for the voter that has the longest
+   *     log and answered most recently
+   * @param timeout how long to try. The attempt lasts at most one election timeout, because nothing
+   *     is committed in the meantime
+   * @return a stage that completes when the transfer has ended, within {@code timeout}. It never
+   *     completes exceptionally
    */
   CompletionStage<TransferOutcome> transferLeadership(@Nullable NodeId to, Duration timeout);
 
   /**
-   * Gives the group other members (Raft 6), in one step whatever the difference is: it goes on
-   * meanwhile. Newcomers have to run; they become learners first, and voters once they have caught
-   * up. Members that leave take no part any more, and say so in their status. A leader that leaves
-   * hands over first.
+   * Changes the members of the group (section 6 of the Raft paper). One call can add and remove any
+   * number of members, and the group keeps serving requests.
    *
-   * <p>May be asked again with the same arguments, after {@code Unknown} or {@code NOT_CAUGHT_UP}
-   * say: the group goes on from where it is.
+   * <p>New members must already be running. They first become learners, which receive the log but
+   * do not vote, and become voters when they have caught up. Removed members stop taking part, and
+   * their status says so. A leader that is removed transfers its leadership first.
    *
-   * @param expected the members as {@link RaftStatus#configuration} of any member has them; if
-   *     others have been agreed on since, nothing is done
-   * @param wanted who votes, and who is a learner: has the log, and is not counted; for good if it
-   *     {@link io.pekkoraft.log.Member#onlyLearns}
-   * @param timeout for how long newcomers may catch up
-   * @return completed at the latest when {@code timeout} is over; never with an exception
+   * <p>You can repeat a call with the same arguments, for example after {@code Unknown} or {@code
+   * NOT_CAUGHT_UP}. The group then continues the change where it stopped.
+   *
+   * @param expected the present members, from {@link RaftStatus#configuration} of any member. If
+   *     the members have changed since, the call does nothing
+   * @param wanted the voters and learners that the group should have. A learner stays one
+   *     permanently if {@link io.pekkoraft.log.Member#onlyLearns} is true
+   * @param timeout how long new members have to catch up
+   * @return a stage that completes within {@code timeout}, and never completes exceptionally
    */
   default CompletionStage<MembershipOutcome> changeMembers(
       Configuration expected, Configuration wanted, Duration timeout) {
@@ -70,16 +86,19 @@ public interface RaftGroup extends RaftClient {
   }
 
   /**
-   * Has a committed command skipped on all members: the way on from one at which the state machine
-   * throws. It is agreed on like a command, by an entry of the log; from there on the state of
-   * every member is the one of a history without the skipped command, also where it was applied
-   * already. Whoever was told its result before was told what is no longer so.
+   * Makes all members skip a committed command. Use it to get past a command at which the state
+   * machine throws.
    *
-   * @param index where the command stands; {@link RaftStatus#stopped} of a member that cannot apply
-   *     it says this and the next
-   * @param chainHash the chain hash of its entry, so that no other one is skipped by mistake
-   * @return as for {@link #propose}: {@code Committed} once it is skipped here or at the leader;
-   *     {@code Rejected}, with the reason, if it cannot be
+   * <p>The decision is replicated as a log entry. From that entry on, the state of every member is
+   * as if the command had never been applied, even on members that had applied it. A result that a
+   * client has already received for the command is therefore no longer valid.
+   *
+   * @param index the log index of the command. {@link RaftStatus#stopped} of a member that cannot
+   *     apply the command gives both the index and the chain hash
+   * @param chainHash the chain hash of the command's entry, which prevents skipping another command
+   *     by mistake
+   * @return the same as {@link #propose}. The outcome is {@code Committed} once this member or the
+   *     leader has skipped the command, or {@code Rejected} with a reason if it cannot be skipped
    */
   default CompletionStage<Outcome> skip(long index, long chainHash, Duration timeout) {
     return CompletableFuture.completedFuture(
@@ -87,13 +106,14 @@ public interface RaftGroup extends RaftClient {
   }
 
   /**
-   * Has this member write a snapshot of its state, which cuts its log: a start has less to read
-   * then. The group goes on meanwhile: for a quarter of {@code timeout} a captured state is written
-   * slowly if there are requests.
+   * Makes this member write a snapshot of its state and discard the log entries that the snapshot
+   * covers, which shortens the next start. The group keeps serving requests. While there are
+   * requests, the writing of a {@linkplain StateMachine#capture captured} state is throttled for
+   * the first quarter of {@code timeout}.
    *
-   * @return completed with the index of the last entry that the snapshot has: all that was applied
-   *     here when it was asked for; fails with an exception that says why there is none, at the
-   *     latest when {@code timeout} is over, and at once if the member has stopped
+   * @return a stage with the index of the last entry in the snapshot, which includes everything
+   *     that this member had applied at the time of the call. If no snapshot is written, the stage
+   *     fails with the reason within {@code timeout}, or at once if the member has stopped
    */
   default CompletionStage<Long> snapshot(Duration timeout) {
     return CompletableFuture.failedFuture(
@@ -101,17 +121,18 @@ public interface RaftGroup extends RaftClient {
   }
 
   /**
-   * Backs this group up while it goes on: the state of this member, as it is at one entry, with the
-   * sessions, timers and versions that belong to it. {@code bin/raft restore} begins a new group
-   * with it.
+   * Takes a backup of the running group. The backup contains this member's state at one log entry,
+   * with the sessions, timers and versions at that entry. {@code bin/raft restore} creates a new
+   * group from it.
    *
-   * <p>The backup begins with a linearizable read. So it holds every write that was confirmed
-   * before this call, and fails if no majority answers within {@code timeout}.
+   * <p>The backup begins with a linearizable read. It therefore contains every write that was
+   * confirmed before this call, and it fails if no majority answers within {@code timeout}.
    *
-   * @param timeout for how long to wait for the state, as for a {@link #snapshot}; to write the
-   *     backup takes what it takes
-   * @return completed with the bytes of a backup, as {@code docs/format.md} has them. Reading them
-   *     blocks; they are to be closed. Fails as {@link #snapshot} does
+   * @param timeout how long to wait for the state, as for {@link #snapshot}. It does not limit the
+   *     time for writing the backup
+   * @return a stage with the backup, in the format that {@code docs/format.md} describes. Reading
+   *     the stream blocks, and the caller must close it. The stage fails in the same way as that of
+   *     {@link #snapshot}
    */
   default CompletionStage<InputStream> backup(Duration timeout) {
     return CompletableFuture.failedFuture(
@@ -119,10 +140,11 @@ public interface RaftGroup extends RaftClient {
   }
 
   /**
-   * As {@link #backup(Duration)}, into a file.
+   * Takes a backup like {@link #backup(Duration)}, and writes it to a file.
    *
-   * @param file does not exist yet; it does only when all of it is durable, and was read again
-   * @return completed with the index of the last entry that it has
+   * @param file a file that does not exist yet. It appears only when the whole backup is durable
+   *     and has been verified
+   * @return a stage with the index of the last entry in the backup
    */
   default CompletionStage<Long> backup(Path file, Duration timeout) {
     return CompletableFuture.failedFuture(
@@ -130,71 +152,79 @@ public interface RaftGroup extends RaftClient {
   }
 
   /**
-   * As {@link #backup(Duration)}, but without asking the other members, so it works without a
-   * majority. It holds what this member has applied: <b>confirmed writes may be missing</b>. {@code
-   * bin/raft restore} shows it as possibly stale.
+   * Takes a backup like {@link #backup(Duration)}, but without asking the other members, so it
+   * works without a majority. It contains what this member has applied: <b>confirmed writes may be
+   * missing</b>. {@code bin/raft restore} shows it as possibly stale.
    */
   default CompletionStage<InputStream> staleBackup(Duration timeout) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException(getClass().getName() + " makes no backups"));
   }
 
-  /** As {@link #staleBackup(Duration)}, into a file like {@link #backup(Path, Duration)}. */
+  /**
+   * Takes a backup like {@link #staleBackup(Duration)}, and writes it to a file like {@link
+   * #backup(Path, Duration)}.
+   */
   default CompletionStage<Long> staleBackup(Path file, Duration timeout) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException(getClass().getName() + " makes no backups"));
   }
 
   /**
-   * Has a listener told what becomes of this member and its group: first how things are, as far as
-   * that is known, then each change, in order. It is called by one thread at a time, never by one
-   * that the member needs: it may take its time, and misses nothing.
+   * Registers a listener for events about this member and its group. The listener first gets the
+   * present situation, as far as it is known, and then every change in order. It is called by one
+   * thread at a time, and never by a thread that the member needs. A slow listener therefore does
+   * not delay the member, and it misses no event.
    *
-   * @return ends that: the listener is told at most what it is being told at that moment
+   * @return an action that cancels the subscription. After it has run, at most the event that is
+   *     being delivered at that moment still arrives
    */
   default Runnable subscribe(Consumer<? super GroupEvent> listener) {
     throw new UnsupportedOperationException(getClass().getName() + " has no events");
   }
 
   /**
-   * Stops this member in order: it hands over its leadership if it leads, lets the requests that
-   * wait here be answered, refuses new ones, and then ends its actors. Its journal, which belongs
-   * to the actor system, stays open for others. A second call returns the first one's stage.
+   * Stops this member gracefully. The member transfers its leadership if it has it, refuses new
+   * requests, waits for the answers to pending ones, and then stops its actors. The journal belongs
+   * to the actor system and stays open for other groups. A second call returns the stage of the
+   * first.
    *
-   * @param timeout how long all of this may take; what still waits then is answered as unknown
-   * @return completed when the member's actors have ended, after which {@code PekkoRaft} can start
-   *     the group again or delete it; exceptionally, with a {@link
-   *     java.util.concurrent.TimeoutException}, if they have not within {@code timeout}, as when
-   *     the state machine blocks
+   * @param timeout how long the whole stop may take. Requests that are still pending then end with
+   *     an unknown outcome
+   * @return a stage that completes when the member's actors have stopped. After that, {@code
+   *     PekkoRaft} can start the group again or delete it. The stage fails with a {@link
+   *     java.util.concurrent.TimeoutException} if the actors have not stopped within {@code
+   *     timeout}, for example because the state machine blocks
    */
   CompletionStage<Done> stop(Duration timeout);
 
   /**
-   * Asks why this member is as it is: why there is no leader, why votes were refused, what the
-   * other members and the clients' requests wait for, and what has changed lately.
+   * Returns a human-readable diagnosis of this member: why there is no leader, why votes were
+   * refused, what the other members and the client requests are waiting for, and what has changed
+   * recently.
    *
-   * @return as for {@link #status}
+   * @return a stage that completes in the same way as that of {@link #status}
    */
   default CompletionStage<Explanation> why() {
     return status().thenApply(Explanation::new);
   }
 
   /**
-   * What this member has said, heard and decided lately: of each message who sent it to whom, its
-   * kind, term and index, nothing of what it carries. {@code bin/raft incident} draws a picture
-   * from the records of several members.
+   * Returns this member's flight record: the messages that it recently sent and received, and its
+   * decisions. For each message, the record has the sender, receiver, kind, term and index, but not
+   * the payload. {@code bin/raft incident} draws a diagram from the records of several members.
    *
-   * @return lines of text; empty while the member does not run
+   * @return lines of text, or an empty string while the member is not running
    */
   default String record() {
     return "";
   }
 
   /**
-   * Asks how this member is.
+   * Returns the status of this member.
    *
-   * @return completed by this member alone, without a word to the others; if its actor is gone,
-   *     with what was last known and the reason
+   * @return a stage that this member completes without contacting the others. If the member's actor
+   *     has stopped, the stage has the last known status and the reason
    */
   CompletionStage<RaftStatus> status();
 }

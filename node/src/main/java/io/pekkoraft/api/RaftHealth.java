@@ -5,13 +5,14 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a member does its work, for whoever starts it, stops it and sends it requests.
+ * The health of a member, for the liveness and readiness probes of an orchestrator or a load
+ * balancer.
  *
- * @param alive false if nothing but a new start of its process can help
- * @param ready true if it has a leader, and has applied all that was answered up to a moment ago: a
- *     majority is there, and after a restart it has caught up and votes again, so that the next one
- *     may be stopped
- * @param reason why it is not ready; empty if it is
+ * @param alive false if only a restart of the process can help
+ * @param ready true if the member has a leader and has applied all commands that were confirmed up
+ *     to two seconds ago. This shows that a majority is reachable. After a restart it also shows
+ *     that the member has caught up and votes again, so that the next member may be stopped
+ * @param reason why the member is not ready, or an empty string if it is ready
  */
 @ApiMayChange
 public record RaftHealth(boolean alive, boolean ready, String reason) {
@@ -19,9 +20,10 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
   /** A member whose state may be older is not ready. */
   private static final Duration OLDEST = Duration.ofSeconds(2);
 
-  /** Of a process without members. */
+  /** Alive and ready. This is also the health of a process without members. */
   public static final RaftHealth GOOD = new RaftHealth(true, true, "");
 
+  /** Derives the health of a member from its status. */
   public static RaftHealth of(RaftStatus status) {
     String why = whyNotReady(status);
     return why == null ? GOOD : new RaftHealth(status.role() != RaftStatus.Role.FAILED, false, why);
@@ -50,7 +52,9 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
         : null;
   }
 
-  /** Of both together. */
+  /**
+   * Combines two results. The combination is alive if both are alive, and ready if both are ready.
+   */
   public RaftHealth and(RaftHealth other) {
     return new RaftHealth(
         alive && other.alive,

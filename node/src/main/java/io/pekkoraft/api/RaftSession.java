@@ -5,43 +5,54 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * Commands that take effect once (thesis 6.3), though they are asked again until their result is
- * known: the group remembers the answer to each until this client has it. Safe to use from any
- * thread.
+ * A client session, which retries each command until its result is known and applies it at most
+ * once (thesis 6.3). The group remembers the answer to each command until this client has received
+ * it. A session is thread-safe.
  *
- * <p>The group ends a session that it has not heard of for its time to live. It is told by itself
- * that this one is there, as long as the process lives and reaches the group. A session also ends
- * with its {@linkplain RaftClient#epoch epoch}, and when the member that opened it has to come back
- * as a new one. A session that has ended stays so: it never continues under another id.
+ * <pre>{@code
+ * RaftSession session = client.session(Duration.ofMinutes(1));
+ * session.propose(command, Duration.ofSeconds(30)).thenAccept(System.out::println);
+ * session.close(); // the command above is still answered
+ * }</pre>
+ *
+ * <p>The group ends a session when it has not heard from it for its time to live. The session sends
+ * heartbeats automatically, so it stays open while the process runs and can reach the group. A
+ * session also ends with its {@linkplain RaftClient#epoch epoch}, and when the member that opened
+ * it has to rejoin as a new member. A session that has ended never continues under another id.
  */
 @DoNotInherit
 public interface RaftSession extends AutoCloseable {
 
   /**
-   * By which state machines know it ({@link CommandContext#session}); unique in its epoch. 0 until
-   * the first command is answered: that opens the session.
+   * Returns the id that state machines see in {@link CommandContext#session}. The id is unique
+   * within its epoch. It is 0 until the first command is answered, because that command opens the
+   * session.
    */
   long id();
 
-  /** The {@linkplain RaftClient#epoch epoch} that {@link #id} belongs to; 0 while it is unknown. */
+  /**
+   * Returns the {@linkplain RaftClient#epoch epoch} that {@link #id} belongs to, or 0 while it is
+   * unknown.
+   */
   default long epoch() {
     return 0;
   }
 
   /**
-   * Proposes a command, and asks again within {@code timeout} when there is no leader, or when
-   * nobody can say what became of it. Any number may wait for their answers; they take effect in
-   * any order.
+   * Proposes a command, and retries it within {@code timeout} while there is no leader or its
+   * outcome is unknown. Several commands may be pending at once, and they may take effect in any
+   * order.
    *
-   * @return as for {@link RaftGroup#propose}. {@code Indeterminate} only when the time is over, or
-   *     when the session is, and the command was tried: it may have taken effect, once at most.
-   *     {@code Rejected} if the session was over before that: open another, and propose it there
+   * @return the same as {@link RaftGroup#propose}. The outcome is {@code Indeterminate} only if the
+   *     command was sent and then the timeout passed or the session ended; the command may have
+   *     taken effect, but at most once. The outcome is {@code Rejected} if the session had ended
+   *     before that; open another session and propose the command there
    */
   CompletionStage<Outcome> propose(byte[] command, Duration timeout);
 
   /**
-   * Takes no more commands, and ends the session when those that wait have their answers. Does not
-   * block.
+   * Refuses new commands, and ends the session once the pending commands are answered. This method
+   * does not block.
    */
   @Override
   void close();

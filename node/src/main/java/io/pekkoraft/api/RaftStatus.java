@@ -10,31 +10,35 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a member sees itself and its group, at one instant. Ask it by its methods: it will say more.
+ * One member's view of itself and its group at one instant. Later releases will add components, so
+ * call the accessors and do not use a record pattern.
  *
- * @param node the member that answers
- * @param role its role, as the paper names it
+ * @param group the identity of the group
+ * @param node the member that reports this status
+ * @param role its present role
  * @param term its current term
- * @param leader the leader it knows of in that term, or null
- * @param commitIndex highest entry known to be committed
- * @param appliedIndex highest entry applied by its state machine
- * @param durableIndex end of its log on disk
- * @param lastIndex end of its log
- * @param firstIndex first entry that is still in its log
- * @param snapshotIndex last entry of its newest snapshot; 0 if there is none
- * @param configuration the members
- * @param reason why there is no leader, why this node takes no part or applies nothing more; empty
- *     if all is well
- * @param stopped where and why this node applies nothing more, though it takes part; null if all is
- *     well
- * @param progress on the leader, how far each member is; elsewhere empty
- * @param autopilot what this member did last with the members by itself, while it led, or why it
- *     does not do what it should; empty if there is nothing
- * @param removed true if it was told that it is no member of the group any more; {@code reason}
- *     says what to do
- * @param age how old the state is at most that its state machine has: all that was answered until
- *     then is applied. Null if that is not known, as before it has caught up after a start
- * @param version of the state machine, that is in force as far as this member has applied
+ * @param leader the leader of that term, or null if the member knows of none
+ * @param commitIndex the index of the last entry that is known to be committed
+ * @param appliedIndex the index of the last entry that its state machine has applied
+ * @param durableIndex the index of the last entry on its disk
+ * @param lastIndex the index of the last entry in its log
+ * @param firstIndex the index of the first entry that is still in its log
+ * @param snapshotIndex the index of the last entry in its newest snapshot, or 0 if it has no
+ *     snapshot
+ * @param configuration the members of the group
+ * @param reason why there is no leader, or why this member does not take part or has stopped
+ *     applying commands; empty if there is no problem
+ * @param stopped where and why this member has stopped applying commands although it still takes
+ *     part; null if it has not stopped
+ * @param progress the progress of each member if this member is the leader, and otherwise empty
+ * @param autopilot the last membership change that this member made automatically as the leader, or
+ *     why it cannot make one that is needed; empty if there is nothing to report
+ * @param removed true if the member was told that it has been removed from the group. In that case
+ *     {@code reason} says what to do
+ * @param age an upper bound on the staleness of its state: the member has applied all commands that
+ *     were confirmed at least this long ago. It is null if unknown, for example before the member
+ *     has caught up after a start
+ * @param version the version of the state machine that is active at {@code appliedIndex}
  */
 @ApiMayChange
 public record RaftStatus(
@@ -58,7 +62,7 @@ public record RaftStatus(
     @Nullable Duration age,
     int version) {
 
-  /** The status of a member that applies what is committed, and does not lead. */
+  /** Creates the status of a member that is not the leader and applies commands normally. */
   public RaftStatus(
       GroupIdentity group,
       NodeId node,
@@ -96,8 +100,9 @@ public record RaftStatus(
   }
 
   /**
-   * Returns how many entries of this leader's log a member lacks. It is empty if this member does
-   * not lead, or if the other one has not told this leader yet how far its log goes.
+   * Returns the number of entries in this leader's log that a member does not have. The result is
+   * empty if this member is not the leader, or if the other member has not yet told it where its
+   * log ends.
    */
   public OptionalLong lag(NodeId member) {
     return progress.stream()
@@ -107,7 +112,7 @@ public record RaftStatus(
         .findFirst();
   }
 
-  /** The same, with another reason. */
+  /** Returns a copy with another reason. */
   public RaftStatus withReason(String other) {
     return new RaftStatus(
         group,
@@ -131,13 +136,19 @@ public record RaftStatus(
         version);
   }
 
-  /** The roles of a member; {@code FAILED} takes no part until its process restarts. */
+  /** The role of a member in the Raft protocol. */
   public enum Role {
+    /** The member is starting and does not take part yet. */
     RECOVERING,
+    /** The member receives entries from the leader, or waits for a leader. */
     FOLLOWER,
+    /** The member asks whether the others would vote for it, before it starts an election. */
     PRE_CANDIDATE,
+    /** The member has started an election and asks for votes. */
     CANDIDATE,
+    /** The member has won the election of its term, and appends and replicates commands. */
     LEADER,
+    /** The member has failed or stopped and does not take part. The status gives the reason. */
     FAILED
   }
 }

@@ -4,33 +4,37 @@ import java.time.Duration;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * What a read has to see, chosen for each; see {@link RaftGroup#read}. None of them costs an entry
- * of the log or a flush. Others may come: make one by these methods, and take none apart.
+ * Specifies which writes a read must see. You choose it for each call of {@link RaftClient#read};
+ * if in doubt, use {@link #linearizable}. No level needs a log entry or a disk flush.
+ *
+ * <p>Later releases may add levels. Create values with the static methods, and do not switch over
+ * the records.
  */
 @DoNotInherit
 public sealed interface ReadConsistency {
 
   /**
-   * All that was answered, by any member, before the read was asked (thesis 6.4). A majority
-   * confirms that the leader leads: one round trip, which many reads share, and another one from a
-   * member that does not lead.
+   * The read sees every write that any member confirmed before the read began (thesis 6.4). A
+   * majority has to confirm that the leader is still the leader. That costs one round trip, which
+   * concurrent reads share, and a second round trip if the member is not the leader.
    */
   static ReadConsistency linearizable() {
     return new Linearizable();
   }
 
   /**
-   * As {@link #linearizable}, and the leader answers at once while its lease proves that nobody
-   * else can lead (thesis 6.4.1): so it rests on all clocks running within the drift bound.
+   * The read sees the same as with {@link #linearizable}, but the leader answers at once while its
+   * lease proves that there is no other leader (thesis 6.4.1). This is correct only if the rates of
+   * all clocks stay within {@code pekko-raft.clock-drift-bound}.
    */
   static ReadConsistency lease() {
     return new Lease();
   }
 
   /**
-   * All that was answered, by any member, up to {@code age} before the read was asked. Served by
-   * the member's own state, with a leader or without, while it can prove that; else as {@link
-   * #linearizable}.
+   * The read sees every write that any member confirmed at least {@code age} before the read began.
+   * The member answers from its own state, even without a leader, while it can prove that the state
+   * is recent enough. Otherwise the read works like {@link #linearizable}.
    *
    * @throws IllegalArgumentException if {@code age} is negative
    */
@@ -39,16 +43,17 @@ public sealed interface ReadConsistency {
   }
 
   /**
-   * Whatever this member has applied, however old; never less than an earlier read of its present
-   * start has shown.
+   * The read sees whatever this member has applied, however old that is. Until the member restarts,
+   * it never sees less than an earlier read at the same member.
    */
   static ReadConsistency local() {
     return new Local();
   }
 
   /**
-   * The entry at this index, at least: the one of an own write, or the one that an earlier read has
-   * shown, perhaps at another member. Waits until it is applied here.
+   * The read sees the log at least up to {@code index}, and waits until this member has applied
+   * that entry. Pass the index of your own write to read that write, or the index of an earlier
+   * read, which may have been answered by another member.
    *
    * @throws IllegalArgumentException if {@code index} is negative
    */
@@ -56,13 +61,13 @@ public sealed interface ReadConsistency {
     return new NotBefore(index);
   }
 
-  /** {@link #linearizable}. */
+  /** The value that {@link #linearizable} returns. */
   record Linearizable() implements ReadConsistency {}
 
-  /** {@link #lease}. */
+  /** The value that {@link #lease} returns. */
   record Lease() implements ReadConsistency {}
 
-  /** {@link #atMost}. */
+  /** The value that {@link #atMost} returns. */
   record AtMost(Duration age) implements ReadConsistency {
     public AtMost {
       if (age.isNegative()) {
@@ -71,10 +76,10 @@ public sealed interface ReadConsistency {
     }
   }
 
-  /** {@link #local}. */
+  /** The value that {@link #local} returns. */
   record Local() implements ReadConsistency {}
 
-  /** {@link #notBefore}. */
+  /** The value that {@link #notBefore} returns. */
   record NotBefore(long index) implements ReadConsistency {
     public NotBefore {
       if (index < 0) {

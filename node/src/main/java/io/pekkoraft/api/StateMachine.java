@@ -8,104 +8,139 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application's replicated state (Raft 2). One instance per member; its methods are called one
- * after the other, never by two threads at once.
+ * The application's replicated state, with commands and results as bytes (section 2 of the Raft
+ * paper). Each member has its own instance and applies the same commands to it in the same order.
+ * The member never calls two methods at the same time, so the state needs no locks.
  *
- * <p>It must be deterministic: from the same state, the same command gives the same result and the
- * same new state on every member, so it reads no clock, no random numbers and nothing from outside.
+ * <pre>{@code
+ * final class Counter implements StateMachine {
+ *   private long count;
  *
- * <p>Answer a command that makes no sense with a result that says so. An {@code apply} that throws
- * stops applying, on every member that throws: they vote and replicate as before, and go on once
- * the command is skipped ({@link RaftGroup#skip}) or a state machine that can apply it is started.
- * That holds for checked exceptions and errors too, except those that end the JVM, such as {@link
- * OutOfMemoryError}.
+ *   public byte[] apply(long index, byte[] command) {
+ *     count++;
+ *     return ByteBuffer.allocate(Long.BYTES).putLong(count).array();
+ *   }
+ *
+ *   public void writeSnapshot(OutputStream out) throws IOException {
+ *     new DataOutputStream(out).writeLong(count);
+ *   }
+ *
+ *   public void restore(InputStream in) throws IOException {
+ *     count = new DataInputStream(in).readLong();
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>A state machine must be deterministic: in the same state, the same command must give the same
+ * result and the same new state on every member. It must not read a clock, random numbers or any
+ * other outside input.
+ *
+ * <p>Answer an invalid command with an error result, not with an exception. If {@code apply}
+ * throws, that member stops applying commands, although it still votes and replicates. It continues
+ * when the command is skipped with {@link RaftGroup#skip}, or when it is restarted with a state
+ * machine that can apply the command. The same holds for checked exceptions and errors, except
+ * those that end the JVM, such as {@link OutOfMemoryError}.
  */
 @ApiMayChange
 public interface StateMachine {
 
   /**
-   * Applies a committed command. Called once for each, in the order of the log; after {@link
-   * #restore}, from there on.
+   * Applies a committed command. The member calls this method once for each command, in log order.
+   * After {@link #restore}, it continues with the first command after the snapshot.
    *
-   * @param index the command's place in the log; grows, not always by one
-   * @param command as it was proposed; shared, not to be changed
-   * @return the answer for whoever proposed it, not null; a refusal is an answer too. It may have
-   *     any size: what is too large for a message is answered by the state machine of the member
-   *     that was asked
+   * @param index the command's index in the log. Indexes grow, but not always by one
+   * @param command the bytes that were proposed. The array is shared, so do not modify it
+   * @return the result for the client, which must not be null. Express a refusal as a result too. A
+   *     result may have any size: if it is too large for a message, the client gets it from the
+   *     state machine of the member that it asked
    */
   byte[] apply(long index, byte[] command);
 
   /**
-   * The same, told more than the index. This is what is called. Unless overridden, it leaves the
-   * command to {@link #apply(long, byte[])}, which else may throw: nobody calls it.
+   * Applies a committed command, with a context that gives access to time, timers, sessions and
+   * effects. This is the method that the member calls, and by default it delegates to {@link
+   * #apply(long, byte[])}. If you override it, the other method is never called and may simply
+   * throw.
    */
   default byte[] apply(CommandContext context, byte[] command) {
     return apply(context.index(), command);
   }
 
   /**
-   * True if commands are to know how late it is ({@link CommandContext#time}): then the leader says
-   * so with each. Alike on all members, always. Timers need it not.
+   * Returns true if every command needs a current {@link CommandContext#time}. The leader then adds
+   * a timestamp to each command. The result must be the same on all members and must never change.
+   * Timers work without it. The default is false.
    */
   default boolean usesTime() {
     return false;
   }
 
   /**
-   * The newest version of its own behaviour that it knows, counted from 1; it knows all before that
-   * too, for the log and snapshots may be of those. Asked once, when the member starts.
+   * Returns the newest version of its own behaviour that this state machine supports, counted from
+   * 1. It must also support all earlier versions, because the log and the snapshots may have been
+   * written under them. The member calls this method once, when it starts.
    *
-   * <p>A state machine that is to behave in another way from now on raises this by one, and goes on
-   * as before until it is told to {@link #useVersion}: so the members can be restarted one after
-   * the other, and all change at the same entry.
+   * <p>To change what commands do, raise this number by one and keep the old behaviour until {@link
+   * #useVersion} is called. You can then restart the members one by one, and all of them switch at
+   * the same log entry.
    */
   default int newestVersion() {
     return 1;
   }
 
   /**
-   * Behaves, and writes snapshots, as this version from here on. Called when the last member knows
-   * it, at the same entry on all, between two commands, and always with the next one. Also called
-   * before {@link #restore}, with the version that the snapshot was written by. Until then it is 1.
+   * Switches to the given version, for both commands and snapshots. The version is 1 until the
+   * first call.
+   *
+   * <p>When all members support the next version, each of them calls this method at the same log
+   * entry, between two commands. No version is left out. The member also calls it before {@link
+   * #restore}, with the version that wrote the snapshot.
    */
   default void useVersion(int version) {}
 
   /**
-   * A hash of the state, equal where the state is. Members compare it at every 1,024th entry, and
-   * the results of commands always: so one that has come to another state is found out. Slow enough
-   * to be seldom, quick enough not to hold up commands. 0 if there is none.
+   * Returns a hash of the state, or 0 for no hash, which is the default. Equal states must have
+   * equal hashes. To detect a member whose state has diverged, the members compare the results of
+   * all commands, and this hash at every 1,024th entry. Commands wait while the hash is computed,
+   * so keep it quick.
    *
-   * <p>To begin with it, let it be 0 until a new {@link #useVersion}: members with older code have
-   * none.
+   * <p>To add a hash to an existing group, return 0 until {@link #useVersion} activates a new
+   * version, because members with the older code have no hash.
    */
   default long hashOfState() {
     return 0;
   }
 
   /**
-   * The time of a timer has come. Called before the command of the entry that says so, if it has
-   * one, in the order in which timers and sessions end.
+   * Handles a timer that was started with {@link CommandContext#startTimer} and is now due. The
+   * member calls this method at the log entry that advances the time far enough, before it applies
+   * that entry's command, if there is one. Timers and expired sessions are handled in the order of
+   * their deadlines.
    *
-   * @param context as for a command; its {@code time} may be later than the timer's
+   * @param context the same as for a command. Its {@code time} may be later than the timer's
+   *     deadline
    */
   default void timer(CommandContext context, String name) {}
 
   /**
-   * A session is over: closed, or not heard of for its time to live. What belonged to it may be
-   * given to others. Not called for the keys of {@link RaftGroup#proposeOnce}.
+   * Handles the end of a session that was closed or has expired. The state machine can now release
+   * what the session owned. This method is not called for the keys of {@link
+   * RaftGroup#proposeOnce}.
    *
-   * @param session as {@link CommandContext#session} said it with its commands
+   * @param session the id that {@link CommandContext#session} returned for the session's commands
    */
   default void sessionEnded(CommandContext context, long session) {}
 
   /**
-   * Does what {@link CommandContext#effect} has asked for. Called on the leader alone, once the
-   * entry is applied, and again if it fails or throws. After a change of leader the next one is
-   * called for all that the log does not say to be done: so an effect may be carried out twice, and
-   * whoever must notice keeps {@link Effect#id}. Up to 64 are under way at the same time, begun in
-   * order.
+   * Performs a side effect that was requested with {@link CommandContext#effect}. Only the leader
+   * calls this method, after it has applied the entry, and it calls it again if the method throws
+   * or the stage fails. Effects are started in order, and up to 64 run at the same time.
    *
-   * @return completed when it is done, by any thread; this method itself must not block
+   * <p>A new leader repeats every effect that the log does not record as done. An effect may
+   * therefore be carried out more than once; use {@link Effect#id} to detect duplicates.
+   *
+   * @return a stage that any thread may complete when the effect is done. This method itself must
+   *     not block
    */
   default CompletionStage<?> carryOut(Effect effect) {
     throw new UnsupportedOperationException(
@@ -113,12 +148,12 @@ public interface StateMachine {
   }
 
   /**
-   * Answers a question about the state, and changes nothing. Called between two commands. Whoever
-   * asks says what the state has to hold then ({@link RaftGroup#read}). If it throws, that read
-   * alone is refused, with the reason.
+   * Answers a query without changing the state. The member calls this method between two commands,
+   * once the state is as recent as the caller of {@link RaftClient#read} demands. If the method
+   * throws, only that read is refused, with the exception as its reason.
    *
-   * @param query as it was asked; shared, not to be changed
-   * @return the answer, not null; it may have any size
+   * @param query the bytes given to {@code read}. The array is shared, so do not modify it
+   * @return the answer, which must not be null and may have any size
    */
   default byte[] query(byte[] query) {
     throw new UnsupportedOperationException(
@@ -126,44 +161,46 @@ public interface StateMachine {
   }
 
   /**
-   * Writes the whole state, so that {@link #restore} makes it again. Called between two commands;
-   * nothing is applied meanwhile. Also called at a start, for the empty state: the member may have
-   * to go back to it.
+   * Writes the whole state in a form that {@link #restore} can read. The member calls this method
+   * between two commands and applies no commands until it returns. The member also calls it at
+   * startup, to save the empty state in case it has to return to it.
    *
-   * @throws IOException passed through from {@code out}
+   * @throws IOException if {@code out} throws it
    */
   void writeSnapshot(OutputStream out) throws IOException;
 
   /**
-   * Holds the whole state fast, so that it can be written while commands are applied. Called
-   * between two commands, and only when the view captured before is closed; nothing is applied
-   * before this returns, so it should take milliseconds, however large the state is ({@link
-   * CapturableMap}).
+   * Returns a point-in-time view of the whole state, so that a snapshot can be written while
+   * further commands are applied. The member calls this method between two commands, and only after
+   * it has closed the previous view. Commands wait until it returns, so it should take only
+   * milliseconds, however large the state is; {@link CapturableMap} helps with that.
    *
-   * @return null, as it does unless overridden, if the state can only be written while nothing is
-   *     applied: then {@link #writeSnapshot} is called
+   * @return the view, or null if the state cannot be written while commands are applied. Null is
+   *     the default, and makes the member call {@link #writeSnapshot}
    */
   default @Nullable CapturedState capture() {
     return null;
   }
 
   /**
-   * Replaces the whole state by what {@link #writeSnapshot} wrote, perhaps on another member. Also
-   * called in the middle, and then the state may be an earlier one.
+   * Replaces the whole state with a snapshot that {@link #writeSnapshot} wrote, possibly on another
+   * member. The member may call this method at any time between two commands, not only at startup,
+   * and the snapshot may be older than the present state.
    *
-   * @throws IOException passed through from {@code in}, or if the bytes are not such a state
+   * @throws IOException if {@code in} throws it, or if the bytes are not a valid snapshot
    */
   void restore(InputStream in) throws IOException;
 
   /**
-   * True if a command is applied, and a read answered, in microseconds: without waiting for a disk,
-   * the network, a lock or another thread. Then that mostly happens on the thread of the members
-   * and of their connections, which saves each write two changes of threads. Snapshots are written
-   * and read on another one as ever. Asked once, when the member starts.
+   * Returns true if commands and queries take only microseconds and never wait for a disk, the
+   * network, a lock or another thread. They then usually run on the thread that serves the members
+   * and their connections, which saves two thread switches per write. Snapshots are still written
+   * and read on another thread. The member calls this method once, when it starts, and the default
+   * is false.
    *
-   * <p>While that thread waits, no member of this process says anything, and the others elect new
-   * leaders. So a state machine that turns out to be slow gets a thread of its own for good, with a
-   * warning in the log.
+   * <p>While that shared thread is blocked, no member of this process sends messages, and the other
+   * members elect new leaders. A state machine that turns out to be slow is therefore moved to its
+   * own thread permanently, and a warning is logged.
    */
   default boolean appliesQuickly() {
     return false;

@@ -4,22 +4,24 @@ import java.util.HexFormat;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Why a member applies no more commands, though it votes, replicates and leads as ever.
+ * Describes why a member has stopped applying commands. The member still votes and replicates, and
+ * it may still be the leader.
  *
- * @param index the entry at which it has stopped
- * @param chainHash the chain hash of that entry: {@link RaftGroup#skip} wants both
- * @param cause what the state machine threw there, or what it waits for
- * @param remedy what to do about it
+ * @param index the index of the entry at which it stopped
+ * @param chainHash the chain hash of that entry, which is a hash of the log up to it. {@link
+ *     RaftGroup#skip} needs both values
+ * @param cause what the state machine threw at that entry, or what the member is waiting for
+ * @param remedy what the operator should do
  */
 @ApiMayChange
 public record StoppedApplying(long index, long chainHash, String cause, String remedy) {
 
-  /** The chain hash as people type it: 16 hexadecimal digits. */
+  /** Returns the chain hash as 16 hexadecimal digits, the form that the command line takes. */
   public String hash() {
     return HexFormat.of().toHexDigits(chainHash);
   }
 
-  /** All of it in one line. */
+  /** Returns all components in one line. */
   @Override
   public String toString() {
     return "applying has stopped at entry %d (chain hash %s): %s; %s"

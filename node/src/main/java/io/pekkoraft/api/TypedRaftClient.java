@@ -9,8 +9,14 @@ import java.util.function.Function;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * A {@link RaftClient} of a group that runs a {@link TypedStateMachine}: commands, queries and
- * answers are values. Safe to use from any thread.
+ * Wraps the {@link RaftClient} of a group that runs a {@link TypedStateMachine}, so that commands,
+ * queries and answers are objects instead of bytes. It is thread-safe.
+ *
+ * <pre>{@code
+ * Codecs<String, String, String> codecs = new Codecs<>(Codec.text(), Codec.text(), Codec.text());
+ * TypedRaftClient<String, String, String> names = TypedRaftClient.of(group, codecs);
+ * names.propose("Ada", Duration.ofSeconds(5)).thenAccept(System.out::println);
+ * }</pre>
  */
 @ApiMayChange
 public final class TypedRaftClient<C, Q, A> {
@@ -29,24 +35,29 @@ public final class TypedRaftClient<C, Q, A> {
   }
 
   /**
-   * @param client a {@link RaftGroup}, or any other
-   * @param codecs those of the group's state machine
+   * Creates a typed client.
+   *
+   * @param client a {@link RaftGroup} or any other client of the group
+   * @param codecs the codecs that the group's state machine uses
    */
   public static <C, Q, A> TypedRaftClient<C, Q, A> of(RaftClient client, Codecs<C, Q, A> codecs) {
     return new TypedRaftClient<>(client, codecs, client::propose);
   }
 
-  /** The same, whose commands go by a session of its client, and so take effect once. */
+  /**
+   * Returns a client that proposes its commands through {@code session}, so that each takes effect
+   * at most once. The session must belong to the wrapped client.
+   */
   public TypedRaftClient<C, Q, A> by(RaftSession session) {
     return new TypedRaftClient<>(client, codecs, session::propose);
   }
 
-  /** As {@link RaftClient#propose}. */
+  /** Encodes a command and proposes it with {@link RaftClient#propose}. */
   public CompletionStage<TypedOutcome<A>> propose(C command, Duration timeout) {
     return proposed(command, bytes -> proposer.propose(bytes, timeout));
   }
 
-  /** As {@link RaftClient#proposeOnce}. */
+  /** Encodes a command and proposes it with {@link RaftClient#proposeOnce}. */
   public CompletionStage<TypedOutcome<A>> proposeOnce(
       String key, Duration remembered, C command, Duration timeout) {
     return proposed(command, bytes -> client.proposeOnce(key, remembered, bytes, timeout));
@@ -70,7 +81,7 @@ public final class TypedRaftClient<C, Q, A> {
                     : new TypedOutcome.Unanswered<>(outcome));
   }
 
-  /** As {@link RaftClient#read}. */
+  /** Encodes a query and sends it with {@link RaftClient#read}. */
   public CompletionStage<TypedOutcome<A>> read(
       Q query, ReadConsistency consistency, Duration timeout) {
     byte[] bytes;

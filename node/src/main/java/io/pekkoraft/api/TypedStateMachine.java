@@ -9,15 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link StateMachine} whose commands, queries and answers are values. All that is said there
- * holds here too.
+ * A {@link StateMachine} whose commands, queries and answers are objects instead of bytes. All
+ * rules of {@code StateMachine} apply. Use {@link TypedRaftClient} to send it requests.
  *
- * <p>A command that cannot be read changes nothing, on any member, and whoever proposed it is told
- * so. So all members have to read the same commands: upgrade them before a client sends new ones.
- * That includes a command whose class or enum constant a member does not know. A {@link
- * LinkageError} or {@link VirtualMachineError} concerns one process only, so it stops applying
- * instead, as if {@link #onCommand} had thrown it. If an answer cannot be written, the command is
- * done all the same, and its caller is told that.
+ * <p>A command that cannot be decoded changes nothing, and its client is told so. That includes a
+ * command with a class or an enum constant that the member does not know. All members must
+ * therefore be able to decode the same commands: upgrade them all before a client sends new ones.
+ *
+ * <p>A {@link LinkageError} or {@link VirtualMachineError} during decoding concerns only one
+ * process, so that member stops applying instead, as if {@link #onCommand} had thrown the error. If
+ * an answer cannot be encoded, the command still takes effect, and its client is told so.
  */
 @ApiMayChange
 public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
@@ -26,16 +27,18 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
   private final Codecs<C, Q, A> codecs;
 
   /**
-   * @param codecs the same on all members, and for all clients
+   * Creates a state machine with the given codecs.
+   *
+   * @param codecs the codecs, which must be the same on all members and in all clients
    */
   protected TypedStateMachine(Codecs<C, Q, A> codecs) {
     this.codecs = Objects.requireNonNull(codecs, "codecs");
   }
 
-  /** As {@link StateMachine#apply(CommandContext, byte[])}. */
+  /** Applies a decoded command; see {@link StateMachine#apply(CommandContext, byte[])}. */
   protected abstract A onCommand(CommandContext context, C command);
 
-  /** As {@link StateMachine#query}. */
+  /** Answers a decoded query; see {@link StateMachine#query}. By default, all reads are refused. */
   protected A onQuery(Q query) {
     throw new UnsupportedOperationException(
         getClass().getName() + " answers no reads: implement onQuery");
@@ -78,7 +81,7 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
     }
   }
 
-  /** Not called. */
+  /** Always throws. The member calls the overload that takes a context. */
   @Override
   public final byte[] apply(long index, byte[] command) {
     throw new UnsupportedOperationException("a typed state machine is told more than the index");

@@ -1,9 +1,21 @@
 /**
- * What an application sees: it gives a {@link io.pekkoraft.api.StateMachine}, proposes commands,
- * and gets an {@link io.pekkoraft.api.Outcome} for each by its deadline.
+ * The types through which an application uses a Raft group.
  *
- * <p>A sealed type gets no further cases, unless it says so: a {@code switch} may rely on that.
- * Records that say how things are will say more: ask them by their methods, and take none apart.
+ * <p>A <em>group</em> is a set of <em>members</em>, each in its own process, that keep the same
+ * state. The application implements that state as a {@link io.pekkoraft.api.StateMachine} and
+ * proposes <em>commands</em> through a {@link io.pekkoraft.api.RaftClient}. The members elect a
+ * <em>leader</em>, which appends each command to the replicated <em>log</em>. A command is
+ * <em>committed</em> when a majority of the voting members has stored it, and then every member
+ * <em>applies</em> it to its state machine. Each proposal ends with an {@link
+ * io.pekkoraft.api.Outcome} by its deadline.
+ *
+ * <p>The position of an entry in the log is its <em>index</em>. A <em>term</em> is a number that
+ * grows with each election; a term has at most one leader. References such as "thesis 6.4" name
+ * sections of Diego Ongaro's dissertation, <i>Consensus: Bridging Theory and Practice</i>.
+ *
+ * <p>A sealed type gets no new cases unless its documentation says so, so a {@code switch} may rely
+ * on the present ones. Records that report a status will get more components: call their accessors,
+ * and do not use them in record patterns.
  */
 @NullMarked
 package io.pekkoraft.api;
