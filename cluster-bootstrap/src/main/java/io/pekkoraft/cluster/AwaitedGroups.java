@@ -20,12 +20,14 @@ final class AwaitedGroups {
   private final List<String> required;
   private final List<String> optional;
   private final List<String> awaited;
+  private final List<String> held;
 
   /**
    * @param held the groups that had a member in the data directory when the process started
    * @throws OperatorException if a setting is not a list of names
    */
   AwaitedGroups(List<String> held, Config config) {
+    this.held = new CopyOnWriteArrayList<>(held);
     try {
       this.optional = config.getStringList(OPTIONAL);
       this.required = config.getStringList(REQUIRED);
@@ -46,9 +48,15 @@ final class AwaitedGroups {
 
   /** The data directory does not hold this group any more. */
   void forget(String group) {
+    held.remove(group);
     if (!required.contains(group)) {
       awaited.remove(group);
     }
+  }
+
+  /** Returns the groups that the data directory had at the start, and has not lost since. */
+  List<String> held() {
+    return List.copyOf(held);
   }
 
   /** Returns the groups that are still to be started. */

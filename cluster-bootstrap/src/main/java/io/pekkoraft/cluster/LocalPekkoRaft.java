@@ -33,6 +33,7 @@ import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.RequestTimeout;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.AddressBook;
 import java.io.IOException;
@@ -324,6 +325,32 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   @Override
   public Session session() {
     return coordination.session();
+  }
+
+  // --- members
+
+  @Override
+  public CompletionStage<MembershipReport> addLearner(String id, Duration timeout) {
+    return membership().addLearner(NodeId.of(id), timeout);
+  }
+
+  @Override
+  public CompletionStage<MembershipReport> promoteMember(String id, Duration timeout) {
+    return membership().promote(NodeId.of(id), timeout);
+  }
+
+  @Override
+  public CompletionStage<MembershipReport> removeMember(String id, Duration timeout) {
+    return membership().remove(NodeId.of(id), timeout);
+  }
+
+  @Override
+  Duration requestTimeout() {
+    return RequestTimeout.of(here.system());
+  }
+
+  private ProcessMembership membership() {
+    return new ProcessMembership(here, groups, awaited == null ? List.of() : awaited.held());
   }
 
   // --- the end

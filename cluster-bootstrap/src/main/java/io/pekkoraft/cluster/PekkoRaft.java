@@ -1,8 +1,10 @@
 package io.pekkoraft.cluster;
 
+import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.session.Session;
+import io.pekkoraft.time.RequestTimeout;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -170,4 +172,65 @@ public abstract class PekkoRaft implements Extension {
    * @throws IllegalStateException if the actor system is terminating
    */
   public abstract Session session();
+
+  /**
+   * Adds a learner to every group of this process. A learner receives the data, but does not vote
+   * until it is {@linkplain #promoteMember(String) promoted}. Its process may join before or after
+   * this call. A group that already has a member of this id, voting or not, is left as it is.
+   *
+   * @return as for {@link #promoteMember(String)}
+   */
+  public final CompletionStage<MembershipReport> addLearner(String id) {
+    return addLearner(id, requestTimeout());
+  }
+
+  /** As {@link #addLearner(String)}, with the given timeout. */
+  public CompletionStage<MembershipReport> addLearner(String id, Duration timeout) {
+    throw new UnsupportedOperationException(getClass().getName() + " changes no members");
+  }
+
+  /**
+   * Makes a member a voter in every group of this process, as {@code raft add} does for one group.
+   * It waits until the member's process has joined ({@code pekko-raft.node.join}) and caught up.
+   * This process need not lead the groups.
+   *
+   * <pre>{@code
+   * PekkoRaft.get(system)
+   *     .promoteMember("d", Duration.ofMinutes(5))
+   *     .thenAccept(report -> log.info("done: {}; {}", report.isDone(), report));
+   * }</pre>
+   *
+   * @param id the member's {@code pekko-raft.node.id}
+   * @return what happened in each group, within {@code pekko-raft.request-timeout} and never as an
+   *     exception. If the change is not done in all groups, the call can safely be repeated
+   * @throws IllegalArgumentException if no member can have this id
+   */
+  public final CompletionStage<MembershipReport> promoteMember(String id) {
+    return promoteMember(id, requestTimeout());
+  }
+
+  /** As {@link #promoteMember(String)}, with the given timeout. */
+  public CompletionStage<MembershipReport> promoteMember(String id, Duration timeout) {
+    throw new UnsupportedOperationException(getClass().getName() + " changes no members");
+  }
+
+  /**
+   * Removes a member from every group of this process, as {@code raft remove} does for one group. A
+   * process may remove itself. A group that has no member of this id is reported as unchanged.
+   *
+   * @return as for {@link #promoteMember(String)}
+   */
+  public final CompletionStage<MembershipReport> removeMember(String id) {
+    return removeMember(id, requestTimeout());
+  }
+
+  /** As {@link #removeMember(String)}, with the given timeout. */
+  public CompletionStage<MembershipReport> removeMember(String id, Duration timeout) {
+    throw new UnsupportedOperationException(getClass().getName() + " changes no members");
+  }
+
+  /** A stand-in has no actor system, so it gets the default of the setting. */
+  Duration requestTimeout() {
+    return RequestTimeout.of(ConfigFactory.defaultReference());
+  }
 }

@@ -9,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -227,4 +230,33 @@ public interface RaftGroup extends RaftClient {
    *     has stopped, the stage has the last known status and the reason
    */
   CompletionStage<RaftStatus> status();
+
+  /**
+   * Sends this member's events to an actor of this process: first the current state, then each
+   * change, in order. The subscription ends when the actor or the member stops.
+   *
+   * <pre>{@code
+   * member.subscribe(context.messageAdapter(GroupEvent.class, GroupChanged::new));
+   * }</pre>
+   *
+   * @return ends the subscription earlier; events that are under way may still arrive
+   */
+  default Runnable subscribe(ActorRef<? super GroupEvent> subscriber) {
+    Consumer<GroupEvent> listener = subscriber::tell;
+    return subscribe(listener);
+  }
+
+  /**
+   * This member's events as a stream. Each materialization begins with the current state, and
+   * completes when the member has stopped. A member cannot wait for a consumer, so the stream fails
+   * with a {@link org.apache.pekko.stream.BufferOverflowException} when 1,024 events are waiting.
+   *
+   * <pre>{@code
+   * member.events().runForeach(event -> log.info("{}", event), system);
+   * }</pre>
+   */
+  default Source<GroupEvent, NotUsed> events() {
+    return Source.failed(
+        new UnsupportedOperationException(getClass().getName() + " has no stream of events"));
+  }
 }

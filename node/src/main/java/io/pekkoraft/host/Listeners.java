@@ -43,6 +43,7 @@ public final class Listeners implements NodeObserver {
   private @Nullable LeadershipGranted granted;
   private @Nullable MembersChanged members;
   private @Nullable MemberFailed failed;
+  private boolean isClosed;
 
   /**
    * @param executor runs the listeners, which may block
@@ -62,7 +63,38 @@ public final class Listeners implements NodeObserver {
    * @return ends it
    */
   public synchronized Runnable add(Consumer<? super GroupEvent> listener) {
-    Listening added = new Listening(Objects.requireNonNull(listener, "listener"));
+    return add(new Listening(Objects.requireNonNull(listener, "listener"), executor, () -> {}));
+  }
+
+  /**
+   * Adds a listener of the library, which is called by the member's own threads and must not block.
+   *
+   * @param onClose called after the last event, or at once if the member has stopped already
+   * @return removes the listener
+   */
+  synchronized Runnable attach(Consumer<? super GroupEvent> listener, Runnable onClose) {
+    Runnable detach = add(new Listening(listener, Runnable::run, onClose));
+    if (isClosed) {
+      onClose.run();
+    }
+    return detach;
+  }
+
+  /** The member has stopped for good. */
+  public synchronized void close() {
+    if (!isClosed) {
+      isClosed = true;
+      ended();
+      List.copyOf(all).forEach(listening -> listening.onClose.run());
+    }
+  }
+
+  /** How many listeners there are. */
+  synchronized int size() {
+    return all.size();
+  }
+
+  private Runnable add(Listening added) {
     all.add(added);
     if (members != null) {
       added.tell(members);
@@ -98,10 +130,14 @@ public final class Listeners implements NodeObserver {
   private final class Listening implements Runnable {
     final Consumer<? super GroupEvent> listener;
     final Deque<GroupEvent> waiting = new ArrayDeque<>();
+    final Executor caller;
+    final Runnable onClose;
     boolean isRunning;
 
-    Listening(Consumer<? super GroupEvent> listener) {
+    Listening(Consumer<? super GroupEvent> listener, Executor caller, Runnable onClose) {
       this.listener = listener;
+      this.caller = caller;
+      this.onClose = onClose;
     }
 
     void tell(GroupEvent event) {
@@ -112,7 +148,7 @@ public final class Listeners implements NodeObserver {
       } else if (!isRunning) {
         try {
           isRunning = true;
-          executor.execute(this);
+          caller.execute(this);
         } catch (RejectedExecutionException ended) {
           LOG.debug("the actor system has ended before {} could be told", listener, ended);
         }

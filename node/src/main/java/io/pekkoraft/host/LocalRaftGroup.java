@@ -43,8 +43,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /** The handle of a member that runs here. */
@@ -245,6 +247,16 @@ final class LocalRaftGroup implements HostedMember {
   @Override
   public Runnable subscribe(Consumer<? super GroupEvent> listener) {
     return listeners.add(listener);
+  }
+
+  @Override
+  public Runnable subscribe(ActorRef<? super GroupEvent> subscriber) {
+    return EventStreams.subscribe(system, listeners, subscriber);
+  }
+
+  @Override
+  public Source<GroupEvent, NotUsed> events() {
+    return EventStreams.source(listeners);
   }
 
   @Override

@@ -108,17 +108,17 @@ public final class RaftNode {
       RaftNodeSettings settings,
       AddressBook book,
       Consumer<String> onFailure) {
-    return start(
-        system,
-        settings,
-        book,
+    NodeObserver observer =
         new NodeObserver() {
           @Override
           public void failed(String reason, Throwable cause) {
             onFailure.accept(reason);
           }
-        },
-        Listeners.in(system));
+        };
+    Listeners listeners = Listeners.in(system);
+    HostedMember member = start(system, settings, book, observer, listeners);
+    var unused = member.ended().thenRun(listeners::close);
+    return member;
   }
 
   /**

@@ -17,8 +17,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -409,6 +411,36 @@ public final class RaftMap<V> {
    */
   public Runnable watch(String keyPrefix, long epoch, long after, Watcher<V> watcher) {
     return new Watch<>(structures, prefix + keyPrefix, epoch, after, this::entry, watcher).begin();
+  }
+
+  /**
+   * Streams the entries whose keys have a prefix, and then every change of them. The stream reads
+   * from the group only when there is demand. It never completes: it runs until it is cancelled, or
+   * fails with a {@link WatchException}. Each materialization lists the entries again, so the
+   * source suits {@code RestartSource}.
+   *
+   * <pre>{@code
+   * Map<String, String> copy = new ConcurrentHashMap<>();
+   * settings.watch("").runForeach(update -> update.applyTo(copy), system);
+   * }</pre>
+   *
+   * @param keyPrefix empty for all keys
+   * @throws IllegalArgumentException if no key can have that prefix
+   */
+  public Source<MapUpdate<V>, NotUsed> watch(String keyPrefix) {
+    return WatchCursor.entriesAndChanges(structures, keyOf(keyPrefix), this::entry);
+  }
+
+  /**
+   * As {@link #watch(String)}, but without the entries: it continues after an update that was
+   * handled earlier, in this process or in another one.
+   *
+   * @param epoch from {@link MapUpdate#epoch}
+   * @param after from {@link MapUpdate#revision}
+   * @throws IllegalArgumentException if no key can have that prefix, or {@code after} is negative
+   */
+  public Source<MapUpdate<V>, NotUsed> changes(String keyPrefix, long epoch, long after) {
+    return WatchCursor.changes(structures, keyOf(keyPrefix), this::entry, epoch, after);
   }
 
   private RaftEntry<V> entry(Item item) {

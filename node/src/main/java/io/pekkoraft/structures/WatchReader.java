@@ -143,6 +143,23 @@ public final class WatchReader {
     return reading.read(inEpoch, query, consistency, READ_TIMEOUT);
   }
 
+  /** A linearizable read in the watch's epoch. Pass a refusal to {@link #refused}. */
+  CompletionStage<ReadOutcome> readLatest(Query query) {
+    return reading
+        .read(inEpoch, Layout.query(query), ReadConsistency.linearizable(), READ_TIMEOUT)
+        .thenApply(
+            outcome -> {
+              isRefused &= !(outcome instanceof ReadOutcome.Answered);
+              return outcome;
+            });
+  }
+
+  /** Whether the group is known to have left the epoch of the revisions. */
+  boolean isInOtherEpoch() {
+    long present = origin.client().epoch();
+    return present != 0 && epoch() != 0 && present != epoch();
+  }
+
   private static boolean isBefore(ReadOutcome outcome, long revision) {
     return outcome instanceof ReadOutcome.Answered answered && answered.index() < revision;
   }
@@ -160,9 +177,9 @@ public final class WatchReader {
         : now(batch);
   }
 
-  private CompletionStage<Result> refused(Outcome why, long after, long askedNanos) {
-    long present = origin.client().epoch();
-    if (present != 0 && epoch() != 0 && present != epoch()) {
+  /** Completes with an empty batch, after a pause, if the read is worth repeating. */
+  CompletionStage<Result> refused(Outcome why, long after, long askedNanos) {
+    if (isInOtherEpoch()) {
       return now(new Forgotten());
     }
     if (CoordinatedShutdown.get(origin.system()).getShutdownReason().isPresent()) {

@@ -1,7 +1,6 @@
 package io.pekkoraft.cli.admin;
 
-import io.pekkoraft.server.members.MembersResponse;
-import java.util.Set;
+import io.pekkoraft.cluster.membership.MembersResponse;
 import org.jspecify.annotations.Nullable;
 
 /** A request was refused, or got no answer. The message is for people. */
@@ -9,24 +8,6 @@ public final class RequestFailedException extends RuntimeException {
   public static final String NO_ANSWER = "NoAnswer";
 
   private static final long serialVersionUID = 1;
-
-  private static final Set<String> TEMPORARY =
-      Set.of(
-          NO_ANSWER,
-          "Aborted",
-          "ChangeUnderWay",
-          "Indeterminate",
-          "MemberFailed",
-          "NewLeader",
-          "NoGroup",
-          "NoLeader",
-          "NotCaughtUp",
-          "NotLeader",
-          "OtherMembers",
-          "Overloaded",
-          "Stopping",
-          "TimedOut",
-          "UnknownMember");
 
   private final String outcome;
   private final String done;
@@ -95,7 +76,7 @@ public final class RequestFailedException extends RuntimeException {
 
   /** Returns whether the request may succeed later, or at another node. */
   public boolean isTemporary() {
-    return TEMPORARY.contains(outcome) || done.equals(MembersResponse.PARTLY_DONE);
+    return is(NO_ANSWER) || MembersResponse.isTemporary(outcome, done);
   }
 
   /** Returns this failure as the last of several attempts, of which any may have had an effect. */

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.server.members.MembersResponse;
+import io.pekkoraft.cluster.membership.MembersResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
 import io.pekkoraft.cli.demo.Commands;
 import io.pekkoraft.cli.options.NodeOptions;
-import io.pekkoraft.server.members.MembersResponse;
+import io.pekkoraft.cluster.membership.MembersResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.pekkoraft.cli.admin.Download;
 import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.admin.RequestFailedException;
-import io.pekkoraft.server.members.MembersResponse;
+import io.pekkoraft.cluster.membership.MembersResponse;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
 import io.pekkoraft.cli.options.NodeOptions;
-import io.pekkoraft.server.members.MembersResponse;
+import io.pekkoraft.cluster.membership.MembersResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -14,6 +14,7 @@ import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.formation.Proposal;
 import io.pekkoraft.cluster.member.MemberState.Degraded;
 import io.pekkoraft.cluster.member.MemberState.Stopped;
+import io.pekkoraft.host.EventStreams;
 import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.host.Listeners;
 import io.pekkoraft.host.RaftNode;
@@ -29,6 +30,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,8 +150,20 @@ public final class LocalMember extends MemberRequests {
   }
 
   @Override
+  public Runnable subscribe(ActorRef<? super GroupEvent> subscriber) {
+    return EventStreams.subscribe(here.system(), listeners, subscriber);
+  }
+
+  @Override
+  public Source<GroupEvent, NotUsed> events() {
+    return EventStreams.source(listeners);
+  }
+
+  @Override
   public CompletionStage<Done> stop(Duration timeout) {
-    return lifecycle.stop(timeout);
+    CompletionStage<Done> stopped = lifecycle.stop(timeout);
+    var unused = stopped.whenComplete((done, failure) -> listeners.close());
+    return stopped;
   }
 
   /** Whether {@link #stop} was called. */

@@ -5,6 +5,9 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.cluster.membership.MemberChange;
+import io.pekkoraft.cluster.membership.MemberChange.RefusedException;
+import io.pekkoraft.cluster.membership.MembersResponse;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
@@ -125,44 +128,13 @@ public final class Members {
 
   private CompletionStage<MembersResponse> change(
       RaftStatus status, UnaryOperator<Configuration> change) {
-    if (!isFormed(status)) {
-      return now(notFormed(status));
-    }
-    Configuration present = status.configuration().settled();
-    Configuration wanted;
-    try {
-      wanted = change.apply(present);
-    } catch (RefusedException refused) {
-      return now(MembersResponse.refused(refused.outcome, String.valueOf(refused.getMessage())));
-    } catch (IllegalArgumentException wrong) {
-      return now(MembersResponse.refused("Malformed", String.valueOf(wrong.getMessage())));
-    }
-    return group
-        .changeMembers(present, wanted, timeout)
-        .thenApply(
-            outcome ->
-                outcome instanceof MembershipOutcome.Changed changed
-                    ? MembersResponse.done(
-                        changed.index(), Map.of(MEMBERS, list(changed.members(), null, List.of())))
-                    : MembersResponse.of(outcome));
-  }
-
-  private static boolean isFormed(RaftStatus status) {
-    return status.group().incarnation() != 0;
-  }
-
-  private static MembersResponse notFormed(RaftStatus status) {
-    return MembersResponse.refused("NoGroup", status.reason());
-  }
-
-  private static final class RefusedException extends IllegalArgumentException {
-    private static final long serialVersionUID = 1;
-    private final String outcome;
-
-    RefusedException(String outcome, String message) {
-      super(message);
-      this.outcome = outcome;
-    }
+    return MemberChange.attempt(
+        status,
+        change,
+        (present, wanted) -> group.changeMembers(present, wanted, timeout),
+        changed ->
+            MembersResponse.done(
+                changed.index(), Map.of(MEMBERS, list(changed.members(), null, List.of()))));
   }
 
   private static Configuration wanted(Configuration present, Map<String, ?> asked) {
@@ -238,16 +210,12 @@ public final class Members {
     if (!isVoter(asked)) {
       return known == null ? Member.toLearn(NodeId.of(id)) : known;
     }
-    if (known == null || !known.hasJoined()) {
-      throw new RefusedException(
-          "UnknownMember",
-          "'"
-              + id
-              + "' is no member, and this node does not know where it is. Start it with"
-              + " PEKKO_RAFT_JOIN=true: then it joins by itself. Or say its \"address\" and"
-              + " \"incarnation\", as its own GET /status has them");
-    }
-    return known;
+    return MemberChange.joined(
+        present,
+        NodeId.of(id),
+        "is no member, and this node does not know where it is. Start it with"
+            + " PEKKO_RAFT_JOIN=true: then it joins by itself. Or say its \"address\" and"
+            + " \"incarnation\", as its own GET /status has them");
   }
 
   // --- who leads
@@ -277,7 +245,9 @@ public final class Members {
         .status()
         .thenApply(
             status ->
-                isFormed(status) ? MembersResponse.done(null, members(status)) : notFormed(status));
+                MemberChange.isFormed(status)
+                    ? MembersResponse.done(null, members(status))
+                    : MemberChange.notFormed(status));
   }
 
   private Map<String, @Nullable Object> members(RaftStatus status) {

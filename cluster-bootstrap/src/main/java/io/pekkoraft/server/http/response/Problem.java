@@ -1,8 +1,8 @@
 package io.pekkoraft.server.http.response;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.cluster.membership.MembersResponse;
 import io.pekkoraft.server.json.Json;
-import io.pekkoraft.server.members.MembersResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

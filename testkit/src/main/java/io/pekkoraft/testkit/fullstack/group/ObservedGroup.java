@@ -26,6 +26,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,6 +186,16 @@ final class ObservedGroup implements RaftGroup {
   @Override
   public Runnable subscribe(Consumer<? super GroupEvent> listener) {
     return inner.subscribe(listener);
+  }
+
+  @Override
+  public Runnable subscribe(ActorRef<? super GroupEvent> subscriber) {
+    return inner.subscribe(subscriber);
+  }
+
+  @Override
+  public Source<GroupEvent, NotUsed> events() {
+    return inner.events();
   }
 
   @Override

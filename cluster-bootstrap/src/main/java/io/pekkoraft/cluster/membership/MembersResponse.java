@@ -1,9 +1,10 @@
-package io.pekkoraft.server.members;
+package io.pekkoraft.cluster.membership;
 
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.log.NodeId;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,28 @@ public record MembersResponse(
   public static final String MAY_BE_DONE = "unknown";
   public static final String PARTLY_DONE = "partly";
 
+  private static final Set<String> TEMPORARY =
+      Set.of(
+          "Aborted",
+          "ChangeUnderWay",
+          "Indeterminate",
+          "MemberFailed",
+          "NewLeader",
+          "NoGroup",
+          "NoLeader",
+          "NotCaughtUp",
+          "NotLeader",
+          "OtherMembers",
+          "Overloaded",
+          "Stopping",
+          "TimedOut",
+          "UnknownMember");
+
+  /** Whether a request that has ended like this may succeed later, or at another node. */
+  public static boolean isTemporary(String outcome, String done) {
+    return TEMPORARY.contains(outcome) || done.equals(PARTLY_DONE);
+  }
+
   /** What is wanted is so, or shown. */
   public static MembersResponse done(
       @Nullable Long index, Map<String, ? extends @Nullable Object> body) {
@@ -36,7 +59,7 @@ public record MembersResponse(
     return new MembersResponse(outcome, done, detail, null, Map.of());
   }
 
-  static MembersResponse refused(String outcome, String detail) {
+  public static MembersResponse refused(String outcome, String detail) {
     return notDone(outcome, NOT_DONE, detail);
   }
 
@@ -45,7 +68,7 @@ public record MembersResponse(
   }
 
   /** A change that was not done. */
-  static MembersResponse of(MembershipOutcome outcome) {
+  public static MembersResponse of(MembershipOutcome outcome) {
     if (!(outcome instanceof MembershipOutcome.Refused refused)) {
       return notDone(
           "Indeterminate",
@@ -68,7 +91,7 @@ public record MembersResponse(
   }
 
   /** A transfer that was not done. */
-  static MembersResponse of(TransferOutcome outcome) {
+  public static MembersResponse of(TransferOutcome outcome) {
     if (outcome instanceof TransferOutcome.NotLeader other) {
       return refused("NotLeader", leaderIs(other.leader()));
     }

@@ -1,0 +1,87 @@
+package io.pekkoraft.cluster;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.pekko.annotation.DoNotInherit;
+
+/**
+ * What happened in each group of a process when a member was added, promoted or removed. Each group
+ * decides by itself, so the change can succeed in some and fail in others. Repeating the call is
+ * always safe. {@link #toString} has one line for each group.
+ *
+ * @see PekkoRaft#promoteMember(String)
+ */
+@DoNotInherit
+public final class MembershipReport {
+
+  /** What became of the change in one group. */
+  public enum Status {
+    /** The change is committed. */
+    CHANGED,
+    /** The group already had the wanted members. */
+    UNCHANGED,
+    /** This call has not made the change, and will not. */
+    NOT_DONE,
+    /** The change may have been made, or may still take effect. Repeat the call to find out. */
+    UNKNOWN
+  }
+
+  /** The result in one group. */
+  @DoNotInherit
+  public static final class GroupResult {
+    private final Status status;
+    private final String reason;
+
+    GroupResult(Status status, String reason) {
+      this.status = status;
+      this.reason = reason;
+    }
+
+    public Status status() {
+      return status;
+    }
+
+    /** Whether the group has the wanted members, through this call or before it. */
+    public boolean isDone() {
+      return status == Status.CHANGED || status == Status.UNCHANGED;
+    }
+
+    /** Why the change is not done, for people to read. Empty if it is done. */
+    public String reason() {
+      return reason;
+    }
+
+    @Override
+    public String toString() {
+      return reason.isEmpty() ? status.name() : status + " (" + reason + ")";
+    }
+  }
+
+  private final SortedMap<String, GroupResult> groups;
+
+  MembershipReport(Map<String, GroupResult> groups) {
+    this.groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
+  }
+
+  /** Whether every group has the wanted members. False if the process has no group at all. */
+  public boolean isDone() {
+    return !groups.isEmpty() && groups.values().stream().allMatch(GroupResult::isDone);
+  }
+
+  /** The result in each group, sorted by the group's name. */
+  public Map<String, GroupResult> groups() {
+    return groups;
+  }
+
+  @Override
+  public String toString() {
+    return groups.isEmpty()
+        ? "nothing was changed: this process hosts no group"
+        : groups.entrySet().stream()
+            .map(group -> group.getKey() + ": " + group.getValue())
+            .collect(Collectors.joining("\n"));
+  }
+}

@@ -1,0 +1,182 @@
+package io.pekkoraft.cluster;
+
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.callback.Completions;
+import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.cluster.MembershipReport.GroupResult;
+import io.pekkoraft.cluster.MembershipReport.Status;
+import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.cluster.membership.MemberChange;
+import io.pekkoraft.cluster.membership.MembersResponse;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/** Makes one change of the members in all groups of this process at the same time. */
+final class ProcessMembership {
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  /** After this time an attempt is repeated with the members as they are by then. */
+  private static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(5);
+
+  private static final String NOT_JOINED =
+      "has not asked to join this group. Start it with pekko-raft.node.join = true, on an empty"
+          + " data directory if it was a member before, and let it start the group";
+  private static final String NOT_STARTED =
+      "this process has data of the group, but has not started it. Start the group, or make the"
+          + " change in a process that runs it";
+
+  private final ProcessContext here;
+  private final LocalGroups groups;
+  private final List<String> held;
+  private final TimeAndChance time;
+
+  /**
+   * @param held the groups in the data directory, whether they have been started or not
+   */
+  ProcessMembership(ProcessContext here, LocalGroups groups, List<String> held) {
+    this.held = held;
+    this.here = here;
+    this.groups = groups;
+    this.time = TimeAndChance.of(here.system());
+  }
+
+  CompletionStage<MembershipReport> addLearner(NodeId id, Duration timeout) {
+    return inAllGroups(
+        present -> present.member(id) == null ? present.withLearner(Member.toLearn(id)) : present,
+        false,
+        timeout);
+  }
+
+  CompletionStage<MembershipReport> promote(NodeId id, Duration timeout) {
+    return inAllGroups(
+        present -> present.withVoter(MemberChange.joined(present, id, NOT_JOINED)), false, timeout);
+  }
+
+  CompletionStage<MembershipReport> remove(NodeId id, Duration timeout) {
+    return inAllGroups(
+        present -> present.without(id), id.equals(here.configuration().id()), timeout);
+  }
+
+  private CompletionStage<MembershipReport> inAllGroups(
+      UnaryOperator<Configuration> edit, boolean removesSelf, Duration timeout) {
+    long deadlineNanos =
+        time.monotonicNanos()
+            + RequestQueue.bounded(Objects.requireNonNull(timeout, "timeout")).toNanos();
+    Map<String, CompletableFuture<GroupResult>> results = new TreeMap<>();
+    GroupResult notStarted = new GroupResult(Status.NOT_DONE, NOT_STARTED);
+    held.forEach(name -> results.put(name, CompletableFuture.completedFuture(notStarted)));
+    new TreeMap<>(groups.byName())
+        .forEach(
+            (name, member) ->
+                results.put(name, new InGroup(member, edit, removesSelf, deadlineNanos).begin()));
+    CompletionStage<MembershipReport> report =
+        CompletableFuture.allOf(results.values().toArray(CompletableFuture<?>[]::new))
+            .thenApply(
+                all -> {
+                  Map<String, GroupResult> byGroup = new TreeMap<>();
+                  results.forEach((name, result) -> byGroup.put(name, result.getNow(null)));
+                  return new MembershipReport(byGroup);
+                });
+    return Completions.of(here.system()).handOver(report);
+  }
+
+  /** Repeats the change in one group until it is done, refused for good, or out of time. */
+  private final class InGroup {
+    private final RaftGroup member;
+    private final UnaryOperator<Configuration> edit;
+    private final boolean removesSelf;
+    private final long deadlineNanos;
+    private final CompletableFuture<GroupResult> result = new CompletableFuture<>();
+
+    /** An attempt has asked for other members than those that it found. */
+    private boolean hasAskedForChange;
+
+    /** An attempt has ended without a known outcome. */
+    private boolean mayBeDone;
+
+    InGroup(
+        RaftGroup member,
+        UnaryOperator<Configuration> edit,
+        boolean removesSelf,
+        long deadlineNanos) {
+      this.member = member;
+      this.edit = edit;
+      this.removesSelf = removesSelf;
+      this.deadlineNanos = deadlineNanos;
+    }
+
+    CompletableFuture<GroupResult> begin() {
+      attempt();
+      return result;
+    }
+
+    private void attempt() {
+      CompletableFuture<RaftStatus> status = member.status().toCompletableFuture().copy();
+      var unused =
+          Deadlines.fail(here.system(), status, left(), "this process's member has not answered")
+              .thenCompose(this::attempt)
+              .exceptionally(
+                  failure ->
+                      MembersResponse.refused(
+                          "Refused",
+                          Objects.requireNonNullElse(failure.getCause(), failure).toString()))
+              .thenAccept(this::onResponse);
+    }
+
+    private CompletionStage<MembersResponse> attempt(RaftStatus status) {
+      MembersResponse done = MembersResponse.done(null, Map.of());
+      if (status.removed() && removesSelf) {
+        return CompletableFuture.completedFuture(done);
+      }
+      if (status.removed() || status.role() == RaftStatus.Role.FAILED) {
+        return CompletableFuture.completedFuture(
+            MembersResponse.refused("Refused", status.reason()));
+      }
+      return MemberChange.attempt(status, edit, this::ask, changed -> done);
+    }
+
+    /** The leader is asked even if nothing seems to change, because this member may lag. */
+    private CompletionStage<MembershipOutcome> ask(Configuration present, Configuration wanted) {
+      hasAskedForChange |= !present.isSameAs(wanted);
+      Duration left = left();
+      return member.changeMembers(
+          present, wanted, left.compareTo(LONGEST_ATTEMPT) < 0 ? left : LONGEST_ATTEMPT);
+    }
+
+    private void onResponse(MembersResponse response) {
+      if (response.isDone()) {
+        result.complete(new GroupResult(hasAskedForChange ? Status.CHANGED : Status.UNCHANGED, ""));
+        return;
+      }
+      mayBeDone |= response.done().equals(MembersResponse.MAY_BE_DONE);
+      // An attempt with almost no time would only replace the reason by a timeout.
+      if (MembersResponse.isTemporary(response.outcome(), response.done())
+          && left().compareTo(PAUSE.multipliedBy(2)) > 0
+          && !here.isEnding().getAsBoolean()) {
+        var unused =
+            Deadlines.complete(here.system(), new CompletableFuture<>(), PAUSE, () -> true)
+                .thenRun(this::attempt);
+      } else {
+        result.complete(
+            new GroupResult(mayBeDone ? Status.UNKNOWN : Status.NOT_DONE, response.detail()));
+      }
+    }
+
+    private Duration left() {
+      return Duration.ofNanos(Math.max(0, deadlineNanos - time.monotonicNanos()));
+    }
+  }
+}
