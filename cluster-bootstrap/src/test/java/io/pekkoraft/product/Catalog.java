@@ -25,6 +25,15 @@ final class Catalog {
           new Workload.Kind("watches", 0.25, Group.STRUCTURES, WatchWorkload::new),
           new Workload.Kind("singleton", 0.25, Group.COORDINATION, SingletonWorkload::new));
 
+  /** The first seed that draws from {@link #LATER_WORKLOADS}. */
+  static final long FIRST_LATER_SEED = 10_001;
+
+  /** Lower seeds never draw these, so the seeds that are recorded for mutants stay valid. */
+  static final List<Workload.Kind> LATER_WORKLOADS =
+      List.of(
+          new Workload.Kind("withLock", 0.7, Group.STRUCTURES, WithLockWorkload::new),
+          new Workload.Kind("map calls", 0.7, Group.STRUCTURES, MapCallsWorkload::new));
+
   static final List<Operation> OPERATIONS =
       List.of(
           new LostDiskOperation(),
@@ -62,6 +71,12 @@ final class Catalog {
           .toList();
 
   private Catalog() {}
+
+  static Stream<Workload.Kind> workloadsOf(long seed) {
+    return seed < FIRST_LATER_SEED
+        ? WORKLOADS.stream()
+        : Stream.concat(WORKLOADS.stream(), LATER_WORKLOADS.stream());
+  }
 
   /** The names of all that a sweep has to reach. */
   static List<String> names() {

@@ -65,7 +65,7 @@ final class Mix {
     fourth = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)];
     slowness = stream("load").nextInt(5) == 0 ? 1 : 2;
     features = Stream.of(Feature.values()).filter(one -> draws(one.name(), 0.5)).toList();
-    workloads = Catalog.WORKLOADS.stream().filter(one -> draws(one.name(), one.share())).toList();
+    workloads = Catalog.workloadsOf(seed).filter(one -> draws(one.name(), one.share())).toList();
     groups = workloads.stream().map(Workload.Kind::group).distinct().sorted().toList();
     faults = Catalog.FAULTS.stream().filter(one -> draws(one.name(), 0.6)).toList();
     for (int round = 0; round < ROUNDS; round++) {

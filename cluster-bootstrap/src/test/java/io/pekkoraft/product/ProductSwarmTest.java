@@ -48,6 +48,14 @@ class ProductSwarmTest {
   }
 
   @Test
+  @Tag("sweep")
+  void the_later_workloads_keep_all_promises() throws Exception {
+    Sweep sweep = Sweep.of(Catalog.FIRST_LATER_SEED, 10, THREADS, false);
+    sweep.requirePassed();
+    assertThat(Catalog.LATER_WORKLOADS).allMatch(kind -> sweep.counts().containsKey(kind.name()));
+  }
+
+  @Test
   @Tag("extended")
   @Timeout(value = 12, unit = TimeUnit.HOURS) // the number of seeds is an option
   void many_seeds_keep_all_promises_and_reach_every_situation() throws Exception {
