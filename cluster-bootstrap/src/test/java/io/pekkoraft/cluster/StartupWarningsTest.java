@@ -76,7 +76,7 @@ class StartupWarningsTest {
   void the_documented_settings_give_the_sharding_coordinator_no_lease_and_cause_no_warning()
       throws IOException {
     String documented =
-        Page.of("docs/singleton.md").blocks("hocon").stream()
+        Page.of("docs/leases.md").blocks("hocon").stream()
             .filter(block -> block.contains("use-lease"))
             .findFirst()
             .orElseThrow();

@@ -20,7 +20,7 @@ public final class CoordinatorLeaseCheck {
       LOG.warn(
           "Cluster Sharding's coordinator has the lease \"{}\". If it loses the lease, Pekko stops"
               + " the shard region on its node until the process restarts. Set {} = \"\";"
-              + " otherwise it inherits pekko.cluster.singleton.use-lease. See docs/singleton.md.",
+              + " otherwise it inherits pekko.cluster.singleton.use-lease. See docs/leases.md.",
           config.getString(LEASE),
           LEASE);
     }

@@ -1,26 +1,14 @@
 package io.pekkoraft.cluster.example;
 
-import com.typesafe.config.Config;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.cluster.PekkoRaft;
-import io.pekkoraft.singleton.RaftClusterSingleton;
-import io.pekkoraft.singleton.RaftSingleton;
-import io.pekkoraft.singleton.RaftSingletonActor;
-import io.pekkoraft.singleton.example.InvoiceNumbers;
-import io.pekkoraft.singleton.example.InvoiceNumbers.Command;
-import io.pekkoraft.singleton.example.InvoiceNumbers.Stop;
-import io.pekkoraft.singleton.example.InvoiceTable;
 import io.pekkoraft.testkit.scenario.ScenarioTests;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.BootstrapSetup;
-import org.apache.pekko.actor.setup.ActorSystemSetup;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
 import org.slf4j.Logger;
@@ -45,23 +33,6 @@ final class Snippets {
 
     Runnable end = counter.subscribe(event -> log.info("{}", event));
     end.run();
-  }
-
-  static ActorRef<Command> singleton(ActorSystem<?> system, InvoiceTable table) {
-    ActorRef<Command> numbers =
-        RaftSingleton.get(system)
-            .init(
-                RaftSingletonActor.of(
-                        token -> InvoiceNumbers.create(table, token), "invoice-numbers")
-                    .withStopMessage(Stop.STOP));
-    return numbers;
-  }
-
-  static ActorSystem<Void> inPlaceOfClusterSingleton(Behavior<Void> guardian, Config config) {
-    return ActorSystem.create(
-        guardian,
-        "billing",
-        ActorSystemSetup.create(BootstrapSetup.create(config), RaftClusterSingleton.setup()));
   }
 
   /** Abstract, since this module has no scenarios to run. */

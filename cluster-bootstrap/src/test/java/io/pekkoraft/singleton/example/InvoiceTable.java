@@ -7,6 +7,12 @@ package io.pekkoraft.singleton.example;
 public final class InvoiceTable {
   private long lastNumber;
   private long token;
+  private boolean unavailable;
+
+  /** Makes the next statement with a token fail, as when the database is down for a moment. */
+  synchronized void failOnce() {
+    unavailable = true;
+  }
 
   /** {@code UPDATE invoice SET last_number = last_number + 1} */
   public synchronized long next() {
@@ -19,6 +25,10 @@ public final class InvoiceTable {
    * no row changed: somebody else has taken over.
    */
   public synchronized long next(long tokenOfAsker) {
+    if (unavailable) {
+      unavailable = false;
+      throw new IllegalStateException("the database is not available");
+    }
     if (token > tokenOfAsker) {
       throw new IllegalStateException(
           "token " + tokenOfAsker + " is over: the table has seen " + token);

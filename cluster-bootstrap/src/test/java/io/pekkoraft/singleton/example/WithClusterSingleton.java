@@ -13,7 +13,7 @@ public final class WithClusterSingleton {
   public static ActorRef<InvoiceNumbers.Command> start(ActorSystem<?> system, InvoiceTable table) {
     return ClusterSingleton.get(system)
         .init(
-            SingletonActor.of(InvoiceNumbers.create(table), "invoice-numbers")
+            SingletonActor.of(UnfencedNumbers.create(table), "invoice-numbers")
                 .withStopMessage(InvoiceNumbers.Stop.STOP));
   }
 }

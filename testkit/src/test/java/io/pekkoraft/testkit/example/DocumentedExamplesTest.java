@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The README and some pages below docs show what is compiled. {@code -Draft.docs=write} puts the
+ * The README and the pages below docs show what is compiled. {@code -Draft.docs=write} puts the
  * examples into the pages.
  */
 class DocumentedExamplesTest {
@@ -33,13 +34,17 @@ class DocumentedExamplesTest {
   }
 
   @Test
-  void the_page_shows_the_very_text_of_the_examples() throws IOException {
-    assertThat(shownBy("docs/testkit.md")).contains("faults", "singleton");
-    assertThat(shownBy("docs/embedding.md")).contains("start");
-    assertThat(shownBy("docs/structures.md")).contains("map", "lock", "client", "bank");
-    assertThat(shownBy("docs/operations/metrics.md")).contains("page", "metrics", "tracing");
-    assertThat(shownBy("docs/operations/poisoned-command.md")).contains("skip");
-    assertThat(shownBy("README.md")).contains("partition");
+  void every_page_shows_the_very_text_of_its_examples() throws IOException {
+    List<String> shown = new ArrayList<>();
+    try (Stream<Path> top = Files.list(root());
+        Stream<Path> docs = Files.walk(root().resolve("docs"))) {
+      for (Path file : Stream.concat(top, docs).sorted().toList()) {
+        if (file.toString().endsWith(".md")) {
+          shown.addAll(shownBy(file));
+        }
+      }
+    }
+    assertThat(shown).contains("actor", "metrics", "skip");
   }
 
   @Test
@@ -68,8 +73,7 @@ class DocumentedExamplesTest {
   }
 
   /** The examples of a page, which has been compared with their sources. */
-  private static List<String> shownBy(String name) throws IOException {
-    Path file = root().resolve(name);
+  private static List<String> shownBy(Path file) throws IOException {
     String page = Files.readString(file);
     List<String> shown = new ArrayList<>();
     Matcher examples = SHOWN.matcher(page);
@@ -87,7 +91,7 @@ class DocumentedExamplesTest {
     if ("write".equals(System.getProperty("raft.docs"))) {
       Files.writeString(file, asItShouldBe);
     } else {
-      assertThat(page).isEqualTo(asItShouldBe);
+      assertThat(page).as("%s", file).isEqualTo(asItShouldBe);
     }
     return shown;
   }
