@@ -24,7 +24,7 @@ class SharedLogBudgetTest {
   private static final byte[] COMMAND = new byte[1 << 10];
   private static final List<String> GROUPS = IntStream.range(0, 9).mapToObj(i -> "g" + i).toList();
 
-  private final OperatedGroup process =
+  private OperatedGroup process =
       new OperatedGroup(
           1, "pekko-raft { retained-log-bytes = 64 KiB, total-retained-log-bytes = 64 KiB }");
 
@@ -111,6 +111,16 @@ class SharedLogBudgetTest {
 
     ask("stuck", member -> member.stop(SOON));
     assertThat(log("busy").limit()).isGreaterThan(3 * TOTAL);
+  }
+
+  @Test
+  void the_largest_size_means_no_limit() {
+    process.close();
+    process = new OperatedGroup(1, "pekko-raft.retained-log-bytes = " + Long.MAX_VALUE);
+    process.form("a");
+    start(List.of("g0"));
+    write("g0", 3);
+    assertThat(log("g0").limit()).isGreaterThan(1L << 50);
   }
 
   private static final class CounterWithoutSnapshots extends Counter {

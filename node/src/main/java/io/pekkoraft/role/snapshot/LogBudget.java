@@ -35,7 +35,8 @@ public final class LogBudget {
     this.ports = ports;
     this.applying = applying;
     this.retention = retention;
-    this.configuredBytes = node.settings().retainedLogBytes();
+    // The size of all rooms together must not overflow.
+    this.configuredBytes = Math.min(node.settings().retainedLogBytes(), Long.MAX_VALUE / MAX_ROOMS);
     this.unloading = new UnloadRule(configuredBytes);
   }
 
