@@ -10,6 +10,7 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** What followers acknowledge to their leaders: I13 and I14. */
 public final class AcknowledgementSafety<M> {
@@ -28,6 +29,11 @@ public final class AcknowledgementSafety<M> {
     public static AppendId of(AppendReply reply) {
       return new AppendId(reply.term(), reply.sentNanos(), reply.previousIndex());
     }
+
+    /** The times are of one leader's clock, so they can be compared only within a term. */
+    private boolean isSentAfter(AppendId other) {
+      return term == other.term ? sentNanos - other.sentNanos > 0 : term > other.term;
+    }
   }
 
   private record Offer(NodeId leader, long lastIndex) {}
@@ -36,8 +42,12 @@ public final class AcknowledgementSafety<M> {
   private static final class Offers {
     final Map<AppendId, Offer> byId = new LinkedHashMap<>();
 
-    /** The highest term of which an append was forgotten. */
-    long forgottenTerm = -1;
+    /** Of the forgotten appends, the one that was sent last; null if none is forgotten. */
+    @Nullable AppendId lastForgotten;
+
+    boolean mayHaveForgotten(AppendId append) {
+      return lastForgotten != null && !append.isSentAfter(lastForgotten);
+    }
   }
 
   private final Violations<M> violations;
@@ -106,7 +116,9 @@ public final class AcknowledgementSafety<M> {
     if (own.byId.size() > REMEMBERED) {
       AppendId oldest = own.byId.keySet().iterator().next();
       own.byId.remove(oldest);
-      own.forgottenTerm = Math.max(own.forgottenTerm, oldest.term());
+      if (!own.mayHaveForgotten(oldest)) {
+        own.lastForgotten = oldest;
+      }
     }
   }
 
@@ -125,7 +137,7 @@ public final class AcknowledgementSafety<M> {
   public void requireOffered(M follower, NodeId leader, AppendId append) {
     Offers own = offersOf(follower);
     Offer offer = own.byId.get(append);
-    if (offer == null ? append.term() > own.forgottenTerm : !offer.leader().equals(leader)) {
+    if (offer == null ? !own.mayHaveForgotten(append) : !offer.leader().equals(leader)) {
       violations.report(
           follower, WITHIN_REQUEST, "answers " + append + ", which " + leader + " has not sent");
     }

@@ -38,4 +38,10 @@ class AcknowledgementSafetyTest {
     safety.requireOffered("b", LEADER, new AppendId(3, 0, 0));
     assertThat(reports).hasSize(1);
   }
+
+  @Test
+  void an_unsent_append_is_noticed_in_a_term_of_which_earlier_ones_are_forgotten() {
+    safety.requireOffered("b", LEADER, new AppendId(2, 1, 0));
+    assertThat(reports).hasSize(1);
+  }
 }
