@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.pekkoraft</groupId>
@@ -11,12 +12,25 @@
 
   <name>pekko-raft</name>
   <description>Raft consensus for Apache Pekko</description>
+  <url>${repository.url}</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <developers>
+    <developer>
+      <name>The pekko-raft contributors</name>
+    </developer>
+  </developers>
+  <scm child.scm.connection.inherit.append.path="false"
+       child.scm.developerConnection.inherit.append.path="false"
+       child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${repository.url}</connection>
+    <developerConnection>scm:git:${repository.url}</developerConnection>
+    <url>${repository.url}</url>
+  </scm>
 
   <!--
     Dependencies point one way: persistence <- node <- cluster-bootstrap; testkit -> node, persistence.
@@ -34,6 +48,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. Moved at each release. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- The public address of the Git repository. bin/release sets it for the published POMs. -->
+    <repository.url/>
 
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.0</pekko.version>
@@ -124,6 +140,8 @@
     </test.patience>
     <!-- How long an actor system that ends waits for others that may be gone. -->
     <test.farewell>-Dpekko.remote.artery.advanced.shutdown-flush-timeout=100ms</test.farewell>
+    <!-- A module with projects in src/it sets this to pre-integration-test. -->
+    <it.bom.phase>none</it.bom.phase>
     <!-- Set by the profile for newer JDKs. -->
     <test.jdk.options/>
     <nullaway.jspecify>false</nullaway.jspecify>
@@ -426,9 +444,36 @@
           </configuration>
         </plugin>
         <plugin>
+          <!-- The projects in src/it import the BOM, which the invoker plugin does not install. See it.bom.phase. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
+          <executions>
+            <execution>
+              <id>bom-for-projects</id>
+              <phase>${it.bom.phase}</phase>
+              <goals>
+                <goal>install-file</goal>
+              </goals>
+              <configuration>
+                <file>${project.basedir}/../cluster-bootstrap/src/poms/bom/pom.xml</file>
+                <pomFile>${project.basedir}/../cluster-bootstrap/src/poms/bom/pom.xml</pomFile>
+                <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
+              </configuration>
+            </execution>
+            <execution>
+              <id>parent-of-bom-for-projects</id>
+              <phase>${it.bom.phase}</phase>
+              <goals>
+                <goal>install-file</goal>
+              </goals>
+              <configuration>
+                <file>${project.basedir}/../cluster-bootstrap/src/poms/pom.xml</file>
+                <pomFile>${project.basedir}/../cluster-bootstrap/src/poms/pom.xml</pomFile>
+                <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -599,8 +644,8 @@
 
   <profiles>
     <profile>
-      <!-- pekko-raft-server has no code: it is a list of dependencies. Active in every checkout. -->
-      <id>server-pom</id>
+      <!-- The artifacts without code: pekko-raft-server, the BOM and the POMs for Scala. Active in every checkout. -->
+      <id>poms</id>
       <activation>
         <file>
           <exists>${basedir}/cluster-bootstrap/src/server/pom.xml</exists>
@@ -608,6 +653,7 @@
       </activation>
       <modules>
         <module>cluster-bootstrap/src/server</module>
+        <module>cluster-bootstrap/src/poms</module>
       </modules>
     </profile>
     <profile>
@@ -618,9 +664,6 @@
           <name>altDeploymentRepository</name>
         </property>
       </activation>
-      <modules>
-        <module>cluster-bootstrap/src/bom</module>
-      </modules>
       <build>
         <plugins>
           <plugin>
@@ -712,6 +755,26 @@
                 <phase>process-resources</phase>
                 <goals>
                   <goal>flatten</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Signs what is published with your default GnuPG key, as Maven Central requires. See bin/release. -->
+      <id>sign</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>sign</goal>
                 </goals>
               </execution>
             </executions>

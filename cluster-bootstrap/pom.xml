@@ -17,6 +17,7 @@
   <properties>
     <java.module.name>io.pekkoraft.bootstrap</java.module.name>
     <flatten.mode>ossrh</flatten.mode>
+    <it.bom.phase>pre-integration-test</it.bom.phase>
   </properties>
 
   <dependencies>

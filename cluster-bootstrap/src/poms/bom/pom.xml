@@ -6,15 +6,14 @@
 
   <parent>
     <groupId>io.pekkoraft</groupId>
-    <artifactId>pekko-raft-parent</artifactId>
+    <artifactId>pekko-raft-poms</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
   <artifactId>pekko-raft-bom</artifactId>
   <packaging>pom</packaging>
   <name>pekko-raft-bom</name>
-  <description>The modules of pekko-raft in one version, to be imported; of all else the application chooses the version</description>
+  <description>The versions of all pekko-raft artifacts, to be imported beside the BOM of Pekko</description>
 
   <dependencyManagement>
     <dependencies>
@@ -44,21 +43,30 @@
         <version>${project.version}</version>
         <type>pom</type>
       </dependency>
+      <dependency>
+        <groupId>io.pekkoraft</groupId>
+        <artifactId>pekko-raft-cluster-bootstrap_2.13</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+      </dependency>
+      <dependency>
+        <groupId>io.pekkoraft</groupId>
+        <artifactId>pekko-raft-cluster-bootstrap_3</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+      </dependency>
+      <dependency>
+        <groupId>io.pekkoraft</groupId>
+        <artifactId>pekko-raft-testkit_2.13</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+      </dependency>
+      <dependency>
+        <groupId>io.pekkoraft</groupId>
+        <artifactId>pekko-raft-testkit_3</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+      </dependency>
     </dependencies>
   </dependencyManagement>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>flatten-maven-plugin</artifactId>
-        <configuration>
-          <pomElements>
-            <dependencies>remove</dependencies>
-            <properties>remove</properties>
-          </pomElements>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>
