@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two of four disks are lost, and somebody does what the manual says, word by word. */
 @Tag("extended")
 class LostMajorityIT {
-  private static final String RECOVERY = "Start anew";
+  private static final String RECOVERY = "Recover the group";
 
   @TempDir Path home;
 

@@ -180,7 +180,7 @@ class ManualIT {
       manual.begin("bin/run-node b");
       manual.write("back"); // a leader hands over only to a member that has answered it
       assertThat(manual.type("bin/raft transfer")).endsWith(" leads");
-      assertThat(manual.type("One member is behind, or odd", "bin/raft why b"))
+      assertThat(manual.type("One member is behind", "bin/raft why b"))
           .containsPattern("b (leads|follows a in) term ")
           .contains("what has changed:");
       assertThat(manual.type("Leaders change too often", "bin/raft incident"))
@@ -282,7 +282,7 @@ class ManualIT {
       Tool cluster = manual.begin("bin/run-cluster");
       cluster.awaitSaid("==> leader: ");
       manual.write("before");
-      assertThat(manual.type("Cut the log", "bin/raft snapshot"))
+      assertThat(manual.type("Shorten the log", "bin/raft snapshot"))
           .containsPattern("a  has a snapshot up to entry \\d+")
           .containsPattern("c  has a snapshot up to entry \\d+");
       assertThat(manual.type("Back up", "bin/raft backup kv.backup"))
