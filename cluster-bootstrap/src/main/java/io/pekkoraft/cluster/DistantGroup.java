@@ -74,7 +74,7 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
     RemotingCheck.check(system);
     Set<String> addresses = new TreeSet<>(List.of(processes));
     if (addresses.isEmpty()) {
-      throw new IllegalArgumentException("one address is needed at least");
+      throw new IllegalArgumentException("give the address of at least one member");
     }
     addresses.forEach(DistantGroup::checkAddress);
     return new DistantGroup(
@@ -85,7 +85,9 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
   private static void checkAddress(String process) {
     if (!PROCESS.matcher(process).matches()) {
       throw new IllegalArgumentException(
-          "'" + process + "' is no address of a process, as pekko://shop@10.0.0.1:2551 is one");
+          "'"
+              + process
+              + "' is not the address of an actor system, such as pekko://shop@10.0.0.1:2551");
     }
   }
 

@@ -161,7 +161,7 @@ final class LocalGroups {
             + (configuration.id() == null
                 ? "not set"
                 : "'" + configuration.id() + "', which is not in")
-            + (configuration.id() == null ? ", so this process is none of" : "")
+            + (configuration.id() == null ? ", so this process is not one of" : "")
             + " pekko-raft.node.members: "
             + listed
             + ". Only members host groups.");

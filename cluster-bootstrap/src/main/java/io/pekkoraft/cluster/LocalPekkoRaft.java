@@ -250,7 +250,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
       String reason =
           "pekko-raft.node.id is '"
               + other.node()
-              + "', and so it is in the process at "
+              + "', but the same id is used by the process at "
               + other.address()
               + (sameDirectory(other) ? ", which has a copy of this data directory" : "")
               + ". Give each process its own id";

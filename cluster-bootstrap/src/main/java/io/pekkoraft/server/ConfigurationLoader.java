@@ -91,9 +91,9 @@ final class ConfigurationLoader {
               + MEMBERS
               + ": "
               + node.members().stream().map(ListedMember::id).toList()
-              + ". A new node that is to join them is started by bin/run-node "
+              + ". To join them as a new node, run bin/run-node "
               + node.id()
-              + " --join, or listed there too, with pekko-raft.node.join = true.");
+              + " --join, or add it to that list and set pekko-raft.node.join = true.");
     }
     if (node.addresses().from() != From.CONFIGURATION) {
       throw OperatorException.configuration(

@@ -130,7 +130,7 @@ final class Environment {
     for (String meant : known) {
       if (Misspelling.isLikely(name, meant)) {
         throw OperatorException.configuration(
-            "unknown variable " + name + " in the environment; is " + meant + " meant?");
+            "unknown variable " + name + " in the environment; did you mean " + meant + "?");
       }
     }
     LOG.warn("the variable {} is ignored; known are {}", name, known);

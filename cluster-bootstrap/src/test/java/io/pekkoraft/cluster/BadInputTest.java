@@ -70,7 +70,7 @@ class BadInputTest {
           pekko.remote.artery { transport = tls-tcp, ssl.config-ssl-engine.key-store = /no.p12 } | pekko.remote.artery.ssl cannot be used: /no.p12
           pekko-raft.node { join = true, members = [{ id = a, host = 127.0.0.1, port = 1 }] } | add a present member of the group to join
           pekko-raft.node.learner = true                       | pekko-raft.node.learner is true, and pekko-raft.node.join is not
-          pekko-raft.node.members = [a]                        | an entry is such as { id = a, host = 10.0.0.1, port = 2551 }
+          pekko-raft.node.members = [a]                        | an entry must look like { id = a, host = 10.0.0.1, port = 2551 }
           """)
   void a_mistake_is_named_at_the_start(String mistake, String message) throws IOException {
     try (Systems systems = new Systems(temp, "a", "b")) {
@@ -166,7 +166,8 @@ class BadInputTest {
       member(twin, second::complete);
       for (CompletableFuture<OperatorException> failed : List.of(first, second)) {
         assertThat(failed.orTimeout(60, TimeUnit.SECONDS).join())
-            .hasMessageContaining("pekko-raft.node.id is 'b', and so it is in the process at");
+            .hasMessageContaining(
+                "pekko-raft.node.id is 'b', but the same id is used by the process at");
       }
       assertThatThrownBy(() -> PekkoRaft.get(twin).start("other", new Counter()))
           .hasMessageContaining("pekko-raft.node.id is 'b'");

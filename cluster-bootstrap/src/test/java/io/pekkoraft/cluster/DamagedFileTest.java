@@ -169,7 +169,7 @@ class DamagedFileTest {
       cluster.elapse(Duration.ofSeconds(3));
       for (String name : cluster.names()) {
         assertThat(status(cluster, name, "counter").reason())
-            .contains("is to come back", "bin/raft recover");
+            .contains("is trying to rejoin", "bin/raft recover");
         survivors.add(copy(cluster, name, copies.resolve(name)));
       }
     }

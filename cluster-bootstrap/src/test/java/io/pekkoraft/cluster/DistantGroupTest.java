@@ -449,7 +449,7 @@ class DistantGroupTest {
             client.close();
             assertThatThrownBy(() -> DistantGroup.at(system, "journal", "10.0.0.1:2551"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("'10.0.0.1:2551' is no address of a process");
+                .hasMessageContaining("'10.0.0.1:2551' is not the address of an actor system");
             assertThatThrownBy(() -> DistantGroup.at(system, "a/b", "pekko://shop@10.0.0.1:2551"))
                 .isInstanceOf(IllegalArgumentException.class);
             return true;

@@ -285,7 +285,7 @@ class JoiningTest {
       cluster.crash("c");
       cluster.elapse(Duration.ofSeconds(3));
       assertThat(member(cluster, "d").whyNotStarted())
-          .contains("is to join the group 'counter'", "no member of it has answered");
+          .contains("is trying to join the group 'counter'", "no member of it has answered");
       cluster.start("c");
       awaitVoters(cluster, "c", "a", "b", "c", "d");
     }

@@ -168,8 +168,8 @@ class ConfigurationLoaderTest {
     assertThatThrownBy(() -> load(GOOD, Map.of("PEKKO_RAFT_DATADIR", "/srv/raft")))
         .isInstanceOf(OperatorException.class)
         .hasMessage(
-            "unknown variable PEKKO_RAFT_DATADIR in the environment; is PEKKO_RAFT_DATA_DIR"
-                + " meant?");
+            "unknown variable PEKKO_RAFT_DATADIR in the environment; did you mean"
+                + " PEKKO_RAFT_DATA_DIR?");
     Map<String, String> services =
         Map.of(
             "PEKKO_RAFT_SERVICE_HOST", "10.0.0.7",

@@ -141,7 +141,10 @@ public final class ClientSession implements RaftSession {
                             left.minusNanos(scheduler.monotonicNanos() - askedNanos))
                         : CompletableFuture.completedFuture(
                             outcome instanceof Outcome.Indeterminate unknown
-                                ? new Outcome.NoLeader("no session was opened: " + unknown.reason())
+                                ? new Outcome.NoLeader(
+                                    "the command was not sent, because its session could not be"
+                                        + " opened: "
+                                        + unknown.reason())
                                 : outcome)));
   }
 

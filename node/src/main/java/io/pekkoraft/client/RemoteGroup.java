@@ -272,7 +272,7 @@ final class RemoteGroup {
         .formatted(
             name,
             contacts.isEmpty()
-                ? "nobody can be asked"
+                ? "no member's address is known"
                 : contacts.values().stream()
                     .limit(5)
                     .map(contact -> contact.process + ": " + contact.trouble)

@@ -11,7 +11,7 @@ public final class UnknownVersionException extends RuntimeException {
   static void check(int inForce, MachineAdapter machine) {
     if (inForce > machine.version()) {
       throw new UnknownVersionException(
-          "from here on version %d of the state machine is in force, and the one here knows %d"
+          "version %d of the state machine is in force, but this member supports only up to %d"
               .formatted(inForce, machine.version()));
     }
   }

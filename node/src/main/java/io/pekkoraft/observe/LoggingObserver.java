@@ -13,6 +13,7 @@ import io.pekkoraft.persistence.JournalRefusedException;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.SnapshotWay;
+import io.pekkoraft.role.VoteTexts;
 import io.pekkoraft.role.identity.DuplicateProcessException;
 import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
@@ -88,14 +89,14 @@ public final class LoggingObserver implements NodeObserver {
   @Override
   public void voteDecided(NodeId candidate, boolean preVote, VoteVerdict verdict) {
     if (!verdict.granted()) {
-      history.refused(StatusTexts.refusal(self, candidate, preVote, verdict));
+      history.refused(VoteTexts.refusal(self, candidate, preVote, verdict));
     }
     LOG.debug("{}: {} for {}: {}", name, preVote ? "pre-vote" : "vote", candidate, verdict);
   }
 
   @Override
   public void voteRefused(NodeId voter, boolean preVote, VoteVerdict verdict) {
-    history.refused(StatusTexts.refusal(voter, self, preVote, verdict));
+    history.refused(VoteTexts.refusal(voter, self, preVote, verdict));
   }
 
   @Override
@@ -154,7 +155,7 @@ public final class LoggingObserver implements NodeObserver {
 
   @Override
   public void appliesAgain(long index) {
-    say(Level.INFO, "applies again, from the state of entry " + index);
+    say(Level.INFO, "has resumed applying, from the state at entry " + index);
   }
 
   /** Who is refused is told what helps; where in the program that was found out helps nobody. */
@@ -164,7 +165,7 @@ public final class LoggingObserver implements NodeObserver {
         cause instanceof JournalRefusedException
             || cause instanceof DuplicateProcessException
             || Readmission.isNeededAfter(cause);
-    String what = "takes no part any more: " + reason;
+    String what = "has stopped taking part in the group: " + reason;
     keep(what);
     if (isRefused) {
       LOG.error("{}: {}", name, what);

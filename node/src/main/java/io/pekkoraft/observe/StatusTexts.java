@@ -2,8 +2,6 @@ package io.pekkoraft.observe;
 
 import io.pekkoraft.api.MemberProgress;
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.VoteVerdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -19,22 +17,6 @@ public final class StatusTexts {
         : seconds >= 10
             ? seconds + " s"
             : String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
-  }
-
-  /** A vote that was not given. */
-  static String refusal(NodeId voter, NodeId candidate, boolean preVote, VoteVerdict verdict) {
-    String why =
-        switch (verdict) {
-          case GRANT -> "";
-          case HOLD_OFF ->
-              "%s has heard a leader, or has started, less than an election timeout ago"
-                  .formatted(voter);
-          case OLD_TERM -> "%s knows a newer term".formatted(voter);
-          case ALREADY_VOTED -> "%s has voted for another one in that term".formatted(voter);
-          case LOG_BEHIND -> "the log of %s lacks entries that %s has".formatted(candidate, voter);
-        };
-    return "%s %s for %s: %s"
-        .formatted(voter, preVote ? "would not vote" : "did not vote", candidate, why);
   }
 
   /** What each of the other members waits for. */
@@ -67,6 +49,6 @@ public final class StatusTexts {
         : lacks
             + ", and is being sent a snapshot: "
             + ((progress.snapshotBytes() + 1023) >> 10)
-            + " KiB are to come";
+            + " KiB remain";
   }
 }

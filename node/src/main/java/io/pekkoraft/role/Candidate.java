@@ -109,10 +109,10 @@ public final class Candidate extends Role {
 
   @Override
   String reason() {
-    return "standing for election in term "
+    return "the election for term "
         + state().term()
-        + ": voted for this node "
+        + " is under way, and this member has the votes of "
         + granted
-        + (refused.isEmpty() ? "" : ", did not " + refused);
+        + VoteTexts.refusals(refused, node.self(), false);
   }
 }

@@ -95,7 +95,9 @@ public final class Follower extends Role {
     }
     return subsystems.ownMembership.isRemoved()
         ? subsystems.noMember()
-        : "no leader was heard in term " + state().term() + "; waiting to ask for an election";
+        : "this member has heard no leader in term "
+            + state().term()
+            + " yet, and waits for one to be elected";
   }
 
   // --- AppendEntries (Raft 5.3)

@@ -45,7 +45,7 @@ public final class PreCandidate extends Role {
 
   @Override
   Role enter() {
-    String reason = "nobody was heard leading in term " + state().term();
+    String reason = "this member has heard no leader in term " + state().term();
     subsystems.held.failed(reason, new Outcome.NoLeader(reason));
     return ask();
   }
@@ -112,8 +112,8 @@ public final class PreCandidate extends Role {
   @Override
   String reason() {
     if (granted.isEmpty()) {
-      return "nobody was heard leading, and this node cannot vote for itself: its disk does not"
-          + " answer";
+      return "this member has heard no leader, and cannot start an election because its disk"
+          + " does not answer: check the disk";
     }
     Configuration members = state().configuration();
     List<NodeId> silent =
@@ -121,11 +121,10 @@ public final class PreCandidate extends Role {
             .map(Member::id)
             .filter(id -> members.isVoter(id) && !granted.contains(id) && !refused.containsKey(id))
             .toList();
-    return "asking for an election in term "
-        + (state().term() + 1)
-        + ": would vote for this node "
+    return "an election needs a majority of the voters, and so far "
         + granted
-        + (refused.isEmpty() ? "" : ", would not " + refused)
-        + (silent.isEmpty() ? "" : ", no answer yet from " + silent);
+        + " would vote for this member"
+        + VoteTexts.refusals(refused, node.self(), true)
+        + (silent.isEmpty() ? "" : "; check that " + silent + " can be reached (no answer yet)");
   }
 }

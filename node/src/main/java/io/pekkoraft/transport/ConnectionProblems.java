@@ -53,9 +53,9 @@ final class ConnectionProblems {
             });
     if (now.isTold() && !before.isTold()) {
       LOG.warn(
-          "there is no connection to {}: {}. Artery carries what is said to it until that is fixed"
-              + " (where a process is found: pekko-raft.lane.host and port), or for good if you"
-              + " turn pekko-raft.lane.enabled off.",
+          "there is no connection to {}: {}. Messages to it go over Artery meanwhile. Check"
+              + " pekko-raft.lane.host and port of that process, or set pekko-raft.lane.enabled ="
+              + " off to use only Artery.",
           process,
           reason);
     }

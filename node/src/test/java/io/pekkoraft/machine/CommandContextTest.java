@@ -287,7 +287,7 @@ class CommandContextTest {
     assertThatThrownBy(() -> ask(1, new SessionRequest.RaiseVersion(2)))
         .isInstanceOf(UnknownVersionException.class)
         .hasMessage(
-            "from here on version 2 of the state machine is in force, and the one here knows 1");
+            "version 2 of the state machine is in force, but this member supports only up to 1");
     happened();
   }
 

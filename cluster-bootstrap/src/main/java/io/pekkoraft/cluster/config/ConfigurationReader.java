@@ -110,8 +110,8 @@ public final class ConfigurationReader {
             + MEMBERS
             + " = "
             + members.stream().map(ListedMember::id).toList()
-            + ": give this process the id that it has there, or add it to the list on all nodes. A"
-            + " process that is to be a client only has no "
+            + ": give this process the id that it has there, or add it to the list on all nodes. If"
+            + " it should only be a client, do not set "
             + StoreDirectories.DATA_DIR
             + ".");
   }
@@ -243,7 +243,7 @@ public final class ConfigurationReader {
       return config.getConfigList(MEMBERS);
     } catch (ConfigException.WrongType e) {
       throw wrongMembers(
-          "an entry is such as { id = a, host = 10.0.0.1, port = 2551 }; " + e.getMessage());
+          "an entry must look like { id = a, host = 10.0.0.1, port = 2551 }; " + e.getMessage());
     }
   }
 

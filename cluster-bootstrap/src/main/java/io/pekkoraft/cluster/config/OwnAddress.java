@@ -62,8 +62,8 @@ public record OwnAddress(String text) {
     }
     return "Pekko cannot send to '"
         + host
-        + "': in a host's name are letters, digits, '-' and '.', no '_', and its last part begins"
-        + " with a letter. Give the host another name, or use its IP address";
+        + "': a host name may contain only letters, digits, '-' and '.' (no '_'), and its last"
+        + " part must begin with a letter. Give the host another name, or use its IP address";
   }
 
   /** Of another process of this actor system's name. */
@@ -125,7 +125,7 @@ public record OwnAddress(String text) {
               + self.hostAndPort()
               + ", but this actor system is at "
               + text.substring(text.indexOf('@') + 1)
-              + ". Each process has its own id: correct it, or the entry, or"
+              + ". Each process has its own id. Correct the id, its entry in the list, or"
               + " pekko.remote.artery.canonical.hostname and port.");
     }
   }

@@ -116,8 +116,7 @@ public final class DataDirectory implements AutoCloseable {
     } catch (DirectoryInUseException used) {
       throw refuse(
           directory,
-          "is in use by another process. A node runs once: stop that process, or choose another"
-              + " data directory");
+          "is in use by another process. Stop that process, or choose another" + " data directory");
     } catch (AccessDeniedException denied) {
       throw refuse(directory, "cannot be used: no permission for " + denied.getFile());
     } catch (IOException failed) {
@@ -242,7 +241,7 @@ public final class DataDirectory implements AutoCloseable {
               path,
               "has lost the group '"
                   + name
-                  + "' again and again: look after the disk, then delete "
+                  + "' several times: check the disk, then delete "
                   + String.join(", ", kept)
                   + " in it, and start this process again");
         }

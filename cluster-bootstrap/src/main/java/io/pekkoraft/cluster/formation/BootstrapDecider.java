@@ -64,8 +64,8 @@ public final class BootstrapDecider {
     if (own == null && wasStarted) {
       return new Refuse(
           "NEEDS_READMISSION: this node has been a running member, but the journal in its data"
-              + " directory is empty: it was lost. Taking part without it could lose what was"
-              + " acknowledged.",
+              + " directory is empty. It cannot take part without its log, because confirmed writes"
+              + " could be lost.",
           true);
     }
     if (own != null && !state.step().isLater() && !own.admits(self.node(), self.incarnation())) {
@@ -160,8 +160,8 @@ public final class BootstrapDecider {
           exists
               + "NEEDS_READMISSION: '"
               + self.node()
-              + "' is a member of it, but the journal in its data directory is empty: it was lost."
-              + " Taking part without it could lose what was acknowledged.",
+              + "' is a member of it, but the journal in its data directory is empty. It cannot"
+              + " take part without its log, because confirmed writes could be lost.",
           true);
     }
     return new Refuse(
@@ -172,8 +172,8 @@ public final class BootstrapDecider {
             + hex(admitted.incarnation())
             + "; here is "
             + hex(self.incarnation())
-            + ", a new or wiped one). Taking part without what it had stored could lose what was"
-            + " acknowledged.",
+            + ", a new or wiped one). It cannot take part without its old data, because"
+            + " confirmed writes could be lost.",
         true);
   }
 
@@ -212,7 +212,12 @@ public final class BootstrapDecider {
       return null;
     }
     return statement.step() == Step.NEW
-        ? "'" + member.id() + "' has not promised " + own.group() + " yet" + difference(statement)
+        ? "'"
+            + member.id()
+            + "' has not agreed to form "
+            + own.group()
+            + " yet"
+            + difference(statement)
         : "'" + member.id() + "' has promised another group, " + groupOf(statement);
   }
 
@@ -248,7 +253,7 @@ public final class BootstrapDecider {
       return new Promise(proposal);
     }
     if (waitingFor.isEmpty()) {
-      waitingFor.add("'" + list.coordinator() + "' has not proposed yet");
+      waitingFor.add("'" + list.coordinator() + "' has not proposed to form the group yet");
     }
     return new KeepProbing(waitingFor);
   }

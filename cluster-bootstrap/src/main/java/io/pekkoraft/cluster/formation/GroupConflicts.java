@@ -49,12 +49,12 @@ final class GroupConflicts {
       listener.replaced(
           "the group '%s' was recovered without this member, from survivors or a backup, says"
                   .formatted(own.group().group())
-              + " '%s': it is %s, and this member is of %s, which is no more. Stop this process,"
+              + " '%s': it is %s, and this member is of %s, which it replaces. Stop this process,"
                   .formatted(teller.node(), told.group(), own.group())
               + " rename its data directory, and let it join with an empty one"
-              + " (pekko-raft.node.join = true, PEKKO_RAFT_JOIN). But if this member's group was"
-              + " recovered too, and is to stay, stop the other one, and start this process"
-              + " again");
+              + " (pekko-raft.node.join = true, PEKKO_RAFT_JOIN). If this member's group was also"
+              + " recovered and you want to keep it, stop the other group instead, and restart this"
+              + " process");
     }
     return true;
   }

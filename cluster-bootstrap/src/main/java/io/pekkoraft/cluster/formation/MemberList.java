@@ -91,14 +91,14 @@ public record MemberList(List<Entry> entries) {
     for (Entry entry : entries) {
       Entry there = other.entry(entry.id());
       if (there == null) {
-        differences.add(entry + " is only in ours");
+        differences.add(entry + " is only in this node's list");
       } else if (!there.equals(entry)) {
-        differences.add(entry + " in ours is " + there + " in theirs");
+        differences.add(entry + " in this node's list is " + there + " in the other node's");
       }
     }
     for (Entry entry : other.entries) {
       if (address(entry.id()) == null) {
-        differences.add(entry + " is only in theirs");
+        differences.add(entry + " is only in the other node's list");
       }
     }
     return String.join("; ", differences);

@@ -106,14 +106,16 @@ final class FormationHandler implements FormationListener {
   public void lookingForGroup(List<String> obstacles) {
     waits(
         (comesBack()
-                ? "this member is to come back to the group '" + group() + "'"
-                : "this process is to join the group '"
+                ? "this member is trying to rejoin the group '" + group() + "'"
+                : "this process is trying to join the group '"
                     + group()
                     + (here.joins() ? "' (pekko-raft.node.join)" : "'"))
             + ", and has not found it: "
             + String.join("; ", obstacles)
             + here.unknownAddresses()
-            + (comesBack() ? "; if all members go on saying so: bin/raft recover" : ""));
+            + (comesBack()
+                ? ". If all members keep reporting this, see bin/raft recover --help"
+                : ""));
   }
 
   private void waits(String reason) {
@@ -183,7 +185,7 @@ final class FormationHandler implements FormationListener {
     rejoin.succeeded();
     if (membership.waitsToVote()) {
       membership.waitsNoLonger();
-      LOG.info("{}: this member is whole", group());
+      LOG.info("{}: this member has finished joining the group", group());
     }
   }
 

@@ -67,6 +67,6 @@ public record ProcessContext(
             .collect(Collectors.joining(", "));
     return unknown.isEmpty()
         ? ""
-        : "; where " + unknown + " is, is not known yet (pekko-raft.addresses)";
+        : "; the address of " + unknown + " is not known yet (pekko-raft.addresses)";
   }
 }

@@ -79,8 +79,8 @@ final class RunObserver implements NodeObserver {
   @Override
   public void removed() {
     LOG.info(
-        "{}: this member was removed from the group; it can be started as a newcomer, with an"
-            + " empty data directory",
+        "{}: this member was removed from the group. To add it again, start it with"
+            + " pekko-raft.node.join = true and an empty data directory",
         membership.identity().group());
     formation.removed();
   }

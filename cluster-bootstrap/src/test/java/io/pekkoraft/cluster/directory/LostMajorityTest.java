@@ -131,7 +131,7 @@ public class LostMajorityTest {
       assertThat(old.status().reason())
           .contains("'counter' was recovered without this member")
           .contains("says 'a'", "rename its data directory", "PEKKO_RAFT_JOIN")
-          .contains("recovered too, and is to stay, stop the other one");
+          .contains("also recovered and you want to keep it, stop the other group");
 
       Shop b = Shop.start(systems, "b", more + "pekko-raft.node.join = true\n");
       Systems.awaitVoter(again.counter(), "b");

@@ -37,7 +37,7 @@ class BootstrapDeciderTest {
   @Test
   void nobody_else_proposes() {
     assertThat(decide("b", NEW, says("a", NEW), says("c", NEW)))
-        .isEqualTo(new KeepProbing(List.of("'a' has not proposed yet")));
+        .isEqualTo(new KeepProbing(List.of("'a' has not proposed to form the group yet")));
     assertThat(decide("b", NEW, says("c", PROMISED))).isInstanceOf(KeepProbing.class);
     assertThat(decide("b", NEW, says("a", PROMISED))).isEqualTo(new Promise(PROPOSAL));
   }
@@ -68,9 +68,9 @@ class BootstrapDeciderTest {
     Statement a = new Statement(identity("a", 1), HERE, other, NEW, true);
     assertThat(waiting(decide("c", NEW, a, says("b", NEW))))
         .contains("'a' is configured with another list")
-        .contains("b at 127.0.0.1:2552 in ours is b at 127.0.0.1:9999 in theirs")
-        .contains("c at 127.0.0.1:2553 is only in ours")
-        .contains("d at 127.0.0.1:2554 is only in theirs");
+        .contains("b at 127.0.0.1:2552 in this node's list is b at 127.0.0.1:9999 in the other")
+        .contains("c at 127.0.0.1:2553 is only in this node's list")
+        .contains("d at 127.0.0.1:2554 is only in the other node's list");
     Statement stranger = new Statement(identity("d", 1), HERE, other, NEW, true);
     assertThat(waiting(decide("a", NEW, says("b", NEW), says("c", NEW), stranger)))
         .contains("'d', which is not in the list of members, lists this node");
@@ -105,10 +105,10 @@ class BootstrapDeciderTest {
             .decide(NEW, heard(says("a", STARTED)));
     assertThat(reason(wiped))
         .contains("NEEDS_READMISSION", "another data directory")
-        .contains("could lose what was acknowledged");
+        .contains("confirmed writes could be lost");
     assertThat(reason(decide("c", NEW, says("a", FORMED))))
         .contains("NEEDS_READMISSION")
-        .contains("it was lost");
+        .contains("cannot take part without its log");
     Decision foreignJournal =
         new BootstrapDecider(identity("c", 2), LIST, 1, false).decide(STARTED, Map.of());
     assertThat(reason(foreignJournal)).contains("another data directory than its IDENTITY");
@@ -119,7 +119,9 @@ class BootstrapDeciderTest {
     Decision decision =
         new BootstrapDecider(identity("a", 1), LIST, 9, true)
             .decide(NEW, heard(says("b", NEW), says("c", NEW)));
-    assertThat(reason(decision)).contains("NEEDS_READMISSION").contains("it was lost");
+    assertThat(reason(decision))
+        .contains("NEEDS_READMISSION")
+        .contains("cannot take part without its log");
   }
 
   @Test

@@ -271,7 +271,7 @@ class HttpServerTest {
     CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
     assertThat(put.join())
         .startsWith("HTTP/1.1 504")
-        .contains("this node stops", "\"done\":\"unknown\"");
+        .contains("this node is stopping", "\"done\":\"unknown\"");
   }
 
   @Test

@@ -94,7 +94,7 @@ final class ApplyFailure {
     if (isLost && index == base) {
       awaitsStateAt = Math.max(1, index);
     }
-    String how = index == base ? "the state machine cannot restore the state of it: " : "";
+    String how = index == base ? "the state machine cannot restore its state at that entry: " : "";
     stop(
         new StoppedApplying(
             index,
@@ -106,18 +106,18 @@ final class ApplyFailure {
 
   private String advice(boolean isLost, boolean wasRestoring) {
     if (needsOperator) {
-      return "start this member with a state machine that does; the others go on";
+      return "restart this member with a state machine that supports that version";
     }
     if (isLost) {
       return node.state().configuration().others(node.self()).isEmpty()
           ? "no other member has the state: put back a store that belongs to this log, or name the"
               + " data directory that belongs to this store to bin/raft recover"
-          : "it waits for the state of another member";
+          : "this member waits for a snapshot from another member";
     }
     return wasRestoring
-        ? "start this member with a state machine that can"
-        : "start the members with a state machine that applies it, or have it skipped on all of"
-            + " them by both numbers, with RaftGroup.skip or POST /skip"
+        ? "restart this member with a state machine that can restore that state"
+        : "restart the members with a state machine that can apply this command, or skip it"
+            + " on all of them: pass the index and the hash to RaftGroup.skip or POST /skip"
             + " (docs/operations/poisoned-command.md)";
   }
 

@@ -13,9 +13,9 @@ public final class DuplicateProcessException extends RuntimeException {
     super(
         "another process is '"
             + member
-            + "', with this data directory or a copy of it, and the group has known that one"
-            + " before: this one has stopped for good. Delete its data directory or rename it, so"
-            + " that it does not start again. A member that is to move is stopped first, and its"
-            + " old directory renamed");
+            + "', and uses this data directory or a copy of it. The group knew that process first,"
+            + " so this one has stopped for good. Rename or delete the data directory of this"
+            + " process, so that it does not start again. To move a member, first stop it and"
+            + " rename its old directory");
   }
 }

@@ -349,7 +349,7 @@ public final class DuplicateProcesses {
     return shared
         ? "another process calls itself "
             + node.self()
-            + " too, with this data directory or a copy of it: the other members count neither. "
+            + " too, with this data directory or a copy of it: the other members ignore both. "
             + WHAT_TO_DO
         : "";
   }

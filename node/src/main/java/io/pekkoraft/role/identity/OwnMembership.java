@@ -51,15 +51,15 @@ public final class OwnMembership {
   /** Why this node is no member; empty if it is one. */
   public String reason(boolean fetchesSnapshot) {
     if (isRemoved()) {
-      return "this member was removed from the group; it can be started as a newcomer, with an"
-          + " empty data directory";
+      return "this member was removed from the group. To add it again, start it with"
+          + " pekko-raft.node.join = true and an empty data directory";
     }
     if (isInConfiguration()) {
       return "";
     }
     return fetchesSnapshot
-        ? "this node is joining, and fetches a snapshot first"
-        : "this node is no member of the group";
+        ? "this node is joining the group, and is receiving a snapshot of its state"
+        : "this node is not a member of the group";
   }
 
   private boolean isInConfiguration() {

@@ -209,7 +209,7 @@ public final class StaleDiskCheck {
     return isOlder()
         ? "the disk of this member is an older copy: it ends at "
             + recovered
-            + ", and others have heard more from this member"
+            + ", and other members remember a later state of this one"
         : "";
   }
 }

@@ -119,7 +119,9 @@ public final class LeadershipTransfer {
     } else if (!mayTry) {
       refuse(asked, quorum.silence());
     } else if (asked.deadlineNanos() - now <= 0) {
-      asked.replyTo().accept(new TransferOutcome.Aborted("its time was over before it began"));
+      asked
+          .replyTo()
+          .accept(new TransferOutcome.Aborted("the timeout passed before the transfer began"));
     } else {
       long leftNanos =
           Math.min(asked.deadlineNanos() - now, node.settings().electionTimeoutNanos());

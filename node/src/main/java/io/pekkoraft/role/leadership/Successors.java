@@ -59,7 +59,7 @@ final class Successors {
   @Nullable String whyUnable(NodeId id) {
     Progress progress = replication.progress(id);
     if (progress == null || !node.state().configuration().isStayingVoter(id)) {
-      return id + " is no other voter of this group";
+      return id + " is not one of the other voters of this group";
     }
     if (progress.isWitness()) {
       return id + " is a witness: it has no commands, and cannot lead";

@@ -75,7 +75,7 @@ public final class VersionUpgrade {
    */
   String lacking(Configuration wanted) {
     if (inForce == 0) {
-      return "; this leader has yet to apply what earlier ones have left";
+      return "; this leader is still applying the entries of earlier leaders";
     }
     StringBuilder lacking = new StringBuilder();
     for (Member member : wanted.members()) {

@@ -77,7 +77,7 @@ public final class FollowerReads {
     }
     List<ReadRequest> reads = rounds.end();
     if (reply.index() == 0) {
-      String reason = from + " leads no more, or hears no majority";
+      String reason = from + " is no longer the leader, or cannot reach a majority";
       reads.forEach(read -> read.complete(new Outcome.NoLeader(reason)));
     } else {
       reads.forEach(read -> confirmed.await(reply.index(), read));

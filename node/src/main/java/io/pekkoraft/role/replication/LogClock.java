@@ -64,7 +64,7 @@ public final class LogClock {
       return true;
     }
     request.complete(
-        new Outcome.NoLeader("the new leader has not applied yet what the one before left"));
+        new Outcome.NoLeader("the new leader is still applying earlier entries: try again"));
     return false;
   }
 

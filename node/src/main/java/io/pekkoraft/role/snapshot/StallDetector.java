@@ -141,8 +141,8 @@ public final class StallDetector {
     return behind
         ? "the state machine is "
             + (node.state().commitIndex() - applying.appliedIndex())
-            + " entries behind, for which the log has no more room: it takes new ones only as fast"
-            + " as they are applied"
+            + " entries behind, for which the log has no more room. This member accepts new entries"
+            + " only as fast as it applies them"
         : "";
   }
 }

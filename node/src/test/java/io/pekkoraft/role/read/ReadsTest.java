@@ -334,7 +334,8 @@ class ReadsTest {
     Request read = read(asks);
     asks.from(B, new ReadIndexReply(2, question(asks).round(), 0));
     assertThat(read.outcomes)
-        .containsExactly(new Outcome.NoLeader("b leads no more, or hears no majority"));
+        .containsExactly(
+            new Outcome.NoLeader("b is no longer the leader, or cannot reach a majority"));
   }
 
   @Test

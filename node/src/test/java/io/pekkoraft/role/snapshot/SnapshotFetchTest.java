@@ -116,9 +116,9 @@ class SnapshotFetchTest {
     RoleUnderTest newcomer =
         RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "b", "c"), 2);
     newcomer.from(C, new Heartbeat(2, 0, newcomer.ports.now, 0));
-    assertThat(newcomer.subsystems.noMember()).contains("no member");
+    assertThat(newcomer.subsystems.noMember()).contains("not a member");
     newcomer.from(C, new FetchSnapshot(2, SNAPSHOT.position(), B_THEN_C));
-    assertThat(newcomer.subsystems.noMember()).contains("fetches a snapshot");
+    assertThat(newcomer.subsystems.noMember()).contains("is receiving a snapshot");
   }
 
   @Test

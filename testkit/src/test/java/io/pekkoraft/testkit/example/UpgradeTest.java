@@ -89,9 +89,9 @@ class UpgradeTest {
     StoppedApplying stopped = Objects.requireNonNull(cluster.status(member).stopped());
     assertThat(stopped.cause())
         .isEqualTo(
-            "from here on version 2 of the state machine is in force, and the one here knows 1");
+            "version 2 of the state machine is in force, but this member supports only up to 1");
     assertThat(stopped.remedy())
-        .isEqualTo("start this member with a state machine that does; the others go on");
+        .isEqualTo("restart this member with a state machine that supports that version");
   }
 
   @Test

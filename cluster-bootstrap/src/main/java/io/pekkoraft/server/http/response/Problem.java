@@ -111,7 +111,7 @@ public final class Problem {
             StatusCodes.SERVICE_UNAVAILABLE,
             "Stopping",
             MembersResponse.MAY_BE_DONE,
-            "this node stops: ask another one")
+            "this node is stopping: send the request to another node")
         .addHeader(retryAfter(SOON));
   }
 
@@ -175,7 +175,8 @@ public final class Problem {
           unknown.reason());
     }
     if (outcome instanceof Outcome.TimedOut late) {
-      String detail = "not even begun after " + late.after().toMillis() + " ms";
+      String detail =
+          "the request could not begin within " + late.after().toMillis() + " ms: try again";
       return problem(StatusCodes.GATEWAY_TIMEOUT, "TimedOut", MembersResponse.NOT_DONE, detail);
     }
     if (outcome instanceof Outcome.TooLarge large) {
