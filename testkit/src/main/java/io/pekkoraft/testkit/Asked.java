@@ -8,31 +8,46 @@ import java.util.List;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * What a {@link NodeUnderTest} asked of its snapshot files. The test answers, if it likes, by
- * {@link NodeUnderTest#deliver} with the command that each names.
+ * A request that a {@link NodeUnderTest} has made to its state machine or its storage. The test may
+ * answer it by passing the command that each record names to {@link NodeUnderTest#deliver}.
  */
 @DoNotInherit
 public sealed interface Asked {
 
-  /** The state machine answers these, each by {@code complete}. */
+  /**
+   * Asks the state machine to answer these reads. Answer each by calling its {@code complete}
+   * method.
+   */
   record Query(List<ClientRequest> reads) implements Asked {}
 
-  /** Answered by {@code SnapshotTaken} or {@code SnapshotNotTaken}. */
+  /**
+   * Asks for a snapshot. Answer with {@code SnapshotTaken} or {@code SnapshotNotTaken}.
+   */
   record TakeSnapshot() implements Asked {}
 
-  /** The state machine takes the state of a snapshot; answered by {@code Applied}. */
+  /**
+   * Asks the state machine to restore a snapshot. Answer with {@code Applied}.
+   */
   record Restore(SnapshotDescriptor snapshot) implements Asked {}
 
-  /** The log below may go; not answered. */
+  /**
+   * Allows the log that the snapshot covers to be deleted. It needs no answer.
+   */
   record Compact(SnapshotDescriptor snapshot) implements Asked {}
 
-  /** Answered by {@code LogRead}. */
+  /**
+   * Asks for log entries from the disk. Answer with {@code LogRead}.
+   */
   record ReadLog(long firstIndex, long maxBytes) implements Asked {}
 
-  /** Answered by {@code SnapshotPartRead}. */
+  /**
+   * Asks for a part of a snapshot to send to a follower. Answer with {@code SnapshotPartRead}.
+   */
   record ReadPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes)
       implements Asked {}
 
-  /** Answered by {@code SnapshotPartStored}. */
+  /**
+   * Asks to store a received part of a snapshot. Answer with {@code SnapshotPartStored}.
+   */
   record StorePart(SnapshotDescriptor snapshot, long offset, Bytes bytes) implements Asked {}
 }

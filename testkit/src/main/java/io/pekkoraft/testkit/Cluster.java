@@ -38,18 +38,37 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group in a test's hands, in the words of the people who tell scenarios: cut, hold, release,
- * elapse, crash. With an application's own state machine it is made by {@link RaftTestKit};
- * without, by {@link #of(int)}, to test Raft itself. Members are called a, b, c…; heartbeats every
- * 100 ms, elections after 1 to 2 s, messages take 1 ms, disks less. All invariants are checked all
- * the while: what violates one ends the run with an {@link InvariantViolation} that names the seed.
+ * A simulated group whose network, disks, processes and time are controlled by a test. Create it
+ * with {@link RaftTestKit} to test your own state machine, or with {@link #of(int)} to test Raft
+ * itself.
  *
- * <p>Nothing happens by itself: virtual time passes in {@link #elapse(Duration)}, in the methods
- * that wait, and in nothing else. To be used by one thread.
+ * <pre>{@code
+ * Cluster cluster = RaftTestKit.of(Counter::new).start();
+ * String leader = cluster.awaitLeader();
+ * cluster.call(leader, new byte[0]);
+ *
+ * cluster.isolate(leader);
+ * String next = cluster.awaitLeaderAmong(cluster.others(leader));
+ * cluster.call(next, new byte[0]);
+ *
+ * cluster.heal();
+ * cluster.awaitConverged();
+ * }</pre>
+ *
+ * <p>The members are named a, b, c and so on. By default, heartbeats are sent every 100 ms, an
+ * election starts after 1 to 2 s, a message takes 1 ms, and a disk write takes less. The invariants
+ * of Raft are checked throughout, and a violation ends the run with an {@link InvariantViolation}
+ * that names the seed.
+ *
+ * <p>Virtual time passes only in {@link #elapse(Duration)} and in the methods that wait, so nothing
+ * happens between your calls. Use a cluster from one thread only.
  */
 @ApiMayChange
 public final class Cluster extends MessagesInHand {
-  /** 100 ms heartbeats, 1 s election timeout; the units of the scenarios. */
+  /**
+   * The settings of {@link #of(int)} and of the scenarios: a heartbeat every 100 ms and an election
+   * timeout of 1 s.
+   */
   public static final NodeSettings SETTINGS =
       new NodeSettings(
           Duration.ofMillis(100),
@@ -63,7 +82,10 @@ public final class Cluster extends MessagesInHand {
           1024 * 1024,
           128);
 
-  /** Within which a leader must be there once nothing is wrong: four times the longest timeout. */
+  /**
+   * The time within which a group without faults must elect a leader: four times the longest
+   * election timeout.
+   */
   public static final Duration ELECTION_LIMIT = Duration.ofSeconds(8);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -91,12 +113,16 @@ public final class Cluster extends MessagesInHand {
     return cluster;
   }
 
-  /** {@link #SETTINGS}, seed 1; all members start at once. */
+  /**
+   * Creates a group with {@link #SETTINGS} and seed 1, and starts all its members.
+   */
   public static Cluster of(int size) {
     return of(size, SETTINGS, 1);
   }
 
-  /** All members start at once. */
+  /**
+   * Creates a group and starts all its members.
+   */
   public static Cluster of(int size, NodeSettings settings, long seed) {
     String replay = "a scenario of " + size + ", seed " + seed;
     Cluster cluster = new Cluster(CheckedSimulator.of(size, settings, 0, seed, replay));
@@ -105,9 +131,10 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * The same.
+   * Creates and starts a group like {@link #of(int)}, in which some members are witnesses.
    *
-   * @param witnesses so many of the members, the last ones, keep no commands and never lead
+   * @param witnesses how many of the last members are witnesses. A witness votes, but stores no
+   *     commands and never becomes the leader
    */
   public static Cluster withWitnesses(int size, int witnesses) {
     String replay = "a scenario of " + size + ", " + witnesses + " of them witnesses";
@@ -124,12 +151,16 @@ public final class Cluster extends MessagesInHand {
     return simulation;
   }
 
-  /** The names of all members, running or not. */
+  /**
+   * Returns the names of all members, whether they are running or not.
+   */
   public List<String> members() {
     return others();
   }
 
-  /** All but these. */
+  /**
+   * Returns the names of all members except the given ones.
+   */
   public List<String> others(String... names) {
     List<String> others = new ArrayList<>();
     for (SimulatedMember node : simulation.nodes()) {
@@ -142,22 +173,33 @@ public final class Cluster extends MessagesInHand {
 
   // --- time
 
+  /**
+   * Lets this many milliseconds of virtual time pass.
+   */
   public void elapse(long millis) {
     elapse(Duration.ofMillis(millis));
   }
 
-  /** Lets virtual time pass; all that falls into it has happened when this returns. */
+  /**
+   * Lets virtual time pass. When this method returns, every event that was due in that time has
+   * happened.
+   */
   public void elapse(Duration time) {
     requests.look();
     simulation.elapse(time);
   }
 
-  /** Virtual time since the start. */
+  /**
+   * Returns the virtual time since the start.
+   */
   public Duration now() {
     return Duration.ofNanos(simulation.nowNanos());
   }
 
-  /** Does this every so often from now on, while time passes: a client, say. */
+  /**
+   * Runs an action repeatedly, once per {@code gap} of virtual time from now on. Use it to simulate
+   * a client, for example.
+   */
   public void every(Duration gap, Runnable what) {
     simulation.schedule(
         gap.toNanos(),
@@ -168,10 +210,10 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Lets time pass until it is so.
+   * Lets virtual time pass until the condition is true.
    *
-   * @param what in words, for the report
-   * @throws AssertionError if it is not so within {@code limit} of virtual time
+   * @param what a description of the condition, for the failure report
+   * @throws AssertionError if the condition is not true within {@code limit} of virtual time
    */
   public void await(String what, Duration limit, BooleanSupplier condition) {
     if (!simulation.await(condition, limit)) {
@@ -185,14 +227,18 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Waits for a leader; one that others have replaced, and that has not noticed, does not count.
+   * Waits until there is a leader. A leader that has been replaced without noticing it does not
+   * count.
    *
-   * @return its name
+   * @return the name of the leader
    */
   public String awaitLeader() {
     return awaitLeaderAmong(others());
   }
 
+  /**
+   * Waits until one of the given members is the leader of the highest term, and returns its name.
+   */
   public String awaitLeaderAmong(List<String> names) {
     String[] leader = new String[1];
     await(
@@ -210,11 +256,16 @@ public final class Cluster extends MessagesInHand {
     return leader[0];
   }
 
+  /**
+   * Waits until a member has the given role, for at most {@code millis} of virtual time.
+   */
   public void awaitRole(String name, RaftStatus.Role role, long millis) {
     await(name + " is " + role, Duration.ofMillis(millis), () -> member(name).kind() == role);
   }
 
-  /** Waits until a member has applied this entry, as it is after the state machine saw it. */
+  /**
+   * Waits until the member's state machine has applied the entry at {@code index}.
+   */
   public void awaitApplied(String name, long index) {
     SimulatedMember node = member(name);
     await(
@@ -223,7 +274,9 @@ public final class Cluster extends MessagesInHand {
         () -> node.isRunning() && simulation.invariants().appliedIndex(node) >= index);
   }
 
-  /** Waits until all have applied the same, all of it on all disks; all must run. */
+  /**
+   * Waits until all members have stored and applied the same entries. All members must be running.
+   */
   public void awaitConverged() {
     await("all members converge", Duration.ofSeconds(30), new Recovery(simulation)::isConverged);
   }
@@ -233,56 +286,64 @@ public final class Cluster extends MessagesInHand {
   /**
    * Proposes a command through a member, and returns at once.
    *
-   * @param timeout of virtual time, after which it has ended for certain, if only in doubt
-   * @return what becomes of it, while time passes
+   * @param timeout the virtual time after which the operation has an outcome at the latest, if only
+   *     {@code Indeterminate}
+   * @return the operation, which gets its outcome while virtual time passes
    */
   public Operation propose(String name, byte[] command, Duration timeout) {
     return simulation.operations().propose(member(name), command, 0, timeout, outcome -> {});
   }
 
   /**
-   * A member as the application sees it, for code that is given a {@link RaftGroup}. Its methods
-   * may be called from any thread; what they ask enters the run, and is answered, while this
-   * cluster's thread lets time pass, or is in {@link #serving}. Outlives crashes: while the member
-   * is down, requests end by their timeouts.
+   * Returns a member as a {@link RaftGroup}, for testing application code that takes one. Any
+   * thread may call its methods. The requests are processed and answered while this cluster's
+   * thread lets time pass or is inside {@link #serving}. The handle survives crashes: while the
+   * member is down, requests end at their timeouts.
    */
   public RaftGroup group(String name) {
     return new SimulatedGroup(simulation, member(name), requests);
   }
 
   /**
-   * Does something that waits for other threads, such as an actor's answer to a probe, and serves
-   * what those ask of {@link #group} meanwhile. Virtual time passes only while a request is open,
-   * so one thread's requests, one after the other, give the same run each time.
+   * Runs code that waits for other threads, such as a test probe that waits for an actor, and
+   * meanwhile serves the requests that those threads make to {@link #group}. Virtual time passes
+   * only while a request is pending, so sequential requests from one thread give the same run each
+   * time.
    *
-   * @param blocking run in a thread of its own; must not touch this cluster
-   * @return its result
-   * @throws AssertionError if it fails, or takes longer than 10 s of real time
+   * @param blocking the code, which runs on a thread of its own and must not use this cluster
+   * @return the result of the code
+   * @throws AssertionError if the code fails or takes more than 10 s of real time
    */
   public <T> T serving(Callable<T> blocking) {
     return requests.serving(blocking, Duration.ofSeconds(10));
   }
 
-  /** {@link TypedClient#call} with bytes as they are. */
+  /**
+   * Proposes a command as bytes and waits for its result; see {@link TypedClient#call}.
+   */
   public byte[] call(String name, byte[] command) {
     return this.<byte[], byte[]>client(bytes -> bytes, bytes -> bytes).call(name, command);
   }
 
-  /** A client that speaks the application's own types. */
+  /**
+   * Returns a client that converts the application's commands and results with the given functions.
+   */
   public <C, R> TypedClient<C, R> client(
       Function<C, byte[]> toBytes, Function<byte[], R> toResult) {
     return new TypedClient<>(this, toBytes, done -> toResult.apply(done.result()));
   }
 
-  /** A client of a {@link TypedStateMachine}, which has the same codecs. */
+  /**
+   * Returns a client for a {@link TypedStateMachine} that uses the same codecs.
+   */
   public <C, A> TypedClient<C, A> client(Codecs<C, ?, A> codecs) {
     return new TypedClient<>(this, codecs.commands()::toBytes, codecs::answer);
   }
 
   /**
-   * The state machine of a member as it is now, to be looked at only.
+   * Returns the present state machine of a member. Inspect it, but do not change it.
    *
-   * @throws IllegalStateException if the member is down, or has another kind of state machine
+   * @throws IllegalStateException if the member is down, or if its state machine has another type
    */
   public <S extends StateMachine> S stateMachine(String name, Class<S> type) {
     SimulatedState state = member(name).running().state();
@@ -296,18 +357,25 @@ public final class Cluster extends MessagesInHand {
     throw new IllegalStateException(name + " has no " + type.getName() + ", but " + there);
   }
 
+  /**
+   * Proposes a generated command of 16 bytes through a member, and returns at once.
+   */
   public Operation propose(String name) {
     return simulation.operations().propose(member(name), 16, TIMEOUT);
   }
 
-  /** Proposes and waits until it is committed. */
+  /**
+   * Proposes a generated command through a member, and waits until it is committed.
+   */
   public void commit(String name) {
     Operation operation = propose(name);
     await(
         "a command is committed", TIMEOUT, () -> operation.outcome() instanceof Outcome.Committed);
   }
 
-  /** Asks for a leadership transfer; see {@link TransferOperation#outcome}. */
+  /**
+   * Requests a leadership transfer, and returns at once; see {@link TransferOperation#outcome}.
+   */
   public TransferOperation transfer(String from, String to) {
     return simulation.operations().transfer(member(from), NodeId.of(to), TIMEOUT);
   }
@@ -315,9 +383,10 @@ public final class Cluster extends MessagesInHand {
   // --- members
 
   /**
-   * Starts a process with an empty disk that is no member yet; {@link #changeMembers} admits it.
+   * Starts a new process with an empty disk. It is not a member until {@link #changeMembers} adds
+   * it.
    *
-   * @return its name
+   * @return the name of the new process
    */
   public String join() {
     SimulatedMember node = simulation.join();
@@ -325,7 +394,9 @@ public final class Cluster extends MessagesInHand {
     return node.id().value();
   }
 
-  /** The same, for a witness. */
+  /**
+   * Starts a new process like {@link #join}, which is to become a witness.
+   */
   public String joinAsWitness() {
     SimulatedMember node = simulation.join(true);
     node.start();
@@ -333,20 +404,20 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Asks for other members through one of them, and returns at once. The present members are
-   * expected to be those that are agreed on now.
+   * Requests a membership change through a member, and returns at once. The request expects the
+   * members that {@link #configuration} returns now.
    *
-   * @param voters who shall vote
-   * @return what becomes of it, while time passes
+   * @param voters the members that should vote after the change
+   * @return the operation, which gets its outcome while virtual time passes
    */
   public MembersOperation changeMembers(String through, String... voters) {
     return changeMembers(through, List.of(voters), List.of());
   }
 
   /**
-   * The same, with learners, who have the log and are not counted.
+   * Requests a membership change that also names learners, which receive the log but do not vote.
    *
-   * @throws IllegalArgumentException if no group can have these members
+   * @throws IllegalArgumentException if these members are not a valid configuration
    */
   public MembersOperation changeMembers(
       String through, List<String> voters, List<String> learners) {
@@ -364,7 +435,9 @@ public final class Cluster extends MessagesInHand {
     return names.stream().map(name -> member(name).member()).toList();
   }
 
-  /** Waits until the members that were asked for are agreed on. */
+  /**
+   * Waits until the requested membership change is committed.
+   */
   public void awaitChanged(MembersOperation change) {
     await(
         "the members change: " + change,
@@ -372,38 +445,50 @@ public final class Cluster extends MessagesInHand {
         () -> change.outcome() instanceof MembershipOutcome.Changed);
   }
 
-  /** The members that are agreed on now. */
+  /**
+   * Returns the members that the group has agreed on.
+   */
   public Configuration configuration() {
     return simulation.configuration();
   }
 
   // --- faults
 
+  /**
+   * Drops all messages from one member to another. The opposite direction still works.
+   */
   public void cutOneWay(String from, String to) {
     simulation.network().cutOneWay(member(from).index(), member(to).index());
     simulation.noteWorld("cut " + from + " -> " + to);
   }
 
+  /**
+   * Drops all messages between two members, in both directions.
+   */
   public void cut(String one, String other) {
     simulation.network().cut(member(one).index(), member(other).index());
     simulation.noteWorld("cut " + one + " - " + other);
   }
 
-  /** These on one side, all others on the other: nothing passes between the two. */
+  /**
+   * Splits the network in two: the given members on one side, and all others on the other.
+   */
   public void partition(String... side) {
     for (String name : side) {
       others(side).forEach(other -> cut(name, other));
     }
   }
 
-  /** Nothing from nor to it passes. */
+  /**
+   * Drops all messages from and to a member.
+   */
   public void isolate(String name) {
     others(name).forEach(other -> cut(name, other));
   }
 
   /**
-   * All cuts end, and so does what was said about kinds of messages; holds and what they have stay,
-   * until {@link #releaseAll} or {@link #calm}.
+   * Ends all cuts, and removes the rules that delay, drop, duplicate or reorder kinds of messages.
+   * Holds and their messages stay until {@link #releaseAll} or {@link #calm}.
    */
   public void heal() {
     simulation.network().healAll();
@@ -412,10 +497,9 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Ends a member's process at once. A write on its way to the disk is there afterwards, or not, as
-   * the seed has it.
+   * Kills a member's process. The seed decides whether a write in progress reaches the disk.
    *
-   * @throws IllegalStateException if it is down already
+   * @throws IllegalStateException if the member is already down
    */
   public void crash(String name) {
     member(name).running();
@@ -423,9 +507,9 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * The same, with nothing left to chance.
+   * Kills a member's process, and lets the test decide what happens to a write in progress.
    *
-   * @param written whether a write on its way to the disk is there afterwards
+   * @param written whether that write reaches the disk
    */
   public void crash(String name, boolean written) {
     member(name).running().storage().decideInFlight(written);
@@ -433,48 +517,57 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Starts a member that is down, with what is on its disk.
+   * Starts a member that is down, from the data on its disk.
    *
-   * @throws IllegalStateException if it runs
+   * @throws IllegalStateException if the member is running
    */
   public void start(String name) {
     member(name).start();
   }
 
-  /** Crashes a member if it runs, and starts it again. */
+  /**
+   * Kills a member's process if it is running, and starts it again.
+   */
   public void restart(String name) {
     member(name).crash();
     start(name);
   }
 
   /**
-   * The same with another state machine, as in a rolling upgrade, or when that is taken back. The
-   * member has it from now on, at each start.
+   * Restarts a member with another state machine, as in a rolling upgrade or its rollback. All
+   * later starts of the member use that state machine too.
    *
-   * @param newStateMachine as for {@link RaftTestKit#of}
-   * @throws IllegalStateException if the cluster was not made by a {@link RaftTestKit}
+   * @param newStateMachine a supplier as for {@link RaftTestKit#of}
+   * @throws IllegalStateException if the cluster was not created by a {@link RaftTestKit}
    */
   public void restart(String name, Supplier<? extends StateMachine> newStateMachine) {
     simulation.workload().upgrade(member(name).id(), newStateMachine);
     restart(name);
   }
 
-  /** Stops a member's process, as a long pause of a virtual machine does: time goes on. */
+  /**
+   * Freezes a member's process until {@link #resume}, like a long pause of a virtual machine. Its
+   * clock keeps running.
+   */
   public void pause(String name) {
     member(name).running();
     member(name).pause();
   }
 
+  /**
+   * Lets a paused member continue.
+   */
   public void resume(String name) {
     member(name).resume();
   }
 
   /**
-   * The election timer of a member fires now, as if it had waited long enough: it asks for an
-   * election, also while there is a leader. Others vote for it by the rules, so for nobody within
-   * an election timeout of their start, or of hearing a leader.
+   * Fires a member's election timer now, so that it tries to get elected even if there is a leader.
+   * The other members follow the normal rules: they vote for nobody within one election timeout of
+   * their own start or of hearing from a leader.
    *
-   * @throws IllegalStateException if it has none: it leads, or takes no part
+   * @throws IllegalStateException if the member has no election timer, because it is the leader or
+   *     does not take part
    */
   public void fireElectionTimer(String name) {
     member(name).running().timers().fireElectionTimer();
@@ -484,10 +577,10 @@ public final class Cluster extends MessagesInHand {
   // --- disks
 
   /**
-   * Puts entries without a command on the disk of a member that is down, behind those that are
-   * there: one for each term.
+   * Appends entries without a command to the disk of a member that is down, one for each given
+   * term.
    *
-   * @throws IllegalArgumentException if that is no log that Raft can have
+   * @throws IllegalArgumentException if Raft could not produce the resulting log
    */
   public void writeLog(String name, long... terms) {
     for (long term : terms) {
@@ -496,10 +589,10 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Puts entries of one term on the disk of a member that is down, behind those that are there,
-   * with commands for the state machine. Several members may be given the same.
+   * Appends commands of one term to the disk of a member that is down. You can give the same
+   * entries to several members.
    *
-   * @throws IllegalArgumentException if that is no log that Raft can have
+   * @throws IllegalArgumentException if Raft could not produce the resulting log
    */
   public void writeLog(String name, long term, List<byte[]> commands) {
     for (byte[] command : commands) {
@@ -508,19 +601,19 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * The disk of a member that is down says that it has seen this term, and for whom it has voted.
+   * Writes a current term and a vote to the disk of a member that is down.
    *
-   * @param vote null for nobody
+   * @param vote the member that it has voted for, or null for none
    */
   public void writeTerm(String name, long term, @Nullable String vote) {
     logs.setTerm(member(name), term, vote == null ? null : member(vote).id());
   }
 
   /**
-   * Damages the newest entry on the disk of a member that is down. It finds out when it starts, and
-   * takes no part from then on.
+   * Corrupts the newest entry on the disk of a member that is down. The member detects the damage
+   * when it starts, and does not take part from then on.
    *
-   * @throws IllegalStateException if it runs, or has no entry outside of a snapshot
+   * @throws IllegalStateException if the member is running, or has no entry outside a snapshot
    */
   public void damage(String name) {
     SimulatedMember node = member(name);
@@ -532,34 +625,46 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * A member that is down loses its disk, and has an empty one. What it had promised is gone with
-   * it, so it takes no part from then on.
+   * Replaces the disk of a member that is down with an empty one. The member has then lost its
+   * votes and acknowledged entries, so it does not take part from then on.
    *
-   * @throws IllegalStateException if it runs
+   * @throws IllegalStateException if the member is running
    */
   public void wipe(String name) {
     member(name).wipe();
   }
 
-  /** What it writes from now on stays on its way to the disk. */
+  /**
+   * Keeps the member's writes from reaching its disk, until {@link #releaseWrites}.
+   */
   public void holdWrites(String name) {
     member(name).running().storage().holdWrites();
   }
 
+  /**
+   * Lets the member's writes reach its disk again.
+   */
   public void releaseWrites(String name) {
     member(name).running().storage().releaseWrites();
   }
 
-  /** Its state machine does nothing more, until it is released or its process ends. */
+  /**
+   * Blocks the member's state machine until {@link #releaseStateMachine} or the end of its process.
+   */
   public void holdStateMachine(String name) {
     member(name).running().hangStateMachine(true);
   }
 
+  /**
+   * Lets a blocked state machine continue.
+   */
   public void releaseStateMachine(String name) {
     member(name).running().hangStateMachine(false);
   }
 
-  /** Its disk takes so many times longer, from now on until its process ends. */
+  /**
+   * Makes the member's disk {@code factor} times slower, until its process ends.
+   */
   public void slowDisk(String name, int factor) {
     if (factor < 1) {
       throw new IllegalArgumentException("a slow disk takes 1 time as long or more: " + factor);
@@ -568,17 +673,17 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Its next write fails: stored or not, nobody knows. From then on the member takes no part, until
-   * it is {@link #restart restarted}.
+   * Makes the member's next write fail. The seed decides whether the data is stored anyway. From
+   * then on the member does not take part until it is {@link #restart restarted}.
    */
   public void failNextWrite(String name) {
     member(name).running().storage().failNextWrite();
   }
 
   /**
-   * The same, with nothing left to chance.
+   * Makes the member's next write fail, and lets the test decide what happens to the data.
    *
-   * @param stored whether that write is on the disk nevertheless
+   * @param stored whether the data reaches the disk despite the failure
    */
   public void failNextWrite(String name, boolean stored) {
     member(name).running().storage().decideInFlight(stored);
@@ -586,15 +691,18 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * @see RandomFaults
+   * Injects random faults, such as crashes and network cuts, while {@code time} of virtual time
+   * passes. The faults follow from the seed, and they have ended when the method returns.
+   * Meanwhile, clients propose the commands of {@link RaftTestKit#commands} through any member.
+   * Call {@link #checkRecovery} afterwards to check that the group recovers.
    */
   public void faults(Duration time) {
     new RandomFaults(simulation, new SplittableRandom(simulation.random().nextLong())).run(time);
   }
 
   /**
-   * Nothing is wrong any more, whatever was said before: {@link #heal}, and holds end and what they
-   * have arrives; all members run, their disks and state machines answer at once.
+   * Ends all faults. This method calls {@link #heal}, ends all holds and delivers their messages,
+   * starts or resumes all members, and lets their disks and state machines answer at once.
    */
   public void calm() {
     releaseAll();
@@ -603,11 +711,11 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * Puts all in order, as {@link #calm} does, and then insists on what must happen once nothing
-   * goes wrong any more: a leader, a committed command, and all members alike, each within its
-   * time.
+   * Ends all faults like {@link #calm}, and then checks that the group recovers. Each within its
+   * time limit, a leader must be elected, a command must be committed, and all members must
+   * converge.
    *
-   * @throws InvariantViolation naming what did not happen
+   * @throws InvariantViolation if one of these does not happen; the message says which
    */
   public void checkRecovery() {
     calm();
@@ -616,12 +724,16 @@ public final class Cluster extends MessagesInHand {
 
   // --- what is so
 
-  /** The members, and the last events of the run, for a person who asks why. */
+  /**
+   * Returns a human-readable report of the members and of the last events of the run.
+   */
   public String report(String headline) {
     return simulation.report(headline, "");
   }
 
-  /** Who leads in the newest term, if anybody; null otherwise. */
+  /**
+   * Returns the name of the leader of the highest term, or null if there is none.
+   */
   public @Nullable String leader() {
     for (String name : members()) {
       if (member(name).isLeader() && term(name) == highestTerm()) {
@@ -635,21 +747,30 @@ public final class Cluster extends MessagesInHand {
     return member(name).isRunning();
   }
 
-  /** What a running member says about itself, as it would in production. */
+  /**
+   * Returns the status of a running member, as it would report it in production.
+   */
   public RaftStatus status(String name) {
     return member(name).status();
   }
 
-  /** What this member's state machine has applied; 0 before the first entry. */
+  /**
+   * Returns the index of the last entry that the member has applied, or 0 before the first.
+   */
   public long appliedIndex(String name) {
     return simulation.invariants().appliedIndex(member(name));
   }
 
-  /** This member may fail or raise an alarm from now on, without failing the run. */
+  /**
+   * Allows the member to fail or raise an alarm from now on without failing the test.
+   */
   public void expectAlarm(String name) {
     simulation.invariants().expectFailure(member(name));
   }
 
+  /**
+   * Returns the alarms that the member has raised, which are problems that need an operator.
+   */
   public List<String> alarms(String name) {
     return simulation.invariants().alarms(member(name));
   }
@@ -662,6 +783,9 @@ public final class Cluster extends MessagesInHand {
     return member(name).state().term();
   }
 
+  /**
+   * Returns the highest term of any running member, or 0 if none is running.
+   */
   public long highestTerm() {
     return simulation.nodes().stream()
         .filter(SimulatedMember::isRunning)

@@ -8,11 +8,16 @@ import java.util.Map;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
-/** How often what happened: a run in which nothing goes wrong shows nothing. */
+/**
+ * Counts the faults and protocol events of a run. Use it to check that a random test really
+ * exercised what it was meant to.
+ */
 @ApiMayChange
 public final class Counters {
 
-  /** What is counted: faults, and what the protocol was brought to do. */
+  /**
+   * The kinds of faults and protocol events that are counted.
+   */
   public enum Kind {
     CRASH,
     RESTART,
@@ -137,7 +142,9 @@ public final class Counters {
     add(steps, kind, 1);
   }
 
-  /** Adds what another run counted. */
+  /**
+   * Adds the counts of another run to these.
+   */
   public void addAll(Counters other) {
     other.counts.forEach((kind, count) -> add(counts, kind, count.value));
     other.steps.forEach((kind, count) -> add(steps, kind, count.value));

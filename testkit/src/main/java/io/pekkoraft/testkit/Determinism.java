@@ -26,25 +26,36 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Checks an application's {@link StateMachine} alone, without a cluster: that it does the same
- * whenever, wherever and however often it is handed the same commands. It is run in ways that bring
- * out what a state must not depend on:
+ * Checks, without a cluster, that a {@link StateMachine} is deterministic: the same commands must
+ * always give the same results and the same state.
+ *
+ * <pre>{@code
+ * Random random = new Random(1);
+ * List<byte[]> commands = new ArrayList<>();
+ * for (int i = 0; i < 500; i++) {
+ *   commands.add(new byte[] {(byte) random.nextInt(10)});
+ * }
+ * Determinism.check(Counter::new, commands);
+ * }</pre>
+ *
+ * <p>The check runs the commands in several ways, to expose what the state must not depend on:
  *
  * <ul>
- *   <li>two instances take turns, so that they meet in whatever is static, and have other identity
- *       hashes, other random numbers and other iteration orders that rest on these;
- *   <li>a third runs later, when all clocks show another time, and writes no snapshot before the
- *       end, in case writing one changes the state;
- *   <li>others are restored from snapshots in the middle, one new and one that was in use, and go
- *       on, so that what a snapshot forgot is missed, and what {@code restore} left behind shows;
- *   <li>each snapshot is written twice; commands and earlier results must stay as they are.
+ * <li>Two instances take turns. This reveals static state, random numbers, identity hash codes, and
+ * iteration orders that depend on them.
+ * <li>A third instance runs later, which reveals the use of a clock. It writes no snapshot before
+ * the end, which reveals a {@code writeSnapshot} that changes the state.
+ * <li>A new instance and a used instance are restored from snapshots and continue from there. This
+ * reveals state that a snapshot omits, and state that {@code restore} does not clear.
+ * <li>Each snapshot is written twice, and commands and earlier results must stay unmodified.
  * </ul>
  *
- * <p>By its {@link CommandContext} a second passes between two commands, and timers are due.
+ * <p>The time in the {@link CommandContext} advances by one second between two commands, and timers
+ * fire.
  *
- * <p>Results and the bytes of snapshots are compared after every command. What differs only in
- * another JVM, as the order of {@code Set.of} or of a hash map with enums as keys, is found by
- * {@link #checkInOtherProcess}; what differs only on another day is found by neither.
+ * <p>Results and snapshot bytes are compared after every command. Use {@link #checkInOtherProcess}
+ * to find what differs only in another JVM, such as the order of {@code Set.of} or of a hash map
+ * with enum keys. Neither method finds behaviour that differs only on another day.
  */
 @ApiMayChange
 public final class Determinism {
@@ -70,14 +81,14 @@ public final class Determinism {
   }
 
   /**
-   * Checks it with these commands; time and memory grow with their number times the size of the
-   * state.
+   * Checks a state machine with the given commands. Time and memory grow with the number of
+   * commands times the size of the state.
    *
-   * @param newStateMachine gives a new one, empty, each time it is asked
-   * @param commands those that make the state go through what it has: hundreds, not a few
-   * @throws DeterminismViolation at the first difference, with the command and both values; or at
-   *     the first exception of the state machine's own, with the command, and it as the cause
-   * @throws IllegalArgumentException without commands
+   * @param newStateMachine must return a new, empty state machine on each call
+   * @param commands commands that exercise the whole state machine; use hundreds, not a few
+   * @throws DeterminismViolation at the first difference, with the command and both values. It is
+   *     also thrown at the first exception of the state machine, with that exception as its cause
+   * @throws IllegalArgumentException if there are no commands
    */
   public static void check(
       Supplier<? extends StateMachine> newStateMachine, List<byte[]> commands) {
@@ -89,12 +100,12 @@ public final class Determinism {
   }
 
   /**
-   * Runs it in another JVM too, which has another default locale, time zone and encoding, other
-   * hash codes of enums and classes, and another order of {@code Set.of} and {@code Map.of}. Takes
-   * about a second.
+   * Runs the commands in this JVM and in another one, and compares the two. The other JVM has a
+   * different default locale, time zone and encoding, different hash codes of enums and classes,
+   * and a different order of {@code Set.of} and {@code Map.of}. The check takes about a second.
    *
-   * @param type has a constructor without parameters, of any visibility
-   * @throws DeterminismViolation at the first difference between the two
+   * @param type a class with a constructor without parameters, of any visibility
+   * @throws DeterminismViolation at the first difference between the two JVMs
    */
   public static void checkInOtherProcess(
       Class<? extends StateMachine> type, List<byte[]> commands) {

@@ -3,7 +3,10 @@ package io.pekkoraft.testkit;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
-/** A state machine did not do the same twice, or threw: then with its exception as the cause. */
+/**
+ * Thrown when a state machine gave different results or states for the same commands. It is also
+ * thrown when the state machine threw, and then has that exception as its cause.
+ */
 @ApiMayChange
 public final class DeterminismViolation extends AssertionError {
   private static final long serialVersionUID = 1L;
@@ -14,7 +17,9 @@ public final class DeterminismViolation extends AssertionError {
     this.index = index;
   }
 
-  /** Where in the list of commands it showed first, counted from 1. */
+  /**
+   * Returns the position of the command at which the problem first showed, counted from 1.
+   */
   public long index() {
     return index;
   }

@@ -8,7 +8,8 @@ import java.time.Duration;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * A message that a {@link Hold} keeps back: to be released, lost, or delivered any number of times.
+ * A message that a {@link Hold} has kept back. The test can release it, discard it, or deliver any
+ * number of copies.
  */
 @ApiMayChange
 public final class HeldMessage<M extends PeerMessage> {
@@ -26,12 +27,16 @@ public final class HeldMessage<M extends PeerMessage> {
     return message;
   }
 
-  /** The member that sent it. */
+  /**
+   * Returns the name of the sender.
+   */
   public String from() {
     return envelope.header().from().value();
   }
 
-  /** The member that it is for. */
+  /**
+   * Returns the name of the receiver.
+   */
   public String to() {
     return envelope.header().to().value();
   }
@@ -41,15 +46,17 @@ public final class HeldMessage<M extends PeerMessage> {
     return held == envelope;
   }
 
-  /** False once it was released or discarded. */
+  /**
+   * Returns true until the message is released or discarded.
+   */
   public boolean isHeld() {
     return simulation.network().held().stream().anyMatch(this::isThis);
   }
 
   /**
-   * Delivers it now, before this returns, whatever cuts there are.
+   * Delivers the message before this method returns, even across a network cut.
    *
-   * @throws IllegalStateException if it is held no more
+   * @throws IllegalStateException if the message is no longer held
    */
   public void release() {
     if (simulation.network().release(this::isThis, 1) == 0) {
@@ -58,7 +65,9 @@ public final class HeldMessage<M extends PeerMessage> {
     simulation.elapse(Duration.ZERO);
   }
 
-  /** Delivers a copy now, before this returns; the message itself stays as it is. */
+  /**
+   * Delivers a copy before this method returns. The message itself is not affected.
+   */
   public void deliverCopy() {
     simulation.scheduleAt(
         simulation.nowNanos(),
@@ -69,9 +78,9 @@ public final class HeldMessage<M extends PeerMessage> {
   }
 
   /**
-   * It is lost.
+   * Drops the message.
    *
-   * @throws IllegalStateException if it is held no more
+   * @throws IllegalStateException if the message is no longer held
    */
   public void discard() {
     if (!simulation.network().held().removeIf(this::isThis)) {

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Keeps back messages of one kind, from when it was asked for until {@link #end}. They are kept in
- * the order in which they were sent, and can be released in any other.
+ * Keeps back the messages of one kind, from its creation until {@link #end}. The messages are kept
+ * in the order in which they were sent, and the test can release them in any order.
  */
 @ApiMayChange
 public final class Hold<M extends PeerMessage> {
@@ -27,7 +27,9 @@ public final class Hold<M extends PeerMessage> {
     simulation.network().hold(matches);
   }
 
-  /** What is held now, in the order in which it was sent; a copy. */
+  /**
+   * Returns a copy of the list of held messages, in the order in which they were sent.
+   */
   public List<HeldMessage<M>> messages() {
     List<HeldMessage<M>> messages = new ArrayList<>();
     for (Envelope envelope : simulation.network().held()) {
@@ -39,9 +41,9 @@ public final class Hold<M extends PeerMessage> {
   }
 
   /**
-   * Delivers the oldest now, before this returns.
+   * Delivers the oldest held message before this method returns.
    *
-   * @throws IllegalStateException if nothing is held; it says what other holds have
+   * @throws IllegalStateException if no message is held; the exception lists what other holds have
    */
   public void release() {
     List<HeldMessage<M>> messages = messages();
@@ -52,17 +54,24 @@ public final class Hold<M extends PeerMessage> {
     messages.get(0).release();
   }
 
-  /** Delivers all that is held, in order, now; what is sent from now on is kept back as before. */
+  /**
+   * Delivers all held messages now, in order. Later messages are still kept back.
+   */
   public void releaseAll() {
     messages().forEach(HeldMessage::release);
   }
 
-  /** What is held is lost. */
+  /**
+   * Drops all held messages.
+   */
   public void discardAll() {
     messages().forEach(HeldMessage::discard);
   }
 
-  /** Keeps back nothing more; what is held stays so until it is released. */
+  /**
+   * Stops keeping back new messages. Messages that are already held stay held until they are
+   * released.
+   */
   public void end() {
     simulation.network().holdNoMore(matches);
   }

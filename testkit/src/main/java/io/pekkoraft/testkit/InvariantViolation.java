@@ -3,8 +3,9 @@ package io.pekkoraft.testkit;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Something happened that must never happen, whatever the network, the disks and the clocks do. An
- * error, not an exception: a node that fails on exceptions must not swallow it.
+ * Thrown when something happened that must never happen, whatever the network, the disks and the
+ * clocks do. It is an error and not an exception, so that a member's exception handling does not
+ * swallow it.
  */
 @ApiMayChange
 public final class InvariantViolation extends AssertionError {
@@ -12,8 +13,10 @@ public final class InvariantViolation extends AssertionError {
   private final String invariant;
 
   /**
-   * @param invariant its short name
-   * @param report what happened, the line that replays it, and what led to it
+   * Creates a violation.
+   *
+   * @param invariant the short name of the invariant
+   * @param report what happened, the command that replays the run, and the events that led to it
    */
   public InvariantViolation(String invariant, String report) {
     super(report);
@@ -31,7 +34,10 @@ public final class InvariantViolation extends AssertionError {
     return longer;
   }
 
-  /** The short name of what was violated, as in "I11 a vote that is granted is durable". */
+  /**
+   * Returns the short name of the violated invariant, such as "I11 a vote that is granted is
+   * durable".
+   */
   public String invariant() {
     return invariant;
   }

@@ -11,7 +11,9 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** A change of the members that was asked for, and what became of it. */
+/**
+ * A membership change that a test has requested, with its outcome.
+ */
 @ApiMayChange
 public final class MembersOperation extends OperatorRequest {
   private final WantedMembers members;
@@ -30,7 +32,9 @@ public final class MembersOperation extends OperatorRequest {
     return members;
   }
 
-  /** Null while it is under way. */
+  /**
+   * Returns the outcome, or null while the change is in progress.
+   */
   public @Nullable MembershipOutcome outcome() {
     Outcome known = answer();
     return known == null ? null : OutcomeEncoding.decodeMembership(known);

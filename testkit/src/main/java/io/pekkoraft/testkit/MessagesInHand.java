@@ -15,7 +15,9 @@ import java.util.function.Predicate;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
-/** The part of {@link Cluster} that holds, delays, loses, repeats and makes up messages. */
+/**
+ * The methods of {@link Cluster} that hold, delay, drop, duplicate and inject messages.
+ */
 @ApiMayChange
 abstract class MessagesInHand {
   private final Simulator simulation;
@@ -42,7 +44,9 @@ abstract class MessagesInHand {
   }
 
   /**
-   * @throws IllegalArgumentException if there is no such member; it says which there are
+   * Returns the member with this name.
+   *
+   * @throws IllegalArgumentException if there is no such member; the message lists the members
    */
   public SimulatedNode node(String name) {
     return handle.handleOf(member(name));
@@ -56,21 +60,31 @@ abstract class MessagesInHand {
     return handle;
   }
 
-  /** Keeps back all messages of this kind, from now on. */
+  /**
+   * Keeps back all messages of this kind from now on.
+   */
   public <M extends PeerMessage> Hold<M> hold(Class<M> kind) {
     return hold(kind, "", envelope -> true);
   }
 
-  /** Keeps back the messages of this kind from one member to another, from now on. */
+  /**
+   * Keeps back the messages of this kind from one member to another from now on.
+   */
   public <M extends PeerMessage> Hold<M> hold(Class<M> kind, String from, String to) {
     return hold(kind, " from " + from + " to " + to, between(from, to));
   }
 
+  /**
+   * Keeps back the messages of this kind that the given member sends from now on.
+   */
   public <M extends PeerMessage> Hold<M> holdFrom(Class<M> kind, String from) {
     NodeId sender = member(from).id();
     return hold(kind, " from " + from, envelope -> envelope.header().from().equals(sender));
   }
 
+  /**
+   * Keeps back the messages of this kind that are sent to the given member from now on.
+   */
   public <M extends PeerMessage> Hold<M> holdTo(Class<M> kind, String to) {
     NodeId receiver = member(to).id();
     return hold(kind, " to " + to, envelope -> envelope.header().to().equals(receiver));
@@ -89,50 +103,67 @@ abstract class MessagesInHand {
   }
 
   /**
-   * Messages of this kind take so much longer, and are overtaken by others, until {@link
-   * Cluster#heal}.
+   * Delays messages of this kind by the additional time {@code by}, so that others overtake them,
+   * until {@link Cluster#heal}.
    */
   public void delay(Class<? extends PeerMessage> kind, Duration by) {
     simulation.network().rules().delay(e -> kind.isInstance(e.message()), by.toNanos());
   }
 
-  /** Messages of this kind are lost, until {@link Cluster#heal}. */
+  /**
+   * Drops all messages of this kind, until {@link Cluster#heal}.
+   */
   public void drop(Class<? extends PeerMessage> kind) {
     simulation.network().rules().lose(e -> kind.isInstance(e.message()));
   }
 
-  /** Messages of this kind from one member to another are lost, until {@link Cluster#heal}. */
+  /**
+   * Drops the messages of this kind from one member to another, until {@link Cluster#heal}.
+   */
   public void drop(Class<? extends PeerMessage> kind, String from, String to) {
     Predicate<Envelope> link = between(from, to);
     simulation.network().rules().lose(e -> kind.isInstance(e.message()) && link.test(e));
   }
 
-  /** Messages of this kind arrive twice, until {@link Cluster#heal}. */
+  /**
+   * Delivers each message of this kind twice, until {@link Cluster#heal}.
+   */
   public void duplicate(Class<? extends PeerMessage> kind) {
     simulation.network().rules().copy(e -> kind.isInstance(e.message()), 1);
   }
 
-  /** Messages take any time up to this, and overtake each other, until {@link Cluster#heal}. */
+  /**
+   * Gives each message a random delay of up to {@code longest}, so that messages overtake each
+   * other, until {@link Cluster#heal}.
+   */
   public void reorder(Duration longest) {
     simulation.network().rules().disorder(envelope -> true, longest.toNanos());
   }
 
-  /** Keeps back nothing more; what is held stays held. */
+  /**
+   * Stops keeping back new messages. Messages that are already held stay held.
+   */
   public void holdNoMore() {
     simulation.network().holdNoMore();
   }
 
-  /** Nobody else can win a pre-vote until {@link #holdNoMore}. */
+  /**
+   * Prevents all other members from winning a pre-vote, until {@link #holdNoMore}.
+   */
   public void onlyMayWin(String name) {
     hold(PreVoteReply.class, "", envelope -> !envelope.header().to().equals(NodeId.of(name)));
   }
 
-  /** What is held is lost. */
+  /**
+   * Drops all held messages.
+   */
   public void discardHeld() {
     simulation.network().discardHeld();
   }
 
-  /** Delivers the oldest held message of this kind between these two, now. */
+  /**
+   * Delivers the oldest held message of this kind from one member to another now.
+   */
   public void release(Class<? extends PeerMessage> kind, String from, String to) {
     Predicate<Envelope> link = between(from, to);
     int released =
@@ -146,20 +177,27 @@ abstract class MessagesInHand {
     simulation.elapse(Duration.ZERO);
   }
 
-  /** Delivers all that is held, in order, and keeps back nothing more. */
+  /**
+   * Delivers all held messages in order, and stops keeping back new ones.
+   */
   public void releaseAll() {
     holdNoMore();
     simulation.network().release(envelope -> true, Integer.MAX_VALUE);
     simulation.elapse(Duration.ZERO);
   }
 
+  /**
+   * Returns the held messages of this kind.
+   */
   public List<Envelope> held(Class<? extends PeerMessage> kind) {
     return simulation.network().held().stream()
         .filter(envelope -> kind.isInstance(envelope.message()))
         .toList();
   }
 
-  /** What has left a member since the start, lost or not. */
+  /**
+   * Returns the messages of this kind that a member has sent since the start, including lost ones.
+   */
   public List<PeerMessage> sent(String from, Class<? extends PeerMessage> kind) {
     return left.stream()
         .filter(envelope -> envelope.header().from().equals(NodeId.of(from)))
@@ -168,7 +206,10 @@ abstract class MessagesInHand {
         .toList();
   }
 
-  /** Delivers a message that nobody sent, with the boot id of a member's present process, now. */
+  /**
+   * Delivers a message now that nobody sent, as if it came from the present process of {@code
+   * from}.
+   */
   public void inject(String from, String to, PeerMessage message) {
     SimulatedMember sender = member(from);
     SimulatedMember receiver = member(to);
@@ -184,7 +225,9 @@ abstract class MessagesInHand {
     deliver(new Envelope(header, message));
   }
 
-  /** Delivers a message once more, or one that was lost. */
+  /**
+   * Delivers a message now, for example one that was lost or has already been delivered.
+   */
   public void deliver(Envelope envelope) {
     simulation.scheduleAt(
         simulation.nowNanos(),

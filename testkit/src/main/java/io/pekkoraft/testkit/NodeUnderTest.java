@@ -43,14 +43,9 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node, which is the production code, with nothing around it that moves by itself: every
- * message it hears, every timer, every answer of its disk and every step of its clock comes from
- * the test, one at a time; all it says, writes and arms is written down. The other members are
- * names.
- *
- * <p>It is node {@code a}; its group is what {@link #of} is told. A member's own process ends with
- * {@link #crash}, and starts again with {@link #recover}, on exactly what was durable. To be used
- * by one thread.
+ * Runs the production code of a single member, which the test drives one step at a time. The test
+ * supplies every incoming message, timer, disk completion and clock tick. Everything that the
+ * member sends, writes or schedules is recorded. The other members exist only as names.
  *
  * <pre>{@code
  * NodeUnderTest node = NodeUnderTest.of(RaftTestKit.SETTINGS, new Random(7), "a", "b", "c");
@@ -60,6 +55,9 @@ import org.jspecify.annotations.Nullable;
  * assertThat(node.role()).isEqualTo(Role.PRE_CANDIDATE);
  * assertThat(node.sentTo("b", PreVoteRequest.class)).hasSize(1);
  * }</pre>
+ *
+ * <p>The member is always named {@code a}. {@link #crash} ends its process, and {@link #recover}
+ * starts it again with exactly the data that was durable. Use it from one thread only.
  */
 @ApiMayChange
 public final class NodeUnderTest {
@@ -88,11 +86,11 @@ public final class NodeUnderTest {
   }
 
   /**
-   * A node that does not run yet and whose disk is empty: {@link #put} something there, or {@link
-   * #recover} it.
+   * Creates a member that has an empty disk and is not running yet. Add data with {@link #put}, and
+   * start it with {@link #recover}.
    *
-   * @param random where its timeouts come from
-   * @param members of the group, {@code a}, which this is, among them
+   * @param random the source of its random timeouts
+   * @param members the names of all members of the group, including {@code a}
    */
   public static NodeUnderTest of(NodeSettings settings, RandomGenerator random, String... members) {
     if (!List.of(members).contains(ITSELF.value())) {
@@ -103,7 +101,9 @@ public final class NodeUnderTest {
 
   // --- process starts
 
-  /** Something is on its disk, from an earlier run. Only while it does not run. */
+  /**
+   * Adds a batch to the disk, as if an earlier run had written it. The member must not be running.
+   */
   public NodeUnderTest put(LogBatch batch) {
     if (runtime != null) {
       throw new IllegalStateException("a runs: what it writes is durable by persist()");
@@ -113,8 +113,8 @@ public final class NodeUnderTest {
   }
 
   /**
-   * Starts a new process: the node reads its disk. That disk is its newest, and no other member has
-   * to say so before it votes.
+   * Starts a new process, which reads the disk. The member treats that disk as up to date, so it
+   * may vote without confirmation from other members.
    */
   public NodeUnderTest recover() {
     if (runtime != null) {
@@ -133,8 +133,8 @@ public final class NodeUnderTest {
   }
 
   /**
-   * The process is gone, and with it its timers and the write under way: what was durable stays. To
-   * have that write kept, put it on the disk afterwards: {@link #put}.
+   * Kills the process. Its timers and the write in progress are lost, and durable data stays. To
+   * let that write survive, add it afterwards with {@link #put}.
    */
   public void crash() {
     running();
@@ -153,7 +153,9 @@ public final class NodeUnderTest {
 
   // --- what the test lets happen
 
-  /** Hands the node anything that it can be handed. */
+  /**
+   * Delivers any command to the member.
+   */
   public void deliver(NodeCommand command) {
     running();
     Behavior<NodeCommand> present = role;
@@ -166,8 +168,8 @@ public final class NodeUnderTest {
   }
 
   /**
-   * A message of another member's present process. An answer that does not say for how long its
-   * sender votes for nobody else promises what members with these settings do.
+   * Delivers a message from the present process of another member. If a reply does not say how long
+   * its sender will refuse other candidates, the election timeout of these settings is filled in.
    */
   public void hear(String from, PeerMessage message) {
     deliver(new Envelope(headerFrom(from), promising(message)));
@@ -204,34 +206,41 @@ public final class NodeUnderTest {
   }
 
   /**
-   * A message as it comes from the network.
+   * Delivers a message in its serialized form, as it arrives from the network.
    *
-   * @param manifest as {@link EnvelopeSerializer#manifest} gives it
+   * @param manifest the value of {@link EnvelopeSerializer#manifest} for the message
    */
   public void hearBytes(String manifest, byte[] bytes) {
     deliver((Envelope) new EnvelopeSerializer().fromBinary(bytes, manifest));
   }
 
-  /** What stands above a message of this member, to be changed by a test that lies. */
+  /**
+   * Returns the header that a message from {@code peer} would have. A test can use it to build a
+   * message with a wrong header.
+   */
   public Header headerFrom(String peer) {
     return new Header(
         group, NodeId.of(peer), 1, bootIds.getOrDefault(peer, PEERS_BOOT_ID), ITSELF, 1, bootId);
   }
 
-  /** Another member has started again: what it says from now on has this boot id. */
+  /**
+   * Simulates a restart of another member, whose later messages carry the new boot id.
+   */
   public void restarted(String peer, long newBootId) {
     bootIds.put(peer, newBootId);
   }
 
-  /** Its clock goes on; timers that are due wait for {@link #fire}. */
+  /**
+   * Advances the member's clock. Timers that become due do not fire until {@link #fire} is called.
+   */
   public void elapse(Duration time) {
     ports.elapse(time.toNanos());
   }
 
   /**
-   * A timer's message comes now, due or not.
+   * Fires a timer now, whether it is due or not.
    *
-   * @throws IllegalStateException if it is not armed; it says which are
+   * @throws IllegalStateException if the timer is not running; the message lists those that are
    */
   public void fire(Timeout timer) {
     if (!ports.timers().containsKey(timer)) {
@@ -242,9 +251,9 @@ public final class NodeUnderTest {
   }
 
   /**
-   * The write under way becomes durable, and the node is told.
+   * Makes the write in progress durable, and tells the member.
    *
-   * @throws IllegalStateException if nothing is being written
+   * @throws IllegalStateException if no write is in progress
    */
   public void persist() {
     HandMovedPorts.Write write = ports.endWrite();
@@ -252,7 +261,9 @@ public final class NodeUnderTest {
     deliver(new NodeCommand.Persisted(write.ticket()));
   }
 
-  /** {@link #persist} until nothing is being written. */
+  /**
+   * Calls {@link #persist} until no write is in progress.
+   */
   public void persistAll() {
     while (ports.writing() != null) {
       persist();
@@ -260,9 +271,9 @@ public final class NodeUnderTest {
   }
 
   /**
-   * The write under way fails.
+   * Makes the write in progress fail.
    *
-   * @param stored whether it is on the disk all the same
+   * @param stored whether the data reaches the disk despite the failure
    */
   public void failWrite(boolean stored, Throwable cause) {
     HandMovedPorts.Write write = ports.endWrite();
@@ -273,10 +284,12 @@ public final class NodeUnderTest {
   }
 
   /**
-   * Hands the oldest entries that are committed and not yet applied to a state machine of the test.
+   * Applies the oldest entries that are committed but not yet applied, with the test acting as the
+   * state machine.
    *
-   * @param results gives the answer to each command; told nothing of the protocol's own entries
-   * @return what was applied; empty if nothing waited
+   * @param results computes the result of each command. It is not called for the protocol's own
+   *     entries
+   * @return the applied entries, which is an empty list if none were waiting
    */
   public List<LogEntry> apply(Function<LogEntry, byte[]> results) {
     HandMovedPorts.Applying applying = ports.nextApplying();
@@ -296,19 +309,25 @@ public final class NodeUnderTest {
     return entries;
   }
 
-  /** A client's command; {@code then} is told its outcome, if it has one. */
+  /**
+   * Proposes a command as a client would. {@code then} receives the outcome once there is one.
+   */
   public void propose(byte[] command, Consumer<Outcome> then) {
     deliver(new NodeCommand.Proposals(List.of(new ScriptedRequest(command, then))));
   }
 
   // --- what the node has said
 
-  /** All that left it, oldest first. */
+  /**
+   * Returns all messages that the member has sent, oldest first.
+   */
   public List<Envelope> sent() {
     return List.copyOf(ports.sent());
   }
 
-  /** What left it for this member, of this kind, oldest first. */
+  /**
+   * Returns the messages of one kind that were sent to the given member, oldest first.
+   */
   public <M extends PeerMessage> List<M> sentTo(String member, Class<M> kind) {
     return ports.sent().stream()
         .filter(envelope -> envelope.header().to().value().equals(member))
@@ -318,27 +337,39 @@ public final class NodeUnderTest {
         .toList();
   }
 
+  /**
+   * Clears the record of sent messages.
+   */
   public void forgetSent() {
     ports.sent().clear();
   }
 
-  /** The batch that is on its way to the disk, or null. */
+  /**
+   * Returns the batch that is being written, or null if there is none.
+   */
   public @Nullable LogBatch writing() {
     HandMovedPorts.Write write = ports.writing();
     return write == null ? null : write.batch();
   }
 
-  /** The timers that are armed, and when, by its own clock, they are due. */
+  /**
+   * Returns the running timers, each with its deadline on the member's clock.
+   */
   public Map<Timeout, Long> timers() {
     return Map.copyOf(ports.timers());
   }
 
-  /** What it asked of its snapshot files, oldest first; the test answers. */
+  /**
+   * Returns the member's requests to its state machine and storage, oldest first. The test answers
+   * them.
+   */
   public List<Asked> asked() {
     return List.copyOf(ports.asked());
   }
 
-  /** What it would wake an operator for. */
+  /**
+   * Returns the alarms that the member has raised, which are problems that need an operator.
+   */
   public List<String> alarms() {
     return List.copyOf(ports.alarms());
   }
@@ -349,7 +380,9 @@ public final class NodeUnderTest {
     return status().role();
   }
 
-  /** Term, vote, log, commit and snapshot, as its process has them. */
+  /**
+   * Returns the term, vote, log, commit index and snapshot that the process has in memory.
+   */
   public NodeState state() {
     return running().node().state();
   }
@@ -358,7 +391,9 @@ public final class NodeUnderTest {
     return state().term();
   }
 
-  /** For whom it voted in its present term, or null. */
+  /**
+   * Returns the member that it voted for in its current term, or null if it has not voted.
+   */
   public @Nullable NodeId vote() {
     return state().hardState().votedFor();
   }
@@ -371,7 +406,9 @@ public final class NodeUnderTest {
     return status().appliedIndex();
   }
 
-  /** The members, as it counts them now. */
+  /**
+   * Returns the configuration that the member uses now.
+   */
   public Configuration configuration() {
     return status().configuration();
   }
@@ -386,22 +423,30 @@ public final class NodeUnderTest {
     return answer[0];
   }
 
-  /** The term and vote that a crash now would leave. */
+  /**
+   * Returns the term and vote that would survive a crash now.
+   */
   public HardState durableHardState() {
     return disk.hardState();
   }
 
-  /** The end of the log that a crash now would leave. */
+  /**
+   * Returns the index of the last entry that would survive a crash now.
+   */
   public long durableLastIndex() {
     return disk.lastIndex();
   }
 
-  /** All batches that a crash now would leave. */
+  /**
+   * Returns all batches that would survive a crash now.
+   */
   public List<LogBatch> durableBatches() {
     return disk.read().batches();
   }
 
-  /** What its clock shows. */
+  /**
+   * Returns the reading of the member's monotonic clock.
+   */
   public long clockNanos() {
     return ports.monotonicNanos();
   }

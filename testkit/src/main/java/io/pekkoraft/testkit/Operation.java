@@ -13,7 +13,9 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** A client's command with a number of its own, and what became of it. */
+/**
+ * A command that a test has proposed, with its outcome.
+ */
 @ApiMayChange
 public final class Operation implements ClientRequest {
   private final Simulator simulation;
@@ -65,15 +67,17 @@ public final class Operation implements ClientRequest {
     return node;
   }
 
-  /** Null while it waits. */
+  /**
+   * Returns the outcome, or null while the command is pending.
+   */
   public @Nullable Outcome outcome() {
     return outcome;
   }
 
   /**
-   * What the state machine answered.
+   * Returns the result of the state machine.
    *
-   * @throws IllegalStateException if it is not committed; it says what became of it
+   * @throws IllegalStateException if the command is not committed; the message gives its outcome
    */
   public byte[] result() {
     return committed().result();

@@ -8,18 +8,20 @@ import java.nio.file.Path;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * A picture of a run: who said what to whom, what became of it, and how every member was at each
- * instant, as one HTML file for a browser.
+ * A diagram of a run, as a single HTML file. It shows each message, what happened to it, and the
+ * state of every member at each instant.
  *
  * <pre>{@code
  * Picture picture = Picture.of(simulation);
- * // ... the run ...
+ * simulation.elapse(Duration.ofSeconds(5));
  * picture.writeTo(Path.of("target/pictures/run.html"));
  * }</pre>
  */
 @ApiMayChange
 public final class Picture {
-  /** How many steps of a run are kept: its last. */
+  /**
+   * The number of steps that a picture keeps by default. It keeps the last steps of the run.
+   */
   public static final int MAX_STEPS = Integer.getInteger("raft.picture.steps", 20_000);
 
   private final Recorder recorder;
@@ -29,54 +31,66 @@ public final class Picture {
     this.recorder = recorder;
   }
 
-  /** Records what happens from now on; the run is the same as without. */
+  /**
+   * Starts to record the simulation. Recording does not change the run.
+   */
   public static Picture of(Simulation simulation) {
     return of(simulation, MAX_STEPS);
   }
 
   /**
-   * @param maxSteps how many steps are kept
+   * Starts to record the simulation, with a limit on the picture's size.
+   *
+   * @param maxSteps how many of the last steps are kept
    */
   public static Picture of(Simulation simulation, int maxSteps) {
     return new Picture(SimulatorRecorder.attach(simulation.simulator(), maxSteps));
   }
 
-  /** Of whatever is recorded already. */
+  /**
+   * Returns a picture of an existing recording.
+   */
   public static Picture of(Recorder recorder) {
     return new Picture(recorder);
   }
 
-  /** What was run, in a few words. */
+  /**
+   * Sets the title, which should describe the run in a few words.
+   */
   public Picture titled(String what) {
     title = what;
     return this;
   }
 
   /**
-   * The run has failed, though no invariant was violated.
+   * Marks the run as failed for a reason other than a violated invariant.
    *
-   * @param what was expected, as an assertion says it
+   * @param what the failed expectation, such as the message of an assertion
    */
   public void failed(String what) {
     recorder.failed("an expectation of the test", what);
   }
 
-  /** What was recorded so far. */
+  /**
+   * Returns what has been recorded so far.
+   */
   public Recording recording() {
     return recorder.recording();
   }
 
   /**
-   * Writes what was recorded so far; the same run gives the same bytes.
+   * Writes what has been recorded so far. The same run always gives the same bytes.
    *
-   * @param file directories above it are made if they are missing
-   * @throws java.io.UncheckedIOException if it cannot be written
+   * @param file the file to write. Missing parent directories are created
+   * @throws java.io.UncheckedIOException if the file cannot be written
    */
   public void writeTo(Path file) {
     page().write(recording(), file);
   }
 
-  /** The text of the file. */
+  /**
+   * Returns the HTML text that {@link #writeTo} would write.
+   */
   public String html() {
     return page().html(recording());
   }

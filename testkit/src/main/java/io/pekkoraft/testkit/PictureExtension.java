@@ -10,9 +10,10 @@ import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 
 /**
- * Makes a picture of a test that fails, or of every test if {@link Pictures} are wanted of all: of
- * the cluster that it has made last, a {@link Cluster} or one of whole actor systems, in the fields
- * of its class or later. For classes of scenarios: {@code @ExtendWith(PictureExtension.class)}.
+ * A JUnit extension that writes a {@link Picture} of each failed test, or of every test if {@link
+ * Pictures} is configured so. The picture shows the last {@link Cluster} or {@code
+ * ApplicationCluster} that the test created, in a field initializer or later. Add {@code
+ * @ExtendWith(PictureExtension.class)} to a class of plain tests.
  */
 @ApiMayChange
 public final class PictureExtension
@@ -24,7 +25,10 @@ public final class PictureExtension
     Pictures.beginScenario();
   }
 
-  /** A class that is constructed once has more tests than that. */
+  /**
+   * Starts recording, unless that began when the test instance was constructed. JUnit may use one
+   * instance for several tests.
+   */
   @Override
   public void beforeEach(ExtensionContext context) {
     if (!Pictures.isScenario()) {

@@ -11,9 +11,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When pictures are made, and where: {@code -Draft.picture=failed} (the default) makes one of each
- * run that failed, {@code all} of each run, {@code none} of none. They are written to {@code
- * target/pictures}.
+ * Decides which runs get a {@link Picture}, and writes the files to {@code target/pictures}. With
+ * {@code -Draft.picture=failed}, the default, each failed run gets one. With {@code all} every run
+ * gets one, and with {@code none} no run does.
  */
 @ApiMayChange
 public final class Pictures {
@@ -31,7 +31,9 @@ public final class Pictures {
 
   private Pictures() {}
 
-  /** As the property says now. */
+  /**
+   * Returns the present value of the system property {@code raft.picture}.
+   */
   public static Wanted wanted() {
     return switch (System.getProperty("raft.picture", "failed")) {
       case "all" -> Wanted.ALL;
@@ -41,21 +43,21 @@ public final class Pictures {
   }
 
   /**
-   * The file for a picture of this name.
+   * Returns the file for the picture with this name.
    *
-   * @param name of what was run; what cannot stand in the name of a file becomes a hyphen
+   * @param name the name of the run. Characters that are not safe in a file name become hyphens
    */
   public static Path file(String name) {
     return DIRECTORY.resolve(name.replaceAll("[^A-Za-z0-9_.]+", "-") + ".html");
   }
 
   /**
-   * Runs a seed. If it fails it is run again, with a recorder, and the failure says where the
-   * picture is. So runs that pass cost nothing.
+   * Runs a simulation. If it fails, this method repeats it with a recorder and adds the picture's
+   * path to the failure. Runs that pass are therefore not slowed down by recording.
    *
-   * @param name of the picture's file
-   * @param run runs the seed, the same each time; calls the consumer with the simulation before it
-   *     starts
+   * @param name the name of the picture's file
+   * @param run performs the run, the same way each time. It must pass the simulation to the
+   *     consumer before it starts it
    */
   public static <T> T of(String name, Function<Consumer<Simulation>, T> run) {
     return again(
@@ -71,10 +73,10 @@ public final class Pictures {
   }
 
   /**
-   * The same for whatever makes a cluster, of any kind, on this thread; the last that it makes is
-   * drawn.
+   * Runs any code that creates clusters on this thread, and repeats it with a recorder if it fails.
+   * The picture shows the last cluster that the code created.
    *
-   * @param run does the same each time
+   * @param run performs the run, the same way each time
    */
   public static <T> T of(String name, Supplier<T> run) {
     return again(
@@ -148,7 +150,9 @@ public final class Pictures {
     return file;
   }
 
-  /** From now on clusters that this thread makes are recorded, unless no pictures are wanted. */
+  /**
+   * Starts to record the clusters that this thread creates, unless pictures are turned off.
+   */
   public static void beginScenario() {
     RECORDS.set(wanted() != Wanted.NONE);
     LAST.remove();
@@ -160,10 +164,10 @@ public final class Pictures {
   }
 
   /**
-   * A cluster is made: it is recorded from now on, in case a picture is wanted when the scenario
-   * ends.
+   * Reports that a cluster was created. Between {@link #beginScenario} and {@link #endScenario},
+   * the cluster is recorded in case its picture is needed.
    *
-   * @param recorder begins to record it
+   * @param recorder starts the recording of the cluster
    */
   public static void made(Supplier<Picture> recorder) {
     if (RECORDS.get()) {
@@ -172,7 +176,9 @@ public final class Pictures {
   }
 
   /**
-   * @return the picture of the last cluster that this thread made, or null
+   * Stops recording new clusters on this thread.
+   *
+   * @return the picture of the last cluster that this thread created, or null if there is none
    */
   public static @Nullable Picture endScenario() {
     Picture last = LAST.get();

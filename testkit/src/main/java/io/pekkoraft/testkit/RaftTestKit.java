@@ -22,23 +22,30 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says on what a test is to run: an application's own {@link StateMachine}, on a group of members
- * that are the production code, on virtual time. Begin with {@link #of}, end with {@link #start}.
+ * Builds a simulated {@link Cluster} that runs an application's {@link StateMachine} on virtual
+ * time. The members run the production code. Begin with {@link #of} and end with {@link #start}.
  *
- * <p>A kit never changes: each method gives another one, so that one can be shared by many tests.
- * Everything of a run comes from its seed; the same seed gives the same run, bit for bit, as long
- * as the state machine and the test do nothing at random themselves.
+ * <pre>{@code
+ * RaftTestKit kit = RaftTestKit.of(Counter::new).members(5).commands(random -> new byte[0]);
+ * Cluster cluster = kit.seed(17).start();
+ * cluster.faults(Duration.ofSeconds(30));
+ * cluster.checkRecovery();
+ * }</pre>
  *
- * <p>All the while the invariants of Raft are checked, and the members' results, states and
- * snapshots are compared at equal indexes: a state machine that is not deterministic fails the
- * test. See {@link Determinism} for a check of that alone.
+ * <p>A kit is immutable: each option returns a copy, so many tests can share one kit. The seed
+ * determines the whole run. The same seed gives exactly the same run, provided that the state
+ * machine and the test use no randomness of their own.
+ *
+ * <p>The invariants of Raft are checked throughout the run, and the members' results, states and
+ * snapshots are compared at equal indexes. A state machine that is not deterministic therefore
+ * fails the test. {@link Determinism} checks that property without a cluster.
  */
 @ApiMayChange
 public final class RaftTestKit {
   /**
-   * What members run with unless {@link #settings} says otherwise: heartbeats every 100 ms,
-   * election timeout 1 s, and a snapshot whenever 1 KiB of log is there, so that tests see
-   * snapshots, and members that lag are sent one while they have a state.
+   * The default settings of the members: a heartbeat every 100 ms, an election timeout of 1 s, and
+   * a snapshot after each KiB of log. Snapshots are so frequent that tests exercise them, including
+   * the transfer to a lagging member that already has a state.
    */
   public static final NodeSettings SETTINGS =
       new NodeSettings(
@@ -76,20 +83,21 @@ public final class RaftTestKit {
   }
 
   /**
-   * Three members, seed 1, honest clocks.
+   * Creates a kit with three members, seed 1 and clocks without drift.
    *
-   * @param newStateMachine asked whenever a member starts, also after a crash; must give a new one
-   *     each time
+   * @param newStateMachine called whenever a member starts, including after a crash. It must return
+   *     a new instance each time
    */
   public static RaftTestKit of(Supplier<? extends StateMachine> newStateMachine) {
     return new RaftTestKit(member -> newStateMachine.get());
   }
 
   /**
-   * The same, for state machines with stores of their own ({@link io.pekkoraft.api.DurableState}).
+   * Creates a kit like {@link #of}, for a state machine that has a store of its own; see {@link
+   * io.pekkoraft.api.DurableState}.
    *
-   * @param newStateMachine given the member's name; opens that member's store again, and may count
-   *     on the state machine it gave for it before being used no more
+   * @param newStateMachine receives a member's name, and must open that member's store again. The
+   *     previous state machine of that member is no longer used by then
    */
   public static RaftTestKit onDisk(Function<String, ? extends StateMachine> newStateMachine) {
     return new RaftTestKit(newStateMachine);
@@ -111,7 +119,9 @@ public final class RaftTestKit {
   }
 
   /**
-   * @param count members, called a, b, c…; 1 to 9
+   * Returns a copy with another number of members, which are named a, b, c and so on.
+   *
+   * @param count 1 to 9
    */
   public RaftTestKit members(int count) {
     if (count < 1 || count > 9) {
@@ -122,7 +132,10 @@ public final class RaftTestKit {
     return copy;
   }
 
-  /** Timeouts, message delays, disk latencies and random faults all follow from it. */
+  /**
+   * Returns a copy with another seed. The seed determines all timeouts, message delays, disk
+   * latencies and random faults.
+   */
   public RaftTestKit seed(long number) {
     RaftTestKit copy = copy();
     copy.seed = number;
@@ -134,7 +147,9 @@ public final class RaftTestKit {
   }
 
   /**
-   * @param command how a person runs this seed again; told when the run fails
+   * Returns a copy with the command that repeats the run.
+   *
+   * @param command the command line that a failure report shows
    */
   public RaftTestKit replayedBy(String command) {
     RaftTestKit copy = copy();
@@ -143,11 +158,12 @@ public final class RaftTestKit {
   }
 
   /**
-   * How the members behave, by the names that settings have below {@code pekko-raft}: {@code
-   * "election-timeout = 2 s, snapshots.every-entries = 10"}. All others are those of {@link
-   * #SETTINGS}.
+   * Returns a copy with other settings for the members, written as HOCON relative to {@code
+   * pekko-raft}: {@code "election-timeout = 2 s, snapshots.every-entries = 10"}. All other settings
+   * are those of {@link #SETTINGS}.
    *
-   * @throws ConfigException naming the setting that there is not, or not with this value
+   * @throws ConfigException if a setting does not exist or has an invalid value; the message names
+   *     it
    */
   public RaftTestKit settings(String named) {
     Config known =
@@ -162,7 +178,9 @@ public final class RaftTestKit {
     return settings(SettingsReader.protocol(given.withFallback(known)));
   }
 
-  /** How the members behave; {@link #SETTINGS} otherwise. */
+  /**
+   * Returns a copy whose members use these settings instead of {@link #SETTINGS}.
+   */
   public RaftTestKit settings(NodeSettings nodeSettings) {
     RaftTestKit copy = copy();
     copy.settings = nodeSettings;
@@ -170,8 +188,9 @@ public final class RaftTestKit {
   }
 
   /**
-   * Clocks that run too fast or too slow, each in its own way, by this fraction at most. Beyond the
-   * settings' drift bound leases hold nothing, and are not checked.
+   * Returns a copy in which each member's clock runs fast or slow by a random amount of at most
+   * {@code fraction}. If that exceeds the drift bound in the settings, leases guarantee nothing and
+   * are not checked.
    */
   public RaftTestKit drift(double fraction) {
     if (!(fraction >= 0 && fraction < 0.5)) {
@@ -183,9 +202,9 @@ public final class RaftTestKit {
   }
 
   /**
-   * One member's clock.
+   * Returns a copy in which one member's clock runs at a fixed rate.
    *
-   * @param rate its seconds per second of virtual time: 1.1 is fast, 0.9 slow
+   * @param rate the clock's seconds per second of virtual time: 1.1 is fast, and 0.9 is slow
    */
   public RaftTestKit clock(String member, double rate) {
     if (!(rate > 0.5 && rate < 1.5)) {
@@ -199,10 +218,11 @@ public final class RaftTestKit {
   }
 
   /**
-   * The commands that clients propose during {@link Cluster#faults} and in {@link
-   * Cluster#checkRecovery}; without them nobody proposes there.
+   * Returns a copy with a generator for the commands that simulated clients propose during {@link
+   * Cluster#faults} and {@link Cluster#checkRecovery}. Without a generator, those methods propose
+   * none of the application's commands.
    *
-   * @param newCommand gives the bytes of a command; all that is random in it comes from the given
+   * @param newCommand returns the bytes of a command. It must take all randomness from the given
    *     generator
    */
   public RaftTestKit commands(Function<RandomGenerator, byte[]> newCommand) {
@@ -212,8 +232,9 @@ public final class RaftTestKit {
   }
 
   /**
-   * How commands read in the trace of a run that fails. Without it those that are text are shown as
-   * text, and all others in hexadecimal; what is long is cut off, with its length and a hash.
+   * Returns a copy with a function that describes commands in the trace of a failed run. By
+   * default, a command is shown as text if it is text, and otherwise in hexadecimal. A long command
+   * is truncated and shown with its length and a hash.
    */
   public RaftTestKit commandsInWords(Function<byte[], String> inWords) {
     RaftTestKit copy = copy();
@@ -222,10 +243,12 @@ public final class RaftTestKit {
   }
 
   /**
-   * Compares states by a view of them, and not by the bytes of their snapshots: for a state machine
-   * whose snapshots differ though the states are the same, as with a hash map's order.
+   * Returns a copy that compares the members' states by a view instead of by their snapshot bytes.
+   * Use it if equal states can have different snapshots, for example because of the order of a hash
+   * map.
    *
-   * @param ofState has {@code equals} and {@code hashCode} by value, and does not change later
+   * @param ofState returns a view that has value-based {@code equals} and {@code hashCode} and does
+   *     not change later
    */
   public <S extends StateMachine> RaftTestKit comparedBy(Class<S> type, Function<S, ?> ofState) {
     RaftTestKit copy = copy();
@@ -234,8 +257,8 @@ public final class RaftTestKit {
   }
 
   /**
-   * Looks at the state only after so many entries, where writing a snapshot after each takes too
-   * long. Results are compared at every entry all the same.
+   * Returns a copy that compares the states only after every so many entries. Use it if a snapshot
+   * after each entry takes too long. Results are still compared at every entry.
    */
   public RaftTestKit comparedEvery(int entries) {
     if (entries < 1) {
@@ -246,7 +269,9 @@ public final class RaftTestKit {
     return copy;
   }
 
-  /** Makes the group and starts all its members; none of them leads yet. */
+  /**
+   * Creates the group and starts all its members. No leader has been elected yet.
+   */
   public Cluster start() {
     String how = replay.isEmpty() ? "RaftTestKit seed " + seed : replay;
     double worst = drift;

@@ -5,7 +5,10 @@ import io.pekkoraft.testkit.engine.SimulatedLinks;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.annotation.ApiMayChange;
 
-/** The network of a {@link Simulation}. {@link Cluster} has the methods that cut and delay it. */
+/**
+ * The network of a {@link Simulation}. To cut links or delay messages, use the methods of {@link
+ * Cluster}.
+ */
 @ApiMayChange
 public final class SimulatedNetwork {
   private final SimulatedLinks links;
@@ -14,7 +17,10 @@ public final class SimulatedNetwork {
     this.links = links;
   }
 
-  /** Every message goes through this, as through a serializer and back; identity by default. */
+  /**
+   * Passes every message through the given function, for example to serialize and deserialize it.
+   * By default, messages are not changed.
+   */
   public void setWire(UnaryOperator<Envelope> wire) {
     links.setWire(wire);
   }

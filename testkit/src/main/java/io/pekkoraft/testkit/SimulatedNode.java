@@ -7,8 +7,8 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * A member on its machine. The machine has a disk and a clock that outlive crashes; the process has
- * the production role, its runtime and a state machine, all of which a crash takes away.
+ * A member of a {@link Simulation} on its simulated machine. The machine's disk and clock survive a
+ * crash. The process, with the production code and a state machine, does not.
  */
 @ApiMayChange
 public final class SimulatedNode {
@@ -26,7 +26,9 @@ public final class SimulatedNode {
     return member.id();
   }
 
-  /** Starts a new process, with what is on the disk. */
+  /**
+   * Starts a new process from the data on the disk.
+   */
   public void start() {
     member.start();
   }
@@ -40,7 +42,10 @@ public final class SimulatedNode {
     return member.isRunning();
   }
 
-  /** Stops the process, not the time: it handles what happens meanwhile when it resumes. */
+  /**
+   * Freezes the process while time goes on. After {@link #resume}, it handles the events that
+   * occurred in the meantime.
+   */
   public void pause() {
     member.pause();
   }
@@ -49,7 +54,9 @@ public final class SimulatedNode {
     member.resume();
   }
 
-  /** Its role; {@code FAILED} too while no process runs. */
+  /**
+   * Returns the member's role, which is {@code FAILED} while no process is running.
+   */
   public RaftStatus.Role kind() {
     return member.kind();
   }
@@ -58,12 +65,16 @@ public final class SimulatedNode {
     return member.isLeader();
   }
 
-  /** What the process knows; only while it runs. */
+  /**
+   * Returns the state that the process has in memory. The member must be running.
+   */
   public NodeState state() {
     return member.state();
   }
 
-  /** What the member says about itself. */
+  /**
+   * Returns the status that the member reports.
+   */
   public RaftStatus status() {
     return member.status();
   }

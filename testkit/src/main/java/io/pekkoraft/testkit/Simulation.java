@@ -15,9 +15,10 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole group on virtual time, in one thread, from one seed: the production roles on a simulated
- * network, simulated disks and simulated clocks. The same seed gives the same run, bit for bit. The
- * invariants are checked after every event.
+ * The low-level simulation of a whole group, which runs on one thread and on virtual time. The
+ * members run the production code on a simulated network, simulated disks and simulated clocks. The
+ * same seed gives exactly the same run, and the invariants are checked after every event. Most
+ * tests use the more convenient {@link Cluster}.
  */
 @ApiMayChange
 public final class Simulation {
@@ -26,9 +27,11 @@ public final class Simulation {
   private final Map<SimulatedMember, SimulatedNode> handles = new HashMap<>();
 
   /**
-   * @param size members, called a, b, c…
-   * @param drift by how much clocks run too fast or too slow, at most, as a fraction
-   * @param replay the command that runs this seed again, for the report
+   * Creates a simulation whose members have not started yet.
+   *
+   * @param size the number of members, which are named a, b, c and so on
+   * @param drift the largest fraction by which a clock may run fast or slow
+   * @param replay the command that repeats this run, for the failure report
    */
   public Simulation(int size, NodeSettings settings, double drift, long seed, String replay) {
     this(CheckedSimulator.of(size, settings, drift, seed, replay));
@@ -48,7 +51,10 @@ public final class Simulation {
     return handles.computeIfAbsent(member, SimulatedNode::new);
   }
 
-  /** All members, running or not. The list is a view: it also shows members that join later. */
+  /**
+   * Returns all members, whether they are running or not. The list is a view, so it also shows
+   * members that join later.
+   */
   public List<SimulatedNode> nodes() {
     return new AbstractList<>() {
       @Override
@@ -75,39 +81,49 @@ public final class Simulation {
     return simulator.nowNanos();
   }
 
-  /** How many events there were. */
+  /**
+   * Returns the number of events so far.
+   */
   public long events() {
     return simulator.events();
   }
 
-  /** Equal for two runs of the same seed, and different for others. */
+  /**
+   * Returns a hash of the run so far. It is equal for two runs with the same seed, and differs for
+   * other runs.
+   */
   public long traceHash() {
     return simulator.traceHash();
   }
 
-  /** Lets time pass. */
+  /**
+   * Lets virtual time pass.
+   */
   public void elapse(Duration time) {
     simulator.elapse(time);
   }
 
   /**
-   * Lets time pass until a condition holds.
+   * Lets virtual time pass until a condition is true.
    *
-   * @return false if it did not hold within {@code limit}
+   * @return false if the condition did not become true within {@code limit}
    */
   public boolean await(BooleanSupplier condition, Duration limit) {
     return simulator.await(condition, limit);
   }
 
-  /** Proposes a new command of so many bytes, at least 8, through a node. */
+  /**
+   * Proposes a generated command through a member. {@code bytes} is its size, which must be at
+   * least 8.
+   */
   public Operation propose(SimulatedNode node, int bytes, Duration timeout) {
     return simulator.operations().propose(node.member(), bytes, timeout);
   }
 
   /**
-   * Asks a node to hand its leadership over.
+   * Asks a member to transfer its leadership.
    *
-   * @param to null to let the leader choose
+   * @param to the next leader, or null to let the leader choose
    */
   public TransferOperation transfer(SimulatedNode node, @Nullable NodeId to, Duration timeout) {
     return simulator.operations().transfer(node.member(), to, timeout);

@@ -8,7 +8,9 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** A request to hand leadership over, and what became of it. */
+/**
+ * A leadership transfer that a test has requested, with its outcome.
+ */
 @ApiMayChange
 public final class TransferOperation {
   private final Simulator simulation;
@@ -22,7 +24,9 @@ public final class TransferOperation {
     this.node = node;
   }
 
-  /** Null while it is under way. */
+  /**
+   * Returns the outcome, or null while the transfer is in progress.
+   */
   public @Nullable TransferOutcome outcome() {
     return outcome;
   }

@@ -8,11 +8,11 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes an application's commands in its own types. For one cluster; to be used in the test's
- * own thread.
+ * Proposes commands to one {@link Cluster}, in the application's own types. Get it from {@code
+ * Cluster.client}, and use it only on the test's thread.
  *
- * @param <C> commands
- * @param <R> results
+ * @param <C> the type of the commands
+ * @param <R> the type of the results
  */
 @ApiMayChange
 public final class TypedClient<C, R> {
@@ -34,7 +34,9 @@ public final class TypedClient<C, R> {
     this.toResult = toResult;
   }
 
-  /** A command on its way, and what became of it. */
+  /**
+   * A proposed command, with its outcome.
+   */
   public static final class Request<R> {
     private final Operation operation;
     private final Function<Outcome.Committed, ? extends R> toResult;
@@ -44,7 +46,10 @@ public final class TypedClient<C, R> {
       this.toResult = toResult;
     }
 
-    /** Null while it waits; it ends when virtual time has passed its timeout, at the latest. */
+    /**
+     * Returns the outcome, or null while the command is pending. There is an outcome at the latest
+     * when its timeout has passed in virtual time.
+     */
     public @Nullable Outcome outcome() {
       return operation.outcome();
     }
@@ -54,8 +59,9 @@ public final class TypedClient<C, R> {
     }
 
     /**
-     * @return what the state machine answered
-     * @throws IllegalStateException if it is not committed; it says what became of it
+     * Returns the result of the state machine.
+     *
+     * @throws IllegalStateException if the command is not committed; the message gives its outcome
      */
     public R result() {
       return toResult.apply(operation.committed());
@@ -68,19 +74,20 @@ public final class TypedClient<C, R> {
   }
 
   /**
-   * Proposes through a member, and returns at once: let time {@link Cluster#elapse elapse}. It ends
-   * after 5 s of virtual time at the latest.
+   * Proposes a command through a member, and returns at once. Let time {@link Cluster#elapse
+   * elapse} to get the outcome, which arrives within 5 s of virtual time.
    */
   public Request<R> propose(String member, C command) {
     return new Request<>(cluster.propose(member, toBytes.apply(command), TIMEOUT), toResult);
   }
 
   /**
-   * Proposes through a member and lets time pass until it is committed. What certainly had no
-   * effect is tried again, as a patient client does.
+   * Proposes a command through a member, and lets virtual time pass until it is committed. An
+   * attempt that certainly had no effect is retried.
    *
-   * @return what the state machine answered
-   * @throws AssertionError if it ended in doubt, or is not committed within 30 s of virtual time
+   * @return the result of the state machine
+   * @throws AssertionError if the outcome is {@code Indeterminate}, or if the command is not
+   *     committed within 30 s of virtual time
    */
   public R call(String member, C command) {
     long start = cluster.simulator().nowNanos();

@@ -1,9 +1,10 @@
 /**
- * A whole group on virtual time: the production roles, runtime and rules, on a simulated network,
- * simulated disks and simulated clocks, driven by one seed. To test an application, start with
- * {@link io.pekkoraft.testkit.RaftTestKit}, {@link io.pekkoraft.testkit.Cluster} and {@link
- * io.pekkoraft.testkit.Determinism}; to script one node, with {@link
- * io.pekkoraft.testkit.NodeUnderTest}.
+ * Runs a whole group on virtual time. The members run the production code on a simulated network,
+ * simulated disks and simulated clocks, and one seed determines the whole run.
+ *
+ * <p>To test an application, start with {@link io.pekkoraft.testkit.RaftTestKit}, {@link
+ * io.pekkoraft.testkit.Cluster} and {@link io.pekkoraft.testkit.Determinism}. To drive a single
+ * member step by step, use {@link io.pekkoraft.testkit.NodeUnderTest}.
  */
 @NullMarked
 package io.pekkoraft.testkit;

@@ -22,16 +22,19 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * The processes of an application, called a, b, c…, each with its actor system on a machine of its
- * own, on virtual time: real actors, real serialization, real logs. The network, the disks, the
- * clocks and the processes are in the test's hands; time passes only in methods that wait. Made by
- * {@link ApplicationTestKit}. Not safe for use by several threads.
+ * The simulated processes of an application, as created by {@link ApplicationTestKit}. They are
+ * named a, b, c and so on, and each has an actor system on a machine of its own. Actors,
+ * serialization and logs are real. The test controls the network, the disks, the clocks and the
+ * processes.
  *
  * <pre>{@code
- * ApplicationCluster shop = ApplicationTestKit.of(Shop::start).seed(7).start();
- * shop.isolate("a");
- * shop.elapse(Duration.ofSeconds(5));
+ * try (ApplicationCluster shop = ApplicationTestKit.of(this::main).seed(7).start()) {
+ *   shop.isolate("a");
+ *   shop.elapse(Duration.ofSeconds(5));
+ * }
  * }</pre>
+ *
+ * <p>Virtual time passes only in the methods that wait. Use a cluster from one thread only.
  */
 @ApiMayChange
 public final class ApplicationCluster implements AutoCloseable {
@@ -76,10 +79,11 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * What this process is configured with above all others, from its next start on, in the place of
-   * what was said here before: so members have settings of their own, and change them one by one.
+   * Sets the configuration of one process, which overrides the common configuration from the
+   * process's next start on. It replaces the process's earlier configuration of this kind. Use it
+   * to change a setting on one member after another.
    *
-   * @param hocon as in a file
+   * @param hocon the configuration, in the syntax of a configuration file
    */
   public void configure(String name, String hocon) {
     own.put(machine(name).name(), ConfigFactory.parseString(hocon));
@@ -126,7 +130,9 @@ public final class ApplicationCluster implements AutoCloseable {
 
   // --- who is there
 
-  /** The machines, the network and the time below. */
+  /**
+   * Returns the underlying machines, network and virtual time.
+   */
   public VirtualWorld world() {
     return world;
   }
@@ -135,7 +141,9 @@ public final class ApplicationCluster implements AutoCloseable {
     return machines.stream().map(Machine::name).toList();
   }
 
-  /** All but these. */
+  /**
+   * Returns the names of all processes except the given ones.
+   */
   public List<String> others(String... names) {
     return names().stream().filter(name -> !List.of(names).contains(name)).toList();
   }
@@ -144,26 +152,28 @@ public final class ApplicationCluster implements AutoCloseable {
     return world.machine(name);
   }
 
-  /** True from a start until the process has ended; it may stand still. */
+  /**
+   * Returns true from the start of a process until its end, even while it is paused.
+   */
   public boolean isRunning(String name) {
     return machine(name).isRunning();
   }
 
   /**
-   * The actor system of a running process. To tell its actors something, that is enough; what
-   * starts something in it belongs into {@link #on}.
+   * Returns the actor system of a running process. You can send messages to its actors directly,
+   * but code that starts something in it must run inside {@link #on}.
    *
-   * @throws IllegalStateException if it does not run
+   * @throws IllegalStateException if the process is not running
    */
   public ActorSystem<?> system(String name) {
     return machine(name).system();
   }
 
   /**
-   * Runs code in a process, as if it were called there.
+   * Runs code inside a process, as if the process had called it.
    *
-   * @return what it returns
-   * @throws IllegalStateException if it does not run
+   * @return the result of the code
+   * @throws IllegalStateException if the process is not running or is paused
    */
   public <T> T on(String name, Function<ActorSystem<?>, T> code) {
     Machine machine = machine(name);
@@ -178,7 +188,9 @@ public final class ApplicationCluster implements AutoCloseable {
 
   // --- processes come and go
 
-  /** Starts a process on what its disk holds; nothing if it runs. */
+  /**
+   * Starts a process from the data on its disk. Does nothing if it is already running.
+   */
   public void start(String name) {
     Machine machine = machine(name);
     if (!machine.isRunning()) {
@@ -189,26 +201,32 @@ public final class ApplicationCluster implements AutoCloseable {
     }
   }
 
-  /** As {@code kill -9}: the process is gone without a word. */
+  /**
+   * Kills a process without warning, like {@code kill -9}.
+   */
   public void crash(String name) {
     machine(name).kill();
   }
 
-  /** The machine stops, and what was not flushed to its disk may be lost. */
+  /**
+   * Cuts the power of a machine. Data that was not flushed to its disk may be lost.
+   */
   public void losePower(String name) {
     machine(name).losePower();
   }
 
   /**
-   * The actor system terminates in order, with Pekko's coordinated shutdown.
+   * Terminates the actor system gracefully, with Pekko's coordinated shutdown.
    *
-   * @throws AssertionError if it does not within a minute
+   * @throws AssertionError if it does not terminate within a minute of virtual time
    */
   public void terminate(String name) {
     machine(name).terminate();
   }
 
-  /** As SIGSTOP: the process stands still, its clock goes on. */
+  /**
+   * Freezes a process until {@link #resume}, like SIGSTOP. Its clock keeps running.
+   */
   public void pause(String name) {
     machine(name).pause();
   }
@@ -217,7 +235,9 @@ public final class ApplicationCluster implements AutoCloseable {
     machine(name).resume();
   }
 
-  /** Ends all processes, as {@link #crash} does: nothing happens here any more. */
+  /**
+   * Kills all processes, like {@link #crash}.
+   */
   @Override
   public void close() {
     names().forEach(this::crash);
@@ -225,23 +245,31 @@ public final class ApplicationCluster implements AutoCloseable {
 
   // --- the network
 
-  /** From now on {@code to} hears nothing of {@code from}. */
+  /**
+   * Drops all messages from one process to another. The opposite direction still works.
+   */
   public void cutOneWay(String from, String to) {
     world.network().cut(from, to);
   }
 
-  /** From now on neither hears the other. */
+  /**
+   * Drops all messages between two processes, in both directions.
+   */
   public void cut(String one, String other) {
     cutOneWay(one, other);
     cutOneWay(other, one);
   }
 
-  /** Nobody hears it, and it hears nobody. */
+  /**
+   * Drops all messages from and to a process.
+   */
   public void isolate(String name) {
     others(name).forEach(other -> cut(name, other));
   }
 
-  /** Those hear each other, and nobody else. */
+  /**
+   * Splits the network in two: the given processes on one side, and all others on the other.
+   */
   public void partition(String... side) {
     for (String one : side) {
       others(side).forEach(other -> cut(one, other));
@@ -249,16 +277,16 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * All links work again, and no kind of message is delayed; what is held stays so, until it is
-   * released or {@link #calm} is said.
+   * Ends all cuts and the delays for kinds of messages. Held messages stay held until they are
+   * released or {@link #calm} is called.
    */
   public void heal() {
     world.network().healAll();
   }
 
   /**
-   * Nothing is wrong any more, whatever was said before: {@link #heal}, and holds end and what they
-   * have arrives; disks are well, and all processes run.
+   * Ends all faults. This method heals the network, ends all holds and delivers their messages,
+   * ends the faults of the disks, and starts or resumes all processes.
    */
   public void calm() {
     network().calm();
@@ -272,14 +300,16 @@ public final class ApplicationCluster implements AutoCloseable {
     }
   }
 
-  /** From now on messages of that class, and of those below it, take so much longer. */
+  /**
+   * Delays messages of this class and its subclasses by the additional time {@code more}.
+   */
   public void delay(Class<?> kind, Duration more) {
     world.network().delay(carries(kind), more);
   }
 
   /**
-   * From now on messages of that class are kept back, in {@link Network#held}, until they are
-   * released or {@link Network#holdNothing} is said. Replaces what was held before.
+   * Keeps back messages of this class, until {@link Network#holdNothing} is called. They wait in
+   * {@link Network#held} until they are released. The rule replaces any earlier one.
    */
   public void hold(Class<?> kind) {
     world.network().hold(carries(kind));
@@ -296,35 +326,38 @@ public final class ApplicationCluster implements AutoCloseable {
   // --- time, and what is so
 
   /**
-   * Lets time go on.
+   * Lets virtual time pass.
    *
-   * @throws AssertionError if something happened that must not
+   * @throws AssertionError if an invariant is violated or another problem occurs
    */
   public void elapse(Duration duration) {
     world.elapse(duration);
   }
 
   /**
-   * For code of a process, such as a handler: it takes so long, as with {@code Thread.sleep}, and
-   * all else goes on meanwhile. Of two that work at a time, the one that began first ends last.
+   * Simulates slow code inside a process, such as a message handler. The calling code takes this
+   * much virtual time, as with {@code Thread.sleep}, while everything else continues. If two calls
+   * overlap, the one that began first ends last.
    *
-   * @throws IllegalStateException if it is not called by code that runs in a process
+   * @throws IllegalStateException if the calling code does not run inside a process
    */
   public void work(Duration duration) {
     MachineBoot.current().takeTime(duration.toNanos());
   }
 
-  /** Virtual time since the beginning. */
+  /**
+   * Returns the virtual time since the start.
+   */
   public Duration now() {
     return Duration.ofNanos(world.nowNanos());
   }
 
   /**
-   * Lets time go on until it is so.
+   * Lets virtual time pass until the condition is true.
    *
-   * @param what is waited for, for the report
-   * @param condition asked at every step; must not change anything
-   * @throws AssertionError if it is not so within {@code limit}
+   * @param what a description of the condition, for the failure report
+   * @param condition evaluated after every step. It must have no side effects
+   * @throws AssertionError if the condition is not true within {@code limit}
    */
   public void await(String what, Duration limit, BooleanSupplier condition) {
     if (!world.await(condition, limit)) {
@@ -333,14 +366,14 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Lets time go on until a stage is completed that was made by Pekko: of an ask, or of a lease.
-   * Not one behind it, as {@code thenApply} gives: that may be completed by another thread, at any
-   * time.
+   * Lets virtual time pass until a stage that Pekko created is complete, such as that of an ask or
+   * a lease. Do not pass a derived stage, such as the result of {@code thenApply}, because another
+   * thread may complete that at any time.
    *
-   * @param what is waited for, for the report
-   * @return the stage's value
-   * @throws java.util.concurrent.CompletionException if it was completed by a failure
-   * @throws AssertionError if it is not completed within {@code limit}
+   * @param what a description of the stage, for the failure report
+   * @return the value of the stage
+   * @throws java.util.concurrent.CompletionException if the stage failed
+   * @throws AssertionError if the stage is not complete within {@code limit}
    */
   public <T> T await(String what, Duration limit, CompletionStage<T> stage) {
     CompletableFuture<T> future = stage.toCompletableFuture();
@@ -349,33 +382,38 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * @throws AssertionError if something is not so that must always be, or something has happened
-   *     that must not
+   * Checks the invariants now.
+   *
+   * @throws AssertionError if an invariant is violated or another problem has occurred
    */
   public void check() {
     world.checkNow();
   }
 
-  /** What happened last, below {@code what}, and how to see it again. */
+  /**
+   * Returns a report with the headline {@code what}, the last events, and the way to repeat the
+   * run.
+   */
   public String report(String what) {
     return world.report(what);
   }
 
   /**
-   * From now on it must be so after every step: a message handled, a timer, an arrival.
+   * Adds an invariant, which must be true after every later step. A step is a handled message, a
+   * timer or the arrival of a message.
    *
-   * @param condition quick; must not change anything
+   * @param condition must be quick and have no side effects
    */
   public void always(String invariant, BooleanSupplier condition) {
     world.always(invariant, condition);
   }
 
   /**
-   * Whatever goes wrong at random for so long, as the seed draws it: cuts, partitions, pauses,
-   * crashes, losses of power, lost and late messages. Afterwards nothing is wrong any more, and all
-   * processes run.
+   * Injects random faults while {@code duration} of virtual time passes: cuts, partitions, pauses,
+   * crashes, power losses, and lost and late messages. The faults follow from the seed. When the
+   * method returns, all faults have ended and all processes are running.
    *
-   * @return how often each kind happened
+   * @return how often each kind of fault occurred
    */
   public Map<String, Integer> faults(Duration duration) {
     ApplicationFaults faults = new ApplicationFaults(this, random.split());

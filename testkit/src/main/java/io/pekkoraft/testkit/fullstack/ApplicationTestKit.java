@@ -13,13 +13,23 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Says what a test is to run: an application of several processes, each an actor system with all
- * that the application starts in it, on virtual time. Begin with {@link #of}, end with {@link
- * #start}. Singletons, leases and groups are started by the same calls as in production.
+ * Builds an {@link ApplicationCluster}, which runs several processes of an application on virtual
+ * time. Each process is a real actor system, in which the application starts its singletons, leases
+ * and groups with the same calls as in production. Begin with {@link #of} and end with {@link
+ * #start}.
  *
- * <p>A kit never changes: each method gives another one, so that one can be shared by many tests.
- * Everything of a run comes from its seed; the same seed gives the same run, bit for bit, as long
- * as the application does nothing at random itself and starts no threads.
+ * <pre>{@code
+ * ApplicationTestKit kit =
+ *     ApplicationTestKit.of(process -> PekkoRaft.get(process).start("counter", new Counter()))
+ *         .config("include classpath(\"pekko-raft-application.conf\")");
+ * try (ApplicationCluster cluster = kit.seed(7).start()) {
+ *   cluster.faults(Duration.ofSeconds(30));
+ * }
+ * }</pre>
+ *
+ * <p>A kit is immutable: each option returns a copy, so many tests can share one kit. The seed
+ * determines the whole run. The same seed gives exactly the same run, provided that the application
+ * uses no randomness of its own and starts no threads.
  */
 @ApiMayChange
 public final class ApplicationTestKit {
@@ -40,18 +50,20 @@ public final class ApplicationTestKit {
   }
 
   /**
-   * Three processes, called a, b and c, seed 1, honest clocks.
+   * Creates a kit with three processes named a, b and c, seed 1 and clocks without drift.
    *
-   * @param main what each process does when its actor system is there, at every start
+   * @param main the startup code of a process, which runs at every start once the actor system
+   *     exists
    */
   public static ApplicationTestKit of(Consumer<ActorSystem<?>> main) {
     return new ApplicationTestKit(name -> Behaviors.empty(), main);
   }
 
   /**
-   * The same for an application whose guardian starts all.
+   * Creates a kit like {@link #of}, for an application whose guardian actor starts everything.
    *
-   * @param guardian of the process with that name; asked at every start
+   * @param guardian returns the guardian for the process with the given name. It is called at every
+   *     start
    */
   public static ApplicationTestKit ofGuardian(Function<String, ? extends Behavior<?>> guardian) {
     return new ApplicationTestKit(guardian, system -> {});
@@ -70,7 +82,9 @@ public final class ApplicationTestKit {
   }
 
   /**
-   * @param count processes, called a, b, c…; 1 to 9
+   * Returns a copy with another number of processes, which are named a, b, c and so on.
+   *
+   * @param count 1 to 9
    */
   public ApplicationTestKit processes(int count) {
     if (count < 1 || count > 9) {
@@ -81,7 +95,10 @@ public final class ApplicationTestKit {
     return copy;
   }
 
-  /** Timeouts, message delays, the order of mailboxes and random faults all follow from it. */
+  /**
+   * Returns a copy with another seed. The seed determines all timeouts, message delays, random
+   * faults and the order in which mailboxes run.
+   */
   public ApplicationTestKit seed(long number) {
     ApplicationTestKit copy = copy();
     copy.seed = number;
@@ -93,7 +110,9 @@ public final class ApplicationTestKit {
   }
 
   /**
-   * @param command how a person runs this seed again; told when the run fails
+   * Returns a copy with the command that repeats the run.
+   *
+   * @param command the command line that a failure report shows
    */
   public ApplicationTestKit replayedBy(String command) {
     ApplicationTestKit copy = copy();
@@ -101,7 +120,10 @@ public final class ApplicationTestKit {
     return copy;
   }
 
-  /** Clocks that run too fast or too slow, each in its own way, by this fraction at most. */
+  /**
+   * Returns a copy in which each machine's clock runs fast or slow by a random amount of at most
+   * {@code fraction}.
+   */
   public ApplicationTestKit drift(double fraction) {
     if (!(fraction >= 0 && fraction < 0.5)) {
       throw new IllegalArgumentException("a drift is at least 0 and below 0.5, not " + fraction);
@@ -112,10 +134,11 @@ public final class ApplicationTestKit {
   }
 
   /**
-   * Configuration of the actor systems, above the {@code application.conf} that is found as usual.
-   * Who is who below {@code pekko-raft.node} is said by the kit already.
+   * Returns a copy with additional configuration for all actor systems, which overrides the usual
+   * {@code application.conf}. The kit itself sets the node id, the data directory and the members
+   * under {@code pekko-raft.node}.
    *
-   * @param hocon as in a file
+   * @param hocon the configuration, in the syntax of a configuration file
    */
   public ApplicationTestKit config(String hocon) {
     ApplicationTestKit copy = copy();
@@ -124,12 +147,12 @@ public final class ApplicationTestKit {
   }
 
   /**
-   * Configuration of one process alone, above that of all. A later call for the same process adds
-   * to it, and counts where both say something. {@link ApplicationCluster#configure} changes it for
-   * later starts.
+   * Returns a copy with additional configuration for one process, which overrides the common
+   * configuration. A later call for the same process adds to it and wins any conflict. {@link
+   * ApplicationCluster#configure} replaces it for later starts.
    *
-   * @param name of the process
-   * @param hocon as in a file
+   * @param name the name of the process
+   * @param hocon the configuration, in the syntax of a configuration file
    */
   public ApplicationTestKit config(String name, String hocon) {
     ApplicationTestKit copy = copy();
@@ -138,14 +161,18 @@ public final class ApplicationTestKit {
     return copy;
   }
 
-  /** What else the actor systems are created with. */
+  /**
+   * Returns a copy whose actor systems are created with this additional setup.
+   */
   public ApplicationTestKit setup(ActorSystemSetup more) {
     ApplicationTestKit copy = copy();
     copy.setup = more;
     return copy;
   }
 
-  /** Makes the machines and starts a process on each. */
+  /**
+   * Creates the machines and starts a process on each.
+   */
   public ApplicationCluster start() {
     VirtualWorld world =
         VirtualWorld.of(seed, replay.isEmpty() ? "ApplicationTestKit seed " + seed : replay);

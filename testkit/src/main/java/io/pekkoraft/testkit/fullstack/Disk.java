@@ -27,9 +27,9 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A machine's disk. What a process writes is there for any reader, and on the disk for sure only
- * when it was flushed; {@link Machine#losePower} decides about the rest. Every call of the stores
- * can fail, or be the last before the power goes.
+ * The simulated disk of a {@link Machine}. Written data is visible to readers at once, but it is
+ * durable only after a flush; {@link Machine#losePower} may lose the rest. A test can make any
+ * storage call fail, or cut the power during it.
  */
 @ApiMayChange
 public final class Disk {
@@ -63,8 +63,8 @@ public final class Disk {
   // --- orders
 
   /**
-   * How long a user of the disk waits for it, each time: a pass of the log's writer, a snapshot
-   * file. Without orders, no time at all.
+   * Sets the range of the disk's latency, which applies to each pass of the log writer and to each
+   * snapshot file. By default, the disk takes no time.
    */
   public void setLatency(Duration least, Duration most) {
     leastNanos = least.toNanos();
@@ -72,50 +72,55 @@ public final class Disk {
   }
 
   /**
-   * A flush fails, after {@code more} that succeed; those behind it succeed again, but what it was
-   * asked for is never written, as Linux does it.
+   * Makes one flush fail, after {@code more} successful ones. Later flushes succeed again, but as
+   * on Linux, the data of the failed flush is never written.
    */
   public void failFlushAfter(int more) {
     flushesUntilFailure = more;
   }
 
   /**
-   * A flush of a directory fails, after {@code more} that succeed: which files it has, and by what
-   * names, is not on the disk for sure until it is flushed again.
+   * Makes one flush of a directory fail, after {@code more} successful ones. The directory's list
+   * of files and their names is not durable until it is flushed again.
    */
   public void failDirectorySyncAfter(int more) {
     directorySyncsUntilFailure = more;
   }
 
-  /** Files can grow by so much from now on, all together. */
+  /**
+   * Sets the free space: from now on, all files together can grow by this many bytes.
+   */
   public void setUsable(long bytes) {
     usableBytes = bytes;
   }
 
   /**
-   * Whether each write takes space, also one over bytes that were written before, as on a file
-   * system that copies on write. One that finds too little is written as far as there is space.
+   * Sets whether overwriting existing bytes also takes space, as on a copy-on-write file system. In
+   * that mode, a write that does not fit is performed as far as there is space.
    */
   public void setCopiesOnWrite(boolean copies) {
     copiesOnWrite = copies;
   }
 
   /**
-   * Whether a loss of power may take what was not flushed, as the seed draws, or nothing of it, as
-   * if it were written just in time.
+   * Sets whether a power loss may lose unflushed data. If true, which is the default, the seed
+   * decides what is lost. If false, all of it survives.
    */
   public void setLosesUnflushed(boolean loses) {
     losesUnflushed = loses;
   }
 
-  /** The power of the machine goes in the middle of its {@code more}-th next call. */
+  /**
+   * Cuts the machine's power in the middle of a later storage call. With {@code more} = 1, that is
+   * the next call.
+   */
   public void losePowerAfter(int more) {
     powerGoesAt = calls + more;
   }
 
   /**
-   * Flips a bit in each event of the oldest file of the log, also while a process runs. A member
-   * finds out when it reads one of them again.
+   * Flips a bit in each event of the log's oldest file, even while a process is running. A member
+   * detects the damage when it next reads one of those events.
    */
   public void damageOldestSegment() {
     DiskDamage.flipInOldestSegment(this);
@@ -138,7 +143,10 @@ public final class Disk {
     }
   }
 
-  /** All orders are undone. What was not written stays so. */
+  /**
+   * Removes the latency, the space limit and all scheduled failures. Data that was not written
+   * stays lost.
+   */
   public void heal() {
     setLatency(Duration.ZERO, Duration.ZERO);
     powerGoesAt = Long.MAX_VALUE;
@@ -148,8 +156,8 @@ public final class Disk {
   }
 
   /**
-   * Whether a call has failed that asked for something to be stored, or may have been left out for
-   * want of space.
+   * Returns whether a write or flush has failed, or whether a write may have been omitted for lack
+   * of space.
    */
   public boolean hasFailed() {
     return failedFlushes > 0 || hasLackedSpace();
@@ -169,7 +177,9 @@ public final class Disk {
     return mostNanos > 0 ? "slow" : "";
   }
 
-  /** How many calls have changed something. */
+  /**
+   * Returns the number of calls that have changed something.
+   */
   public long calls() {
     return calls;
   }
@@ -180,22 +190,30 @@ public final class Disk {
     return version;
   }
 
-  /** How many flushes have failed, of files and of directories. */
+  /**
+   * Returns the number of failed flushes, of both files and directories.
+   */
   public long failedFlushes() {
     return failedFlushes;
   }
 
-  /** How many writes found no space. */
+  /**
+   * Returns the number of writes that failed for lack of space.
+   */
   public long refusedWrites() {
     return refusedWrites;
   }
 
-  /** How many sectors and directory entries were lost with the power. */
+  /**
+   * Returns the number of sectors and directory entries that power losses have destroyed.
+   */
   public long piecesLost() {
     return piecesLost;
   }
 
-  /** How many sectors and directory entries survived though nobody had flushed them. */
+  /**
+   * Returns the number of unflushed sectors and directory entries that survived a power loss.
+   */
   public long piecesKept() {
     return piecesKept;
   }
@@ -210,9 +228,10 @@ public final class Disk {
   }
 
   /**
-   * All that was written is there for sure, as some time after its process was killed.
+   * Makes all written data durable, as the operating system does some time after a process was
+   * killed.
    *
-   * @throws IllegalStateException if a process runs
+   * @throws IllegalStateException if a process is running
    */
   public void settle() {
     notInUse();
@@ -233,10 +252,10 @@ public final class Disk {
   }
 
   /**
-   * Damages what was written last into the log: one bit is another from now on. A member finds out
-   * when it starts, and takes no part from then on.
+   * Flips one bit in the last write to the log. A member detects the damage when it starts, and
+   * does not take part from then on.
    *
-   * @throws IllegalStateException if a process runs, or there is no log
+   * @throws IllegalStateException if a process is running, or if there is no log
    */
   public void damage() {
     notInUse();
@@ -244,10 +263,10 @@ public final class Disk {
   }
 
   /**
-   * A file is gone, though it was flushed.
+   * Removes a file, even though it was flushed.
    *
-   * @param directory where it is, such as {@code /data/journal}
-   * @throws IllegalStateException if a process runs, or there is no such file
+   * @param directory the directory of the file, such as {@code /data/journal}
+   * @throws IllegalStateException if a process is running, or if there is no such file
    */
   public void lose(String directory, String file) {
     notInUse();
@@ -259,9 +278,9 @@ public final class Disk {
   }
 
   /**
-   * No file is left, as on a new disk.
+   * Removes all files, as if the disk had been replaced.
    *
-   * @throws IllegalStateException if a process runs
+   * @throws IllegalStateException if a process is running
    */
   public void wipe() {
     notInUse();
@@ -269,14 +288,16 @@ public final class Disk {
     directories.values().forEach(SimulatedDirectory::wipe);
   }
 
-  /** All files of a disk as they were once. */
+  /**
+   * A copy of all files of a disk at one point in time.
+   */
   public static final class Copy {
     private final Map<String, Map<String, byte[]>> directories = new TreeMap<>();
 
     /**
-     * Reads real files, such as a tool has written them.
+     * Creates a copy from real files, such as those that a tool has written.
      *
-     * @param root the real directory that stands for the root of the disk
+     * @param root the real directory that corresponds to the root of the disk
      */
     public static Copy readFrom(Path root) throws IOException {
       Copy copy = new Copy();
@@ -291,9 +312,9 @@ public final class Disk {
     }
 
     /**
-     * Writes real files, for a tool that works on data directories.
+     * Writes the copy as real files, for a tool that works on data directories.
      *
-     * @param root the real directory that stands for the root of the disk
+     * @param root the real directory that corresponds to the root of the disk
      */
     public void writeTo(Path root) throws IOException {
       for (var directory : directories.entrySet()) {
@@ -305,7 +326,9 @@ public final class Disk {
     }
   }
 
-  /** A backup: what is on the disk for sure now. */
+  /**
+   * Returns a copy of the data that is durable now.
+   */
   public Copy copy() {
     Copy copy = new Copy();
     directories.forEach((path, directory) -> copy.directories.put(path, directory.durable()));
@@ -313,9 +336,10 @@ public final class Disk {
   }
 
   /**
-   * All later writes are gone, as when somebody restores a backup.
+   * Replaces the disk's contents with a copy, as when an operator restores a disk image. All later
+   * writes are lost.
    *
-   * @throws IllegalStateException if a process runs
+   * @throws IllegalStateException if a process is running
    */
   public void putBack(Copy copy) {
     wipe();
@@ -359,10 +383,10 @@ public final class Disk {
   }
 
   /**
-   * What is on the disk for sure, if the power went now.
+   * Returns the data of one directory that is certain to survive a power loss now.
    *
-   * @param path of a directory
-   * @return a copy, for reading
+   * @param path the path of the directory
+   * @return a copy for reading
    */
   public Storage durable(String path) {
     SimulatedDirectory directory = directories.get(path);

@@ -7,7 +7,10 @@ import io.pekkoraft.testkit.fullstack.process.Parcel;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
-/** A message on its way from one machine to another. Each copy is a flight of its own. */
+/**
+ * A message in transit from one machine to another. Each duplicate of a message is a separate
+ * flight.
+ */
 @ApiMayChange
 public final class Flight {
   private final long number;
@@ -35,7 +38,9 @@ public final class Flight {
     this.wire = wire;
   }
 
-  /** In the order of sending. */
+  /**
+   * Returns the sequence number of the message, in the order of sending.
+   */
   public long number() {
     return number;
   }
@@ -48,17 +53,24 @@ public final class Flight {
     return to;
   }
 
-  /** As it was sent; what arrives is created again, from bytes. */
+  /**
+   * Returns the object that was sent. The receiver gets a deserialized copy.
+   */
   public Object message() {
     return message;
   }
 
-  /** The message if it is one of a Raft member, or null. */
+  /**
+   * Returns the Raft message that this flight carries, or null if it carries something else.
+   */
   public @Nullable PeerMessage peerMessage() {
     return message instanceof Envelope envelope ? envelope.message() : null;
   }
 
-  /** Whether it is a member's message of that kind, as {@code VoteReply.class}. */
+  /**
+   * Returns whether this flight carries a Raft message of the given kind, such as {@code
+   * VoteReply.class}.
+   */
   public boolean is(Class<? extends PeerMessage> kind) {
     return kind.isInstance(peerMessage());
   }

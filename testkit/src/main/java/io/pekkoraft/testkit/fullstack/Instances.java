@@ -15,10 +15,22 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * The instances of one singleton in all processes of an {@link ApplicationCluster}. One for each
- * run. It insists, in the order of virtual time, that one instance acts at a time: none begins a
- * handler (its start, a message, a signal other than its end) once one with a later token has, and
- * no token is that of two processes.
+ * Observes the instances of one singleton in all processes of an {@link ApplicationCluster}, and
+ * fails the test unless only one acts at a time. Create one for each run, and wrap the singleton's
+ * behaviour with {@link #observed}:
+ *
+ * <pre>{@code
+ * Instances instances = Instances.of("invoice-numbers");
+ * RaftSingletonActor<Command> singleton =
+ *     RaftSingletonActor.of(
+ *         token -> instances.observed(token.value(), InvoiceNumbers.create(table, token)),
+ *         "invoice-numbers");
+ * }</pre>
+ *
+ * <p>Two rules are checked, in the order of virtual time. No instance may begin a handler once an
+ * instance with a greater token has begun one, and no token may belong to two processes. A handler
+ * is the instance's start, a message, or a signal other than {@code PostStop} and {@code
+ * PreRestart}.
  */
 @ApiMayChange
 public final class Instances {
@@ -50,14 +62,16 @@ public final class Instances {
   }
 
   /**
-   * @param name for reports
+   * Creates an observer for one singleton.
+   *
+   * @param name the name to use in failure reports
    */
   public static Instances of(String name) {
     return new Instances(name);
   }
 
   /**
-   * The same behaviour, watched. To be put around what a singleton is made of.
+   * Wraps the behaviour of an instance so that it is observed.
    *
    * @param token the instance's fencing token
    */
@@ -69,12 +83,18 @@ public final class Instances {
         });
   }
 
-  /** How many have begun and neither stopped nor gone with their process; paused ones count. */
+  /**
+   * Returns the number of instances that have started and have neither stopped nor died with their
+   * process. Paused instances count.
+   */
   public int alive() {
     return (int) begun.stream().filter(one -> !one.stopped && !one.boot.isOver()).count();
   }
 
-  /** The processes of those that are {@link #alive}, those that began first first. */
+  /**
+   * Returns the names of the processes whose instances are {@link #alive}, in the order in which
+   * the instances started.
+   */
   public List<String> processes() {
     return begun.stream()
         .filter(one -> !one.stopped && !one.boot.isOver())
@@ -82,17 +102,23 @@ public final class Instances {
         .toList();
   }
 
-  /** The greatest token that has acted; 0 before. */
+  /**
+   * Returns the greatest token of any instance that has acted, or 0 if none has.
+   */
   public long newestToken() {
     return newestToken;
   }
 
-  /** The tokens of all instances that have begun, in the order of their starts. */
+  /**
+   * Returns the tokens of all instances that have started, in the order of their starts.
+   */
   public List<Long> tokens() {
     return begun.stream().map(one -> one.token).toList();
   }
 
-  /** How many handlers have begun. */
+  /**
+   * Returns the number of handlers that have begun.
+   */
   public long acts() {
     return acts;
   }

@@ -26,8 +26,8 @@ import org.apache.pekko.dispatch.ExecutionContexts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine: an address, a clock, a disk, and at most one process with one actor system. The
- * process comes and goes, the rest stays.
+ * A simulated machine with an address, a clock and a disk. It runs at most one process, which has
+ * one actor system. The address, the clock and the disk outlive the process.
  */
 @ApiMayChange
 public final class Machine {
@@ -66,7 +66,9 @@ public final class Machine {
     this.disk = new Disk(this, random.split());
   }
 
-  /** Also the name of its host. */
+  /**
+   * Returns the name of the machine, which is also its host name.
+   */
   public String name() {
     return name;
   }
@@ -76,7 +78,9 @@ public final class Machine {
     return world;
   }
 
-  /** Where others reach its actor system: {@code pekko://system@name:2551}. */
+  /**
+   * Returns the address of its actor system: {@code pekko://system@name:2551}.
+   */
   public Address address() {
     return address;
   }
@@ -121,7 +125,9 @@ public final class Machine {
   }
 
   /**
-   * @throws IllegalStateException if nothing runs here
+   * Returns the actor system of the running process.
+   *
+   * @throws IllegalStateException if no process is running
    */
   public ActorSystem<?> system() {
     ActorSystem<?> running = system;
@@ -134,20 +140,25 @@ public final class Machine {
   // --- its clock
 
   /**
-   * How many nanoseconds its clock counts in a virtual one from now on; set it while no process
-   * runs, whose timers are armed by the old rate.
+   * Sets how many nanoseconds the machine's clock advances per virtual nanosecond. Call this method
+   * while no process is running, because running timers keep the old rate.
    */
   public void setClockRate(double rate) {
     clockOrigin = clockNanos() - (long) (world.time().nowNanos() * rate);
     clockRate = rate;
   }
 
-  /** What its monotonic clock shows. */
+  /**
+   * Returns the reading of the machine's monotonic clock.
+   */
   public long clockNanos() {
     return clockOrigin + (long) (world.time().nowNanos() * clockRate);
   }
 
-  /** How wrong its time of day is from now on; ahead if positive. No timeout depends on it. */
+  /**
+   * Sets the error of the machine's time of day. A positive value puts it ahead. Timeouts do not
+   * depend on the time of day.
+   */
   public void setTimeOfDayError(Duration error) {
     timeOfDayErrorMicros = error.toNanos() / 1000;
   }
@@ -164,17 +175,21 @@ public final class Machine {
   // --- its process
 
   /**
-   * Starts a process with an actor system. Returns when that is there, at the same virtual instant.
+   * Starts a process with an actor system. The method returns when the system exists, and no
+   * virtual time passes.
    *
-   * @param overrides configuration before {@code reference.conf} and {@code application.conf}
-   * @throws IllegalStateException if one is running
+   * @param overrides configuration that takes precedence over {@code application.conf} and {@code
+   *     reference.conf}
+   * @throws IllegalStateException if a process is already running
    */
   public <T> ActorSystem<T> start(Behavior<T> guardian, Config overrides) {
     return start(guardian, overrides, ActorSystemSetup.empty());
   }
 
   /**
-   * @param setup what else the actor system is created with
+   * Starts a process like {@link #start(Behavior, Config)}.
+   *
+   * @param setup additional setup for the actor system
    */
   public <T> ActorSystem<T> start(Behavior<T> guardian, Config overrides, ActorSystemSetup setup) {
     if (boot != null) {
@@ -219,7 +234,9 @@ public final class Machine {
     return members;
   }
 
-  /** Runs code as this machine's: what it makes belongs to its process. */
+  /**
+   * Runs code inside this machine's process, so that whatever it creates belongs to that process.
+   */
   public void run(Runnable code) {
     MachineBoot running = boot;
     if (running == null) {
@@ -247,10 +264,10 @@ public final class Machine {
   }
 
   /**
-   * Threads of these dispatchers do nothing from now on: the disk that they wait for hangs, or the
-   * code that they run.
+   * Blocks the threads of some dispatchers, as if the disk or the code that they wait for hung. The
+   * rule replaces any earlier one.
    *
-   * @param which tells by its name whether a dispatcher that waits for the disk is one of them
+   * @param which selects by name among the dispatchers that wait for the disk
    */
   public void hang(Predicate<String> which) {
     hanging = which;
@@ -259,7 +276,9 @@ public final class Machine {
     waited.forEach(Runnable::run);
   }
 
-  /** What hangs goes on. */
+  /**
+   * Unblocks the threads that {@link #hang} has blocked.
+   */
   public void hangNoMore() {
     hang(dispatcher -> false);
   }
@@ -275,8 +294,8 @@ public final class Machine {
   }
 
   /**
-   * The power goes: the process is gone, and of what was not flushed any part may be lost, as the
-   * seed draws.
+   * Cuts the power. The process ends, and the seed decides which parts of the unflushed data are
+   * lost.
    */
   public void losePower() {
     end("loses power");
@@ -284,12 +303,17 @@ public final class Machine {
     disk.losePower();
   }
 
-  /** How often its power went. */
+  /**
+   * Returns how often the machine has lost power.
+   */
   public long powerLosses() {
     return powerLosses;
   }
 
-  /** {@code kill -9}: the process is gone, the operating system still writes what it was given. */
+  /**
+   * Kills the process, like {@code kill -9}. The operating system still writes the data that it was
+   * given.
+   */
   public void kill() {
     closeConnections();
     end("is killed");
@@ -315,9 +339,9 @@ public final class Machine {
   }
 
   /**
-   * The actor system terminates in order.
+   * Terminates the actor system gracefully.
    *
-   * @throws AssertionError if it does not within a minute of virtual time
+   * @throws AssertionError if it does not terminate within a minute of virtual time
    */
   public void terminate() {
     boolean[] ended = new boolean[1];
@@ -328,9 +352,9 @@ public final class Machine {
   }
 
   /**
-   * As {@link #terminate}, without waiting.
+   * Begins to {@link #terminate} the actor system, and returns at once.
    *
-   * @param then called when the process has ended by that
+   * @param then called when the termination has ended the process
    */
   public void beginTermination(Runnable then) {
     ActorSystem<?> running = system();
@@ -358,7 +382,9 @@ public final class Machine {
     }
   }
 
-  /** As SIGSTOP: nothing of its process runs until {@link #resume}, its clock goes on. */
+  /**
+   * Freezes the process until {@link #resume}, like SIGSTOP. Its clock keeps running.
+   */
   public void pause() {
     MachineBoot running = boot;
     if (running != null && !running.isPaused()) {
@@ -383,7 +409,9 @@ public final class Machine {
     return resumedNanos;
   }
 
-  /** Whether it has a process that stands still. */
+  /**
+   * Returns whether the machine has a process that is paused.
+   */
   public boolean isPaused() {
     MachineBoot running = boot;
     return running != null && running.isPaused();

@@ -26,9 +26,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between machines. It is what Artery is to an actor: messages go as bytes, those of
- * one machine to another keep their order unless they are told not to, and any may be lost. Without
- * orders a message takes 0.1 to 0.5 ms and arrives.
+ * The simulated network between machines, which takes the place of Artery. Messages are serialized,
+ * and any of them may be lost. Messages from one machine to another keep their order unless the
+ * test enables reordering. By default, every message arrives after 0.1 to 0.5 ms.
  */
 @ApiMayChange
 public final class Network {
@@ -72,41 +72,54 @@ public final class Network {
 
   // --- orders
 
-  /** How long messages take. */
+  /**
+   * Sets the range of the time that a message takes.
+   */
   public void delay(Duration least, Duration most) {
     leastNanos = least.toNanos();
     mostNanos = most.toNanos();
   }
 
-  /** Messages of that kind take so much longer, until {@link #healAll}. */
+  /**
+   * Delays the matching messages by the additional time {@code more}, until {@link #healAll}.
+   */
   public void delay(Predicate<Flight> which, Duration more) {
     delays.add(new Delay(which, more.toNanos()));
   }
 
-  /** The probability that a message is lost. */
+  /**
+   * Sets the probability that a message is lost.
+   */
   public void lose(double probability) {
     loss = probability;
   }
 
-  /** The probability that a message arrives twice. */
+  /**
+   * Sets the probability that a message arrives twice.
+   */
   public void duplicate(double probability) {
     duplication = probability;
   }
 
-  /** The probability that a message may be overtaken by later ones of its link. */
+  /**
+   * Sets the probability that a message may be overtaken by later ones on the same link.
+   */
   public void reorder(double probability) {
     reordering = probability;
   }
 
-  /** From now on {@code to} hears nothing of {@code from}; what is under way arrives. */
+  /**
+   * Drops all further messages from one machine to another. Messages that are already in transit
+   * still arrive.
+   */
   public void cut(String from, String to) {
     cuts.add(link(world.machine(from), world.machine(to)));
     world.fault("network", "cut " + from + " -> " + to);
   }
 
   /**
-   * The present connections between two machines carry nothing more in this direction, and nobody
-   * is told. New ones do.
+   * Makes the existing connections from one machine to another drop all data, without telling
+   * either end. New connections work.
    */
   public void silence(String from, String to) {
     world.fault("network", "silence " + from + " -> " + to);
@@ -116,7 +129,9 @@ public final class Network {
     }
   }
 
-  /** The present connections between two machines break, and both ends hear it. */
+  /**
+   * Breaks the existing connections between two machines. Both ends notice it.
+   */
   public void breakConnections(String one, String other) {
     world.fault("network", "break " + one + " - " + other);
     MachineBoot boot = world.machine(one).boot();
@@ -136,7 +151,9 @@ public final class Network {
     world.fault("network", "heal " + from + " -> " + to);
   }
 
-  /** All links work again, and no kind of message is delayed; what is held stays held. */
+  /**
+   * Ends all cuts and the delays for kinds of messages. Held messages stay held.
+   */
   public void healAll() {
     cuts.clear();
     delays.clear();
@@ -154,24 +171,30 @@ public final class Network {
   }
 
   /**
-   * Messages of that kind are kept back from now on, in {@link #held()}. Replaces what was said
-   * before.
+   * Keeps back the matching messages from now on, in {@link #held()}. The rule replaces any earlier
+   * one.
    */
   public void hold(Predicate<Flight> which) {
     holding = which;
   }
 
-  /** Nothing more is held; what is held already stays. */
+  /**
+   * Stops keeping back new messages. Messages that are already held stay held.
+   */
   public void holdNothing() {
     holding = flight -> false;
   }
 
-  /** What is kept back, in the order of sending. */
+  /**
+   * Returns the held messages, in the order of sending.
+   */
   public List<Flight> held() {
     return List.copyOf(held);
   }
 
-  /** Lets a held message go; it leaves now, whatever has become of its connection. */
+  /**
+   * Sends a held message now, even if its connection has closed in the meantime.
+   */
   public void release(Flight flight) {
     if (!held.remove(flight)) {
       throw new IllegalArgumentException("not held: " + flight);
@@ -179,19 +202,25 @@ public final class Network {
     fly(flight, false);
   }
 
-  /** Lets all go, in the order of sending. */
+  /**
+   * Sends all held messages, in their original order.
+   */
   public void releaseAll() {
     List<Flight> all = held();
     all.forEach(this::release);
   }
 
-  /** What is held is lost. */
+  /**
+   * Drops all held messages.
+   */
   public void dropHeld() {
     held.forEach(world.listener()::lost);
     held.clear();
   }
 
-  /** Told of every message when it is sent, before anything else befalls it. */
+  /**
+   * Registers a listener that sees every message when it is sent, before any fault affects it.
+   */
   public void onSend(Consumer<Flight> listener) {
     listeners.add(listener);
   }
@@ -201,27 +230,38 @@ public final class Network {
     arrivals.add(listener);
   }
 
-  /** How many messages were sent. */
+  /**
+   * Returns the number of messages that were sent.
+   */
   public long sent() {
     return sent;
   }
 
-  /** How many were lost: by chance, by a cut, or because nobody was there. */
+  /**
+   * Returns the number of messages that were lost at random, to a cut, or because the receiving
+   * process was down.
+   */
   public long lost() {
     return lost;
   }
 
-  /** How many of these by chance. */
+  /**
+   * Returns the number of messages that were lost at random; see {@link #lose}.
+   */
   public long lostByChance() {
     return lostByChance;
   }
 
-  /** How many may have been overtaken by later ones of their link. */
+  /**
+   * Returns the number of messages that later ones on the same link were allowed to overtake.
+   */
   public long overtaken() {
     return overtaken;
   }
 
-  /** How many arrived twice. */
+  /**
+   * Returns the number of messages that were duplicated.
+   */
   public long doubled() {
     return doubled;
   }

@@ -25,9 +25,15 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Machines, a network, and time that only goes on when a test says so. All of it runs on the thread
- * of the test, from one seed: the same seed gives the same run. Not safe for use by several
- * threads.
+ * A set of simulated machines with a network and virtual time, which passes only when the test lets
+ * it. Everything runs on the test's thread, and the same seed gives the same run. Use a world from
+ * one thread only.
+ *
+ * <pre>{@code
+ * VirtualWorld world = VirtualWorld.of(7);
+ * world.add("a").start(guardian, ConfigFactory.empty());
+ * world.elapse(Duration.ofMinutes(1));
+ * }</pre>
  */
 @ApiMayChange
 public final class VirtualWorld {
@@ -56,13 +62,17 @@ public final class VirtualWorld {
     Pictures.made(this::picture);
   }
 
-  /** A world in which chance falls as {@code seed} says. */
+  /**
+   * Creates a world whose random choices all follow from {@code seed}.
+   */
   public static VirtualWorld of(long seed) {
     return of(seed, "seed " + seed);
   }
 
   /**
-   * @param replay the command that does the same again, for reports
+   * Creates a world like {@link #of(long)}.
+   *
+   * @param replay the command that repeats the run, for failure reports
    */
   public static VirtualWorld of(long seed, String replay) {
     return new VirtualWorld(seed, replay);
@@ -101,15 +111,17 @@ public final class VirtualWorld {
     return !problems.isEmpty();
   }
 
-  /** A new machine, for an actor system of the same name. Nothing runs on it yet. */
+  /**
+   * Adds a machine whose actor system will have the same name. No process runs on it yet.
+   */
   public Machine add(String name) {
     return add(name, name);
   }
 
   /**
-   * A new machine. Nothing runs on it yet.
+   * Adds a machine. No process runs on it yet.
    *
-   * @param systemName of the actor systems that will run on it
+   * @param systemName the name of the actor systems that will run on it
    */
   public Machine add(String name, String systemName) {
     Machine machine = new Machine(this, name, systemName, random.split());
@@ -139,15 +151,17 @@ public final class VirtualWorld {
 
   // --- time
 
-  /** Virtual nanoseconds since the world began. */
+  /**
+   * Returns the virtual nanoseconds since the world was created.
+   */
   public long nowNanos() {
     return time.nowNanos();
   }
 
   /**
-   * Lets time go on.
+   * Lets virtual time pass.
    *
-   * @throws AssertionError if something happened that must not
+   * @throws AssertionError if an invariant is violated or another problem occurs
    */
   public void elapse(Duration duration) {
     time.elapse(duration.toNanos());
@@ -155,11 +169,11 @@ public final class VirtualWorld {
   }
 
   /**
-   * Lets time go on until it is so.
+   * Lets virtual time pass until the condition is true.
    *
-   * @param condition asked at every step, so it has to be quick; must not change anything
-   * @return false if it is not within {@code limit}
-   * @throws AssertionError if something happened that must not
+   * @param condition evaluated after every step, so it must be quick. It must have no side effects
+   * @return false if the condition did not become true within {@code limit}
+   * @throws AssertionError if an invariant is violated or another problem occurs
    */
   public boolean await(BooleanSupplier condition, Duration limit) {
     boolean so = time.await(condition, limit.toNanos());
@@ -168,44 +182,57 @@ public final class VirtualWorld {
   }
 
   /**
-   * Does something later, as nobody's code in particular.
+   * Schedules an action that runs outside any process.
    *
-   * @param nanos of virtual time from now
+   * @param nanos the delay in virtual time
    */
   public void schedule(long nanos, Runnable what) {
     time.after(nanos, what);
   }
 
   /**
-   * For code that runs in a process: it blocks for so long, and everything else goes on meanwhile.
+   * Blocks the calling code, which must run inside a process, for this much virtual time.
+   * Everything else continues meanwhile.
    */
   public void work(Duration duration) {
     MachineBoot.current().takeTime(duration.toNanos());
   }
 
-  /** How many mailbox runs, tasks, timers and arrivals there were. */
+  /**
+   * Returns the number of steps so far. A step is a mailbox run, a task, a timer or the arrival of
+   * a message.
+   */
   public long steps() {
     return time.steps();
   }
 
-  /** The power of all machines goes at the same instant. */
+  /**
+   * Cuts the power of all machines at the same instant.
+   */
   public void losePower() {
     machines.values().forEach(Machine::losePower);
   }
 
   // --- what happened
 
-  /** Equal in two runs that did the same: covers messages, disks, and what tests note. */
+  /**
+   * Returns a hash that is equal for two identical runs. It covers messages, disk calls and the
+   * notes of the test.
+   */
   public long traceHash() {
     return trace.hash();
   }
 
-  /** The last few hundred things that happened, oldest first. */
+  /**
+   * Returns the last few hundred events, oldest first.
+   */
   public List<String> lines() {
     return trace.lines();
   }
 
-  /** Puts a line into the trace, and into its hash. */
+  /**
+   * Adds a line to the trace and to its hash.
+   */
   public void note(String who, String what) {
     trace(who, what);
     listener.noted(who, what);
@@ -224,8 +251,8 @@ public final class VirtualWorld {
   }
 
   /**
-   * Records what happens from now on, for a picture; the run is the same as without. Instances of
-   * singletons that have begun before are not shown. Of several pictures the newest goes on.
+   * Starts to record a picture. Recording does not change the run. Singleton instances that started
+   * earlier are not shown. If you call this method again, only the newest picture keeps recording.
    */
   public Picture picture() {
     WorldRecorder recorder = new WorldRecorder(this, Picture.MAX_STEPS);
@@ -255,8 +282,8 @@ public final class VirtualWorld {
   }
 
   /**
-   * Something happened that must not: time stands still, and the test that let it go on is told. To
-   * be called where an exception would be caught by an actor.
+   * Reports a problem. Virtual time stops, and the call that was letting it pass throws. Use this
+   * method where an actor would catch an exception.
    */
   public void problem(String what) {
     problems.add(failure(what));
@@ -269,10 +296,10 @@ public final class VirtualWorld {
   }
 
   /**
-   * From now on something must be so after every step.
+   * Adds an invariant, which must be true after every later step.
    *
-   * @param invariant its short name
-   * @param holds asked at every step, so it has to be quick; must not change anything
+   * @param invariant the short name of the invariant
+   * @param holds evaluated after every step, so it must be quick. It must have no side effects
    */
   public void always(String invariant, BooleanSupplier holds) {
     checks.add(
@@ -284,10 +311,10 @@ public final class VirtualWorld {
   }
 
   /**
-   * As {@link #problem}, of something that is to be so all the time: time stands still, and the
-   * test that let it go on is told by an {@link InvariantViolation}.
+   * Reports a violated invariant. As with {@link #problem}, virtual time stops, but the call that
+   * was letting it pass throws an {@link InvariantViolation}.
    *
-   * @param invariant its short name
+   * @param invariant the short name of the invariant
    */
   public void violation(String invariant, String what) {
     problems.add(violated(invariant, what));
@@ -300,7 +327,9 @@ public final class VirtualWorld {
   }
 
   /**
-   * @throws AssertionError if something happened that must not
+   * Throws the first problem that has been reported, if there is one.
+   *
+   * @throws AssertionError if an invariant was violated or another problem has occurred
    */
   public void check() {
     if (!problems.isEmpty()) {

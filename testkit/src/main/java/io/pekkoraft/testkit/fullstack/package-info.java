@@ -1,9 +1,9 @@
 /**
- * Whole actor systems on virtual time: real actors, mailboxes, supervision, Pekko Persistence with
- * the real write-ahead log, and the real serializers, all on one thread, with clocks, disks and the
- * network between the systems in a test's hands. Start with {@link
- * io.pekkoraft.testkit.fullstack.ApplicationTestKit} to test an application, and with {@link
- * io.pekkoraft.testkit.fullstack.VirtualWorld} for actor systems of any kind.
+ * Runs whole actor systems on virtual time, on one thread. Actors, mailboxes, supervision,
+ * serializers, Pekko Persistence and the write-ahead log are real. The test controls the clocks,
+ * the disks and the network between the systems. To test an application, start with {@link
+ * io.pekkoraft.testkit.fullstack.ApplicationTestKit}. For actor systems of any other kind, use
+ * {@link io.pekkoraft.testkit.fullstack.VirtualWorld}.
  */
 @NullMarked
 package io.pekkoraft.testkit.fullstack;

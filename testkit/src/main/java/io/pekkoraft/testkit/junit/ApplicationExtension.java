@@ -8,17 +8,18 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives tests an {@link ApplicationCluster} as parameter: behind {@link ApplicationTest}, and, with
- * a kit, for plain {@code @Test} methods:
+ * The JUnit extension that passes an {@link ApplicationCluster} to a test method. {@link
+ * ApplicationTest} uses it automatically. For plain {@code @Test} methods, register it with a kit:
  *
  * <pre>{@code
  * @RegisterExtension
  * final ApplicationExtension shop = ApplicationExtension.of(ApplicationTestKit.of(this::main).seed(7));
  * }</pre>
  *
- * <p>Each test has a cluster of its own, started when it is first asked for, looked at once more
- * when the test has passed, and closed after it. When a test fails, the end of the run and the way
- * to see it again are printed on the standard error stream and stand with the failure.
+ * <p>Each test gets its own cluster, which starts when the test first needs it. The invariants are
+ * checked once more when the test has passed, and the cluster is closed after the test. If the test
+ * fails, the last events and the way to repeat the run are printed to standard error and attached
+ * to the failure.
  */
 @ApiMayChange
 public final class ApplicationExtension extends ClusterExtension {
@@ -38,7 +39,10 @@ public final class ApplicationExtension extends ClusterExtension {
     super(KIND, instance -> new SeededKit.OfApplication(kit), false);
   }
 
-  /** To be registered by a test whose {@code @Test} methods take an {@link ApplicationCluster}. */
+  /**
+   * Returns an extension to register in a class whose {@code @Test} methods take an {@link
+   * ApplicationCluster}.
+   */
   public static ApplicationExtension of(ApplicationTestKit kit) {
     return new ApplicationExtension(kit);
   }

@@ -10,22 +10,25 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test that is given an {@link io.pekkoraft.testkit.fullstack.ApplicationCluster}, once for each
- * seed, all processes started:
+ * Marks a test method that receives an {@link io.pekkoraft.testkit.fullstack.ApplicationCluster} in
+ * which all processes have started. The method runs once for each seed.
  *
  * <pre>{@code
  * final ApplicationTestKit kit = ApplicationTestKit.of(this::main);
  *
  * @ApplicationTest(seeds = 20)
- * void one_shop_sells_at_a_time(ApplicationCluster shops) { ... }
+ * void the_shops_survive_faults(ApplicationCluster shops) {
+ *   shops.faults(Duration.ofSeconds(30));
+ * }
  * }</pre>
  *
- * <p>The class has one field of type {@link io.pekkoraft.testkit.fullstack.ApplicationTestKit},
- * static or not; its seed does not count. JUnit makes an instance of the class for each seed, so
- * what a run needs for itself stands in fields that are not static.
+ * <p>The test class needs exactly one field of type {@link
+ * io.pekkoraft.testkit.fullstack.ApplicationTestKit}, static or not. The seed of that kit is
+ * ignored. JUnit creates a new instance of the class for each seed, so keep the state of a run in
+ * instance fields.
  *
- * <p>A failure names the seed. {@code -Draft.seed=17} runs that one alone; {@code
- * -Draft.seeds=1000} and {@code -Draft.seed.first=500} run others than the annotation says.
+ * <p>A failure names its seed, and {@code -Draft.seed=17} runs only that seed. {@code
+ * -Draft.seeds=1000} and {@code -Draft.seed.first=500} override the values of the annotation.
  */
 @TestTemplate
 @ExtendWith(ApplicationExtension.class)
@@ -35,9 +38,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ApiMayChange
 public @interface ApplicationTest {
 
-  /** For how many seeds the test runs. */
+  /**
+   * The number of seeds for which the test runs.
+   */
   int seeds() default 1;
 
-  /** The first of them. */
+  /**
+   * The first seed.
+   */
   long firstSeed() default 1;
 }

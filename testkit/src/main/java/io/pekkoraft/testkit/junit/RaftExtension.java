@@ -8,17 +8,17 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives tests a {@link Cluster} as parameter: behind {@link RaftTest}, and, with a kit, for plain
- * {@code @Test} methods:
+ * The JUnit extension that passes a {@link Cluster} to a test method. {@link RaftTest} uses it
+ * automatically. For plain {@code @Test} methods, register it with a kit:
  *
  * <pre>{@code
  * @RegisterExtension
  * final RaftExtension raft = RaftExtension.of(RaftTestKit.of(Counter::new).members(5).seed(7));
  * }</pre>
  *
- * <p>Each test has a cluster of its own, started when it is first asked for. When a test fails, the
- * end of the run and the way to see it again are printed on the standard error stream and stand
- * with the failure.
+ * <p>Each test gets its own cluster, which starts when the test first needs it. If the test fails,
+ * the last events and the way to repeat the run are printed to standard error and attached to the
+ * failure.
  */
 @ApiMayChange
 public final class RaftExtension extends ClusterExtension {
@@ -34,7 +34,9 @@ public final class RaftExtension extends ClusterExtension {
     super(KIND, instance -> new SeededKit.OfRaft(kit), false);
   }
 
-  /** To be registered by a test whose {@code @Test} methods take a {@link Cluster}. */
+  /**
+   * Returns an extension to register in a class whose {@code @Test} methods take a {@link Cluster}.
+   */
   public static RaftExtension of(RaftTestKit kit) {
     return new RaftExtension(kit);
   }

@@ -11,19 +11,25 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test that is given a {@link io.pekkoraft.testkit.Cluster}, once for each seed, all members
- * started:
+ * Marks a test method that receives a simulated {@link io.pekkoraft.testkit.Cluster} in which all
+ * members have started. The method runs once for each seed.
  *
  * <pre>{@code
  * @RaftTest(stateMachine = Counter.class, seeds = 50)
- * void no_increment_is_lost(Cluster cluster) { ... }
+ * void the_count_survives_the_loss_of_the_leader(Cluster cluster) {
+ *   String leader = cluster.awaitLeader();
+ *   cluster.call(leader, new byte[0]);
+ *   cluster.crash(leader);
+ *   byte[] count = cluster.call(cluster.awaitLeader(), new byte[0]);
+ *   assertEquals(2, ByteBuffer.wrap(count).getLong());
+ * }
  * }</pre>
  *
- * <p>Without {@link #stateMachine} the class has one field, static or not, of type {@link
- * io.pekkoraft.testkit.RaftTestKit}, which says all the rest; its seed does not count.
+ * <p>For more options, omit {@link #stateMachine} and give the test class exactly one field of type
+ * {@link io.pekkoraft.testkit.RaftTestKit}, static or not. The seed of that kit is ignored.
  *
- * <p>A failure names the seed. {@code -Draft.seed=17} runs that one alone; {@code
- * -Draft.seeds=1000} and {@code -Draft.seed.first=500} run others than the annotation says.
+ * <p>A failure names its seed, and {@code -Draft.seed=17} runs only that seed. {@code
+ * -Draft.seeds=1000} and {@code -Draft.seed.first=500} override the values of the annotation.
  */
 @TestTemplate
 @ExtendWith(RaftExtension.class)
@@ -33,15 +39,24 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ApiMayChange
 public @interface RaftTest {
 
-  /** What the members replicate; has a constructor without parameters, of any visibility. */
+  /**
+   * The state machine that the members run. It needs a constructor without parameters, of any
+   * visibility.
+   */
   Class<? extends StateMachine> stateMachine() default StateMachine.class;
 
-  /** How many members, with {@link #stateMachine}. */
+  /**
+   * The number of members. It applies only together with {@link #stateMachine}.
+   */
   int members() default 3;
 
-  /** For how many seeds the test runs. */
+  /**
+   * The number of seeds for which the test runs.
+   */
   int seeds() default 1;
 
-  /** The first of them. */
+  /**
+   * The first seed.
+   */
   long firstSeed() default 1;
 }

@@ -1,7 +1,8 @@
 /**
- * The test kit in JUnit 5: {@link io.pekkoraft.testkit.junit.RaftTest} runs a test on a cluster,
- * for as many seeds as it likes, and {@link io.pekkoraft.testkit.junit.ApplicationTest} one on an
- * application's own actor systems. Bring a JUnit of your own: this artifact names it as optional.
+ * Integrates the test kit with JUnit 5. {@link io.pekkoraft.testkit.junit.RaftTest} runs a test on
+ * a simulated group, and {@link io.pekkoraft.testkit.junit.ApplicationTest} runs one on an
+ * application's own actor systems. Both repeat the test for any number of seeds. JUnit is an
+ * optional dependency of this artifact, so add it to your project yourself.
  */
 @NullMarked
 package io.pekkoraft.testkit.junit;

@@ -30,15 +30,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What Pekko demands of an implementation of {@code
- * org.apache.pekko.coordination.lease.javadsl.Lease}, and what those who use leases rely on. To
- * test an implementation, extend this with a class that is found as a test, and provide the {@link
- * LeaseHarness}.
+ * Tests an implementation of {@code org.apache.pekko.coordination.lease.javadsl.Lease} against what
+ * Pekko requires and what the users of leases rely on. Extend this class with a test class that
+ * provides a {@link LeaseHarness}.
  *
- * <p>The words are those of Pekko's documentation on implementing a lease: <i>acquire</i> ends with
- * true, with false if the lease is certainly not acquired, and fails if that is unknown;
- * <i>checkLease</i> is true only if the lease is held for certain, and does not block; the
- * <i>leaseLost</i> callback comes only after the acquisition has completed.
+ * <p>The rules come from Pekko's documentation on implementing a lease. {@code acquire} completes
+ * with true if the lease is acquired, completes with false if it certainly is not, and fails if
+ * that is unknown. {@code checkLease} does not block, and returns true only if the lease is
+ * certainly held. The callback for a lost lease is called only after the acquisition has completed.
  */
 @SuppressWarnings("MemberName") // the sentences of a test
 @ApiMayChange
@@ -50,23 +49,35 @@ public abstract class LeaseContract {
   private final List<Losses> allLosses = new ArrayList<>();
   private final String name = "contract-" + NAMES.incrementAndGet();
 
-  /** For subclasses. */
+  /**
+   * The constructor for subclasses.
+   */
   protected LeaseContract() {}
 
-  /** The implementation, ready, both sides connected; may be the same for all tests. */
+  /**
+   * Returns the implementation under test, ready for use and with both sides connected. All tests
+   * may share one harness.
+   */
   protected abstract LeaseHarness harness();
 
-  /** How long anything that must happen in the end is waited for. */
+  /**
+   * Returns how long a test waits for something that must happen eventually.
+   */
   protected Duration patience() {
     return Duration.ofSeconds(40);
   }
 
-  /** How often each of two owners gets the lease that both want. */
+  /**
+   * Returns how often each of two competing owners acquires the lease.
+   */
   protected int rounds() {
     return 30;
   }
 
-  /** One that was cut off in the test before is not served at once. */
+  /**
+   * Waits until both sides are served, because a side that the previous test cut off needs time to
+   * recover.
+   */
   @BeforeEach
   protected final void bothAreServed() {
     reconnectAndUse(LEFT);

@@ -5,9 +5,9 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 
 /**
- * An implementation of leases as {@link LeaseContract} needs it: two actor systems that ask for
- * leases of one backend, each of which can be cut off from it. All methods are called by the test's
- * threads and may block.
+ * Connects a lease implementation to {@link LeaseContract}. It provides two actor systems that get
+ * leases from one backend, and it can cut each of them off from that backend. The test's threads
+ * call all methods, which may block.
  */
 @ApiMayChange
 public interface LeaseHarness {
@@ -18,21 +18,31 @@ public interface LeaseHarness {
     RIGHT
   }
 
-  /** The lease of that name for that owner; the same object if it is asked for again. */
+  /**
+   * Returns the lease with this name for this owner. Repeated calls must return the same object.
+   */
   Lease lease(Side side, String name, String owner);
 
   /**
-   * From now on that side reaches the backend no more and is not reached by it: operations get no
-   * answer, and what the side holds lapses. The other side is not disturbed.
+   * Cuts one side off from the backend, in both directions. Its operations get no answer, and its
+   * leases expire. The other side must not be affected.
    */
   void cutOff(Side side);
 
-  /** Ends {@link #cutOff}; nothing if the side is not cut off. */
+  /**
+   * Ends a {@link #cutOff}. Does nothing if the side is not cut off.
+   */
   void reconnect(Side side);
 
-  /** The time after which a lease of a silent owner is over; a few seconds at most, for a test. */
+  /**
+   * Returns the time after which the lease of a silent owner expires. For a test it should be a few
+   * seconds at most.
+   */
   Duration timeToLive();
 
-  /** The time by which acquire and release end in any case; at least a second. */
+  /**
+   * Returns the time within which {@code acquire} and {@code release} always end. It must be at
+   * least a second.
+   */
   Duration operationTimeout();
 }

@@ -1,6 +1,6 @@
 /**
- * The contract of Pekko's Lease interface as a test, for any implementation. Extend {@link
- * io.pekkoraft.testkit.lease.LeaseContract}.
+ * A reusable test of the contract of Pekko's {@code Lease} interface, for any implementation.
+ * Extend {@link io.pekkoraft.testkit.lease.LeaseContract}.
  */
 @NullMarked
 package io.pekkoraft.testkit.lease;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
- * Scenarios as tests of JUnit 5:
+ * Runs scenario files as JUnit 5 tests:
  *
  * <pre>{@code
  * @TestFactory
@@ -23,14 +23,20 @@ import org.junit.jupiter.api.DynamicTest;
  */
 @ApiMayChange
 public final class ScenarioTests {
-  /** Only files whose path contains this system property's text are tests then. */
+  /**
+   * The name of a system property. If it is set, only the files whose path contains its value are
+   * run.
+   */
   public static final String ONLY = "raft.scenarios.only";
 
   private static final String SUFFIX = ".scenario";
 
   private ScenarioTests() {}
 
-  /** A test for each file {@code *.scenario}, a container for each folder with any. */
+  /**
+   * Returns a test for each {@code *.scenario} file in the folder, and a container for each
+   * subfolder.
+   */
   public static Stream<DynamicNode> in(Path folder) {
     return list(folder).stream()
         .flatMap(
@@ -43,7 +49,9 @@ public final class ScenarioTests {
                             name(path), path.toUri(), () -> ScenarioRunner.check(path))));
   }
 
-  /** All scenario files in a folder and below, in order. */
+  /**
+   * Returns all scenario files in a folder and its subfolders, sorted by path.
+   */
   public static List<Path> files(Path folder) {
     return list(folder).stream()
         .flatMap(path -> Files.isDirectory(path) ? files(path).stream() : Stream.of(path))

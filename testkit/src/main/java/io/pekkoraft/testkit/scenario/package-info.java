@@ -1,6 +1,7 @@
 /**
- * Scenarios as text: one command a line, and what happened below it. See {@code docs/scenarios.md};
- * start reading at {@link io.pekkoraft.testkit.scenario.Scenario}.
+ * Runs scenarios, which are tests written as text: each line has one command, and the events that
+ * it causes stand below it. {@code docs/scenarios.md} describes the language. Start with {@link
+ * io.pekkoraft.testkit.scenario.ScenarioTests}.
  */
 @NullMarked
 package io.pekkoraft.testkit.scenario;
