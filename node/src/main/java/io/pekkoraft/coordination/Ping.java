@@ -4,11 +4,13 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session's heartbeat to the leader.
+ * The heartbeat that a session sends to the leader of the coordination group.
  *
- * @param sentNanos when, on its own clock; grows from ping to ping
- * @param revision of its wishes; from 1
- * @param wishes all of them; null if the coordinator said that it knows this revision
+ * @param session the sender
+ * @param sentNanos the send time on the sender's clock, which grows from one ping to the next
+ * @param revision the revision of the session's wishes, counted from 1
+ * @param wishes all wishes of the session, or null if the leader has confirmed that it knows this
+ *     revision
  */
 @ApiMayChange
 public record Ping(SessionId session, long sentNanos, long revision, @Nullable Wishes wishes)

@@ -3,11 +3,11 @@ package io.pekkoraft.coordination;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Identifies one run of a process that may hold names. After a restart, the process has another
- * session.
+ * Identifies one run of a process that may hold singletons and leases. After a restart, the process
+ * has another session.
  *
- * @param name where it is, as {@code pekko://system@host:port}
- * @param life the boot id, drawn at random when the process starts; never 0
+ * @param name the address of the process, in the form {@code pekko://system@host:port}
+ * @param life the boot id, which is drawn at random when the process starts and is never 0
  */
 @ApiMayChange
 public record SessionId(String name, long life) implements Comparable<SessionId> {

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Bytes as a value: equal by content.
+ * A byte array that is compared by its content.
  *
- * @param array shared, not copied: do not change it
+ * @param array the bytes. The array is shared, so do not modify it
  */
 @SuppressWarnings("ArrayRecordComponent") // equality by content is what this type adds
 @ApiMayChange

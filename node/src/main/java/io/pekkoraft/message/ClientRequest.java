@@ -8,63 +8,70 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that waits for its answer. It is answered once, by the first of three events: its
- * result, a refusal, or its deadline.
+ * A client's request that is waiting for its outcome. It is completed once, by whichever comes
+ * first: its result, a refusal or its deadline.
  */
 @DoNotInherit
 public interface ClientRequest {
 
-  /** The command, or the query; opaque to the protocol; shared, not copied. */
+  /** Returns the bytes of the command or the query. The array is shared, not copied. */
   byte[] command();
 
   /**
-   * What its entry is for; {@code SKIP} if the command names one to be skipped, {@code
-   * CONFIGURATION} if it says which members are wanted.
+   * Returns the kind of log entry that the request needs. It is {@code SKIP} if the request names a
+   * command to skip, and {@code CONFIGURATION} if it asks for a membership change.
    */
   default LogEntry.Kind kind() {
     return LogEntry.Kind.COMMAND;
   }
 
   /**
-   * What a read has to see: it is never appended, and answered as {@code Committed}, with the last
-   * entry that the answer includes. Null for a command.
+   * Returns the consistency of a read, or null for a command. A read is never appended to the log.
+   * It is completed as {@code Committed}, with the index of the last entry that the answer
+   * includes.
    */
   default @Nullable ReadConsistency consistency() {
     return null;
   }
 
   /**
-   * Asked just before the command is appended or forwarded: from then on it may take effect, and
-   * when the deadline comes first, its outcome is unknown.
+   * Marks the request as possibly taking effect. The member calls this method just before it
+   * appends or forwards the command. If the deadline passes after that, the outcome is unknown.
    *
-   * @return false if it has been answered already; then it must not be appended or forwarded
+   * @return false if the request is already complete, in which case it must not be appended or
+   *     forwarded
    */
   boolean mayTakeEffect();
 
-  /** The only term in which it may be appended, and never forwarded; 0 for any. */
+  /**
+   * Returns the only term in which the command may be appended, or 0 for any term. A command that
+   * is bound to a term is never forwarded.
+   */
   default long onlyInTerm() {
     return 0;
   }
 
   /**
-   * Whether a member of this epoch may serve it. Asked just before it is sent to another process,
-   * which binds a request that waits for its first epoch.
+   * Returns whether a member of this epoch may serve the request. The method is called just before
+   * the request is sent to another process, and that call binds a request that has no epoch yet.
    */
   default boolean admitsEpoch(long epoch) {
     return true;
   }
 
-  /** How long the caller still waits, in nanoseconds. */
+  /** Returns how much longer the caller will wait, in nanoseconds. */
   default long leftNanos() {
     return Long.MAX_VALUE;
   }
 
-  /** How long it has waited by now, in nanoseconds; 0 if that is not known here. */
+  /**
+   * Returns how long the request has waited so far, in nanoseconds, or 0 if that is not known here.
+   */
   default long waitedNanos() {
     return 0;
   }
 
-  /** Told what becomes of it. */
+  /** Returns the trace that records the progress of the request. */
   default RequestTrace trace() {
     return RequestTrace.NONE;
   }
@@ -85,9 +92,12 @@ public interface ClientRequest {
     return kind() == LogEntry.Kind.CONFIGURATION ? new AdaptedRequest.OfMembership(this) : null;
   }
 
-  /** True once it has been answered: nobody waits for it any more. */
+  /** Returns true once the request is complete, so that nobody is waiting for it. */
   boolean isDone();
 
-  /** Answers it, unless it is answered already. May be called from any thread; never blocks. */
+  /**
+   * Completes the request, unless it is already complete. Any thread may call this method, and it
+   * never blocks.
+   */
   void complete(Outcome outcome);
 }

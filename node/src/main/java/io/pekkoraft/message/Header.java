@@ -5,22 +5,22 @@ import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Names the sender and the receiver of a message. It is checked before anything else in the message
- * is believed.
+ * Names the sender and the receiver of a message. The receiver checks the header before it trusts
+ * anything else in the message.
  *
- * <p>A <i>life</i> in the names of this package is a boot id: a random number that a member draws
+ * <p>In the names of this package, a <i>life</i> is a boot id: a random number that a member draws
  * each time it starts.
  *
  * @param group the group, with its incarnation
  * @param from the sender
- * @param fromIncarnation identity of the sender's data directory
+ * @param fromIncarnation the identity of the sender's data directory
  * @param fromLife the sender's boot id
  * @param to the receiver
- * @param toIncarnation the receiver's incarnation as the sender knows it
- * @param toLife the receiver's boot id as the sender knows it; {@link #UNKNOWN_LIFE} before it has
- *     heard from it
- * @param features what the sender understands ({@link Feature}), one bit each; also such that this
- *     version does not know
+ * @param toIncarnation the receiver's incarnation, as the sender knows it
+ * @param toLife the receiver's boot id as the sender knows it, or {@link #UNKNOWN_LIFE} if the
+ *     sender has not heard from the receiver yet
+ * @param features one bit for each {@link Feature} that the sender supports, including those that
+ *     this version does not know
  */
 @ApiMayChange
 public record Header(
@@ -33,10 +33,10 @@ public record Header(
     long toLife,
     long features) {
 
-  /** No boot id has this value. */
+  /** Stands for an unknown boot id. No real boot id has this value. */
   public static final long UNKNOWN_LIFE = 0;
 
-  /** Of a sender that understands all that this version does. */
+  /** Creates the header of a sender that supports all features of this version. */
   public Header(
       GroupIdentity group,
       NodeId from,

@@ -15,15 +15,15 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every message that a role can receive: messages of peers, timeouts, answers of the member's own
- * helpers, and requests of clients.
+ * Any message that a member's actor can receive: a message from a peer, a timeout, a reply from one
+ * of the member's own helpers, or a client request.
  */
 @DoNotInherit
 public sealed interface NodeCommand extends DeadLetterSuppression {
 
   <R> R accept(Visitor<R> visitor);
 
-  /** One method per command, so that a forgotten one does not compile. */
+  /** Has one method for each command, so that a handler that forgets one does not compile. */
   interface Visitor<R> {
     R onEnvelope(Envelope envelope);
 
@@ -64,7 +64,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     R onExplain(Explain asked);
   }
 
-  /** A message of a peer and who sent it to whom. */
+  /** A message from a peer, with the header that names its sender and receiver. */
   record Envelope(Header header, PeerMessage message) implements NodeCommand, Carried {
     @Override
     public boolean isBulk() {
@@ -83,15 +83,15 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * The timers of a node; each is a message that it schedules for itself. Arming one again replaces
-   * it.
+   * The timers of a member. Each is a message that the member schedules for itself, and starting a
+   * timer again replaces it.
    */
   enum Timeout implements NodeCommand {
-    /** A follower has not heard a leader, or a round of asking has run out. */
+    /** A follower has not heard from a leader in time, or a round of voting has timed out. */
     ELECTION,
-    /** The leader speaks to its followers and looks whether it still has its quorum. */
+    /** The leader has to send heartbeats and check that a majority still answers. */
     HEARTBEAT,
-    /** A leadership transfer has not succeeded in its time. */
+    /** A leadership transfer has timed out. */
     TRANSFER;
 
     @Override
@@ -101,8 +101,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * The other end has closed the connection to a member's process, as happens when the process
-   * dies. A hint: it may live.
+   * The other end has closed the connection to a peer's process, as happens when that process dies.
+   * This is only a hint: the peer may still be running.
    */
   record ConnectionClosed(NodeId peer) implements NodeCommand {
     @Override
@@ -112,11 +112,11 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * A process has spoken in a member's name that is not where that member is known to be. What it
-   * has said is dropped.
+   * A message in a member's name has arrived from an address other than that member's known
+   * address. The message itself was dropped.
    *
-   * @param header of its message
-   * @param back to that process; an envelope in place of an answer
+   * @param header the header of that message
+   * @param back sends an envelope to the process that sent the message
    */
   record SaidElsewhere(Header header, Consumer<Envelope> back) implements NodeCommand {
     @Override
@@ -126,11 +126,12 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * Asks for a leadership transfer (thesis 3.10); answered by the leader only, when it has ended.
+   * Requests a leadership transfer (thesis 3.10). Only the leader carries it out, and it replies
+   * when the transfer has ended.
    *
-   * @param to a voter, or null for the one that is best prepared
-   * @param deadlineNanos the node's clock when the answer is worth nothing any more
-   * @param replyTo called at most once, in the node's actor; must not block
+   * @param to a voter, or null for the most suitable one
+   * @param deadlineNanos the time on the member's clock after which the caller no longer waits
+   * @param replyTo called at most once, in the member's actor. It must not block
    */
   record TransferLeadership(
       @Nullable NodeId to, long deadlineNanos, Consumer<TransferOutcome> replyTo)
@@ -149,7 +150,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     }
   }
 
-  /** The batch with this ticket, and all before it, are durable. */
+  /** The batch with this ticket and all earlier batches are durable. */
   record Persisted(long ticket) implements NodeCommand {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -157,7 +158,10 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     }
   }
 
-  /** The journal or the snapshot files failed; what was not confirmed may or may not be stored. */
+  /**
+   * The journal or the snapshot files have failed. Writes that were not confirmed may or may not be
+   * stored.
+   */
   record StorageFailed(Throwable cause) implements NodeCommand {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -165,7 +169,10 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     }
   }
 
-  /** Requests of clients: those given, or those that wait in the queue when this is handled. */
+  /**
+   * Client requests: either a given list, or those that are queued when the member handles this
+   * message.
+   */
   final class Proposals implements NodeCommand {
     private final Supplier<List<ClientRequest>> source;
     private @Nullable List<ClientRequest> drawn;
@@ -175,7 +182,9 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     }
 
     /**
-     * @param source asked once, in the node's actor
+     * Creates a message whose requests are fetched when they are first needed.
+     *
+     * @param source called once, in the member's actor
      */
     public Proposals(Supplier<List<ClientRequest>> source) {
       this.source = source;
@@ -188,7 +197,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
       return drawn;
     }
 
-    /** False if nobody has asked for them yet, and so it is not known which they are. */
+    /** Returns false until {@link #requests} has fetched the requests. */
     public boolean isDrawn() {
       return drawn != null;
     }
@@ -198,7 +207,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
       return visitor.onProposals(this);
     }
 
-    /** How many there are, once that is known. */
+    /** Returns a text with the number of requests, if they have been fetched. */
     @Override
     public String toString() {
       return "Proposals[" + (drawn == null ? "not drawn yet" : drawn.size()) + "]";
@@ -208,18 +217,19 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   /**
    * The state machine has applied all entries up to this index.
    *
-   * @param logTimeNanos the newest log time among them; 0 if none says one
-   * @param dueNanos the log time at which something ends that the state holds; {@link
-   *     Long#MAX_VALUE} if nothing does
-   * @param effectIndex the newest of them with an effect that is not done; 0 if there is none
-   * @param version of the state machine, that is in force then
-   * @param results a hash of the result of each of the newest entries; none after another state was
-   *     put in place of the one before
-   * @param heldIndex a state in a store of its own is ahead, and holds all up to here: that much
-   *     was committed once, whatever this member knows now; 0 if it is not ahead
-   * @param heldHash the chain hash of that entry
-   * @param epoch the one that the log has named last; 0 if it has named none
-   * @param needsEpoch whether the state has a use for the present epoch's name
+   * @param logTimeNanos the latest log time in those entries, or 0 if none has a time
+   * @param dueNanos the log time at which the next thing in the state expires, such as a timer or a
+   *     session, or {@link Long#MAX_VALUE} if nothing does
+   * @param effectIndex the latest of those entries with an effect that is not done, or 0 if there
+   *     is none
+   * @param version the version of the state machine that is active at {@code index}
+   * @param results a hash of the result of each of the latest entries. It is empty after the state
+   *     was replaced by another
+   * @param heldIndex if a durable store is ahead of {@code index}, the index up to which it has the
+   *     state, and otherwise 0. The log was once committed that far, whatever this member knows now
+   * @param heldHash the chain hash of the entry at {@code heldIndex}
+   * @param epoch the epoch that the log named last, or 0 if it has named none
+   * @param needsEpoch whether the state needs the log to name the present epoch
    */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Applied(
@@ -235,7 +245,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
       boolean needsEpoch)
       implements NodeCommand {
 
-    /** Of a state without an epoch. */
+    /** Creates the message for a state without an epoch. */
     public Applied(
         long index,
         long logTimeNanos,
@@ -258,7 +268,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
           false);
     }
 
-    /** Of a state that holds nothing else. */
+    /** Creates the message for a state without an epoch whose store is not ahead. */
     public Applied(
         long index,
         long logTimeNanos,
@@ -269,12 +279,12 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
       this(index, logTimeNanos, dueNanos, effectIndex, version, results, 0, 0);
     }
 
-    /** Of a state to which time means nothing. */
+    /** Creates the message for a state that does not use time. */
     public Applied(long index) {
       this(index, 0, Long.MAX_VALUE);
     }
 
-    /** Of one without effects, whose version never rose. */
+    /** Creates the message for a state that has no effects and is at version 1. */
     public Applied(long index, long logTimeNanos, long dueNanos) {
       this(index, logTimeNanos, dueNanos, 0, 1, new int[0]);
     }
@@ -286,9 +296,9 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * The state machine threw: it, and so this node, cannot go on.
+   * The state machine threw, so the member cannot apply further entries.
    *
-   * @param index the entry at which it happened
+   * @param index the entry at which it threw
    */
   record StateMachineFailed(long index, Throwable cause) implements NodeCommand {
     @Override
@@ -298,12 +308,12 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * The bytes of a snapshot are durable in the node's snapshot directory.
+   * A snapshot is durable in the member's snapshot directory.
    *
-   * @param index last entry that it includes
-   * @param file name of the file
-   * @param length its bytes
-   * @param contentHash hash of its bytes, hexadecimal
+   * @param index the last entry that it includes
+   * @param file the name of the file
+   * @param length its size in bytes
+   * @param contentHash the hash of its bytes in hexadecimal
    */
   record SnapshotTaken(long index, String file, long length, String contentHash)
       implements NodeCommand {
@@ -313,7 +323,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     }
   }
 
-  /** A snapshot could not be written; the ones before it, and the log, are as they were. */
+  /** A snapshot could not be written. The earlier snapshots and the log are unchanged. */
   record SnapshotNotTaken(Throwable cause) implements NodeCommand {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -322,10 +332,10 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * A part of the log, read back from the journal for a member that is far behind.
+   * A part of the log was read back from the journal, for a member that is far behind.
    *
-   * @param firstIndex from which it was asked for
-   * @param entries contiguous from there on; none if they are not there any more
+   * @param firstIndex the index from which entries were requested
+   * @param entries the consecutive entries from that index, or none if they no longer exist
    */
   record LogRead(long firstIndex, List<LogEntry> entries) implements NodeCommand {
     @Override
@@ -334,7 +344,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     }
   }
 
-  /** A part of a snapshot, read from disk so that it can be sent. */
+  /** A part of a snapshot was read from disk, so that it can be sent. */
   record SnapshotPartRead(NodeId follower, SnapshotDescriptor snapshot, long offset, Bytes bytes)
       implements NodeCommand {
     @Override
@@ -344,12 +354,12 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * A received part of a snapshot is written.
+   * A received part of a snapshot was written.
    *
-   * @param snapshot as the leader describes it; when {@code complete}, with the name of the local
-   *     file
-   * @param nextOffset how many bytes are there
-   * @param complete all bytes are there, verified and durable
+   * @param snapshot the snapshot as its sender describes it. When {@code complete} is true, it has
+   *     the name of the local file
+   * @param nextOffset the number of bytes that are stored so far
+   * @param complete true if all bytes are stored, verified and durable
    */
   record SnapshotPartStored(SnapshotDescriptor snapshot, long nextOffset, boolean complete)
       implements NodeCommand {
@@ -360,15 +370,17 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * Somebody wants a snapshot that has all that is applied here by now. One of the consumers is
-   * called, once, in the node's actor; neither may block.
+   * Requests a snapshot that includes everything that this member has applied. Exactly one of the
+   * two consumers is called, once, in the member's actor. Neither may block.
    *
-   * @param withState whether it has to be a file, also of a state that is in a store of its own
-   * @param unreadable an earlier answer whose file was damaged or gone; null if there was none
-   * @param patienceNanos for so long its writing may give way to requests
-   * @param taken told when it is durable
-   * @param refused told why there is none
-   * @param leastIndex the snapshot also has to hold this entry, which may not be applied yet
+   * @param withState whether the snapshot must be a file, even if the state is in a durable store
+   *     of its own
+   * @param unreadable the result of an earlier request whose file was damaged or missing, or null
+   * @param patienceNanos how long the writing may be throttled in favour of client requests
+   * @param taken receives the snapshot when it is durable
+   * @param refused receives the reason why there is no snapshot
+   * @param leastIndex an entry that the snapshot must also include, and which may not be applied
+   *     yet
    */
   record TakeSnapshot(
       boolean withState,
@@ -395,18 +407,18 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * What is answered to {@link Explain}.
+   * The reply to {@link Explain}.
    *
-   * @param awaited for each request what it waits for, in words: empty if the node has not taken
-   *     it, or has given it to the state machine
+   * @param awaited a description of what each request is waiting for. It is empty for a request
+   *     that the member has not taken yet or has passed to the state machine
    */
   record Explained(RaftStatus status, List<String> awaited, List<Explanation.Queue> queues) {}
 
   /**
-   * Asks how the node is, and what requests of its clients wait for; answered at once, in every
-   * role.
+   * Asks for the member's status and for what its clients' requests are waiting for. The member
+   * replies at once, in every role.
    *
-   * @param replyTo called in the node's actor; must not block
+   * @param replyTo called in the member's actor. It must not block
    */
   record Explain(List<ClientRequest> requests, Consumer<Explained> replyTo) implements NodeCommand {
     @Override
@@ -416,8 +428,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * Asks how the node is; answered at once, in every role. The consumer is called in the node's
-   * actor and must not block.
+   * Asks for the member's status. The member replies at once, in every role. The consumer is called
+   * in the member's actor and must not block.
    */
   record GetStatus(Consumer<RaftStatus> replyTo) implements NodeCommand {
     @Override

@@ -10,50 +10,55 @@ import java.util.List;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * A message from one member to another. Those of the Raft paper come first, then those of the
- * thesis, then the extensions of this library.
+ * A message from one member to another. The messages of the Raft paper come first, then those of
+ * the thesis, and then the extensions of this library.
  *
  * <p>Some released names use older words: a <i>life</i> is a boot id, a <i>namesake</i> is a
- * duplicate process, and <i>hold-off</i> is leader stickiness.
+ * duplicate process, and <i>hold-off</i> is leader stickiness, the time for which a follower
+ * refuses other candidates after it has heard from a leader.
  *
- * <p>Times that a message carries ({@code sentNanos}) are the sender's own monotonic clock: the
- * receiver echoes them in its answer, and only the sender reads them.
+ * <p>A {@code sentNanos} in a request is a reading of the sender's monotonic clock. The receiver
+ * echoes it in its reply, and only the sender interprets it.
  */
 @DoNotInherit
 public sealed interface PeerMessage extends Carried {
 
-  /** In place of a transfer's number: no leadership transfer is under way. */
+  /** The transfer id that means that no leadership transfer is in progress. */
   long NO_TRANSFER = 0;
 
-  /** What an entry, a request or an outcome takes, at most, beside its bytes. */
+  /** The maximum encoded size of an entry, a request or an outcome, apart from its payload. */
   int NUMBERS_BYTES = 24;
 
-  /** The sender's term; for a pre-vote and its grant, the term that is asked about. */
+  /**
+   * Returns the sender's term. For a pre-vote request and its grant, it is the term of the intended
+   * election.
+   */
   long term();
 
   <R> R accept(Visitor<R> visitor);
 
-  /** True for an answer: it must be addressed to the boot id that asked. */
+  /** Returns true for a reply, which must be addressed to the boot id that sent the request. */
   boolean answers();
 
   /**
-   * True if it means nothing unless a member says it: answers, orders, commands, and whatever a
-   * leader says. A request for a vote is judged by term, log and leader stickiness instead. A
-   * member by a configuration that the receiver lacks says so by an {@link Introduction}.
+   * Returns true if the receiver accepts the message only from a member. That applies to replies,
+   * orders, commands and everything that a leader sends. A vote request is instead judged by term,
+   * log and leader stickiness. A sender whose membership is in a configuration that the receiver
+   * does not have yet first sends an {@link Introduction}.
    */
   default boolean isOfMembersOnly() {
     return true;
   }
 
   /**
-   * True if the message promises something durable: it leaves only when all that its sender
-   * recorded before it is on disk.
+   * Returns true if the message promises that something is durable. Such a message is sent only
+   * when everything that its sender recorded before it is on disk.
    */
   default boolean promises() {
     return false;
   }
 
-  /** One method per message, so that a forgotten one does not compile. */
+  /** Has one method for each message, so that a handler that forgets one does not compile. */
   interface Visitor<R> {
     R onVoteRequest(VoteRequest request);
 
@@ -101,11 +106,11 @@ public sealed interface PeerMessage extends Carried {
   // --- the Raft paper: Figures 2 and 13
 
   /**
-   * RequestVote (Raft 5.2).
+   * The RequestVote call of the Raft paper (section 5.2).
    *
    * @param term the candidate's term
-   * @param last end of the candidate's log
-   * @param transferId the transfer that made it a candidate, or {@link #NO_TRANSFER}
+   * @param last the end of the candidate's log
+   * @param transferId the leadership transfer that made it a candidate, or {@link #NO_TRANSFER}
    */
   record VoteRequest(long term, LogPosition last, long transferId) implements PeerMessage {
     @Override
@@ -125,7 +130,9 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * @param term the receiver's term
+   * The reply to a {@link VoteRequest}.
+   *
+   * @param term the term of the member that replies
    */
   record VoteReply(long term, VoteVerdict verdict) implements PeerMessage {
     @Override
@@ -145,15 +152,17 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * AppendEntries (Raft 5.3); counts as contact like a heartbeat.
+   * The AppendEntries call of the Raft paper (section 5.3). Like a heartbeat, it counts as contact
+   * with the leader.
    *
-   * @param slice the entries and what stands before them
-   * @param commitIndex the leader's
-   * @param sentNanos the leader's clock when it was sent
-   * @param transferId the leadership transfer that is under way, or {@link #NO_TRANSFER}
-   * @param electionTimeoutNanos the leader's own: no lease that rests on it lasts longer
-   * @param placed all entries of the run that the sender made of requests which the receiver, in
-   *     the run that the header names, had forwarded to it
+   * @param slice the entries, with the position of the entry before them
+   * @param commitIndex the leader's commit index
+   * @param sentNanos the send time on the leader's clock
+   * @param transferId the leadership transfer that is in progress, or {@link #NO_TRANSFER}
+   * @param electionTimeoutNanos the leader's election timeout. No lease that depends on this leader
+   *     lasts longer
+   * @param placed all entries in the slice that the leader created from requests that the receiver
+   *     forwarded, under the boot id in the header
    */
   record AppendEntries(
       long term,
@@ -165,7 +174,7 @@ public sealed interface PeerMessage extends Carried {
       List<Placed> placed)
       implements PeerMessage {
 
-    /** Of a leader of which no lease is to be expected, and without requests of the receiver. */
+    /** Creates the message of a leader that uses no lease, without forwarded requests. */
     public AppendEntries(
         long term, EntrySlice slice, long commitIndex, long sentNanos, long transferId) {
       this(term, slice, commitIndex, sentNanos, transferId, 0, List.of());
@@ -197,16 +206,18 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * @param sentNanos of the append that is answered
-   * @param success true: the log matches up to {@code index}, durably. False: it does not at {@code
-   *     previousIndex}
-   * @param previousIndex of the append that is answered
-   * @param index success: last matching index, never beyond the append's own entries. Refusal:
-   *     where to look next, the last index that may match
-   * @param conflictTerm refusal: the term found at {@code index}, so that one probe a term is
-   *     enough; 0 if there is none
-   * @param holdOffNanos for how long after this contact the follower votes for nobody else; 0: it
-   *     promises nothing
+   * The reply to an {@link AppendEntries}.
+   *
+   * @param sentNanos the value from the request
+   * @param success true if the follower's log durably matches the leader's up to {@code index}, and
+   *     false if it does not match at {@code previousIndex}
+   * @param previousIndex the index before the entries of the request
+   * @param index on success, the last matching index, which is never beyond the entries of the
+   *     request. On refusal, the last index that may match, where the leader should probe next
+   * @param conflictTerm on refusal, the term at {@code index}, so that the leader needs only one
+   *     probe per term; 0 if there is none
+   * @param holdOffNanos how long after this contact the follower refuses other candidates, or 0 if
+   *     it promises nothing
    */
   record AppendReply(
       long term,
@@ -218,7 +229,7 @@ public sealed interface PeerMessage extends Carried {
       long holdOffNanos)
       implements PeerMessage {
 
-    /** Of a follower that promises no leader stickiness. */
+    /** Creates the reply of a follower that promises no leader stickiness. */
     public AppendReply(
         long term,
         long sentNanos,
@@ -246,20 +257,21 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * The leader is alive. Promises and asks for nothing durable, so it never waits for a disk on
-   * either side.
+   * Tells a follower that the leader is alive. A heartbeat neither promises nor requests anything
+   * durable, so it never waits for a disk on either side.
    *
-   * @param commitIndex up to where the log is committed, if that entry is of this term; otherwise 0
-   * @param sentNanos the leader's clock when it was sent
-   * @param transferId the leadership transfer that is under way, or {@link #NO_TRANSFER}
-   * @param electionTimeoutNanos the leader's own: no lease that rests on it lasts longer
-   * @param provenNanos a time of the receiver's own clock: a member that has {@code commitIndex}
-   *     has all that was answered until then; or {@link #NOTHING_PROVEN}
-   * @param resultsThrough the last entry of which {@code results} tells; 0 for none
-   * @param results for a follower whose state machine has come to another result somewhere: what
-   *     this leader's has come to, a hash for each entry
-   * @param durableIndex how much of its log the leader has on disk: an older copy of that disk is
-   *     known by it
+   * @param commitIndex the commit index if that entry is of the present term, and otherwise 0
+   * @param sentNanos the send time on the leader's clock
+   * @param transferId the leadership transfer that is in progress, or {@link #NO_TRANSFER}
+   * @param electionTimeoutNanos the leader's election timeout. No lease that depends on this leader
+   *     lasts longer
+   * @param provenNanos a time on the receiver's clock, such that the log up to {@code commitIndex}
+   *     contains every write that was confirmed until then; or {@link #NOTHING_PROVEN}
+   * @param resultsThrough the last entry that {@code results} covers, or 0 if it is empty
+   * @param results a hash of the leader's result for each entry. It is sent only to a follower
+   *     whose results differ somewhere
+   * @param durableIndex the end of the log on the leader's disk, by which an older copy of that
+   *     disk can be recognized
    */
   record Heartbeat(
       long term,
@@ -273,10 +285,13 @@ public sealed interface PeerMessage extends Carried {
       long durableIndex)
       implements PeerMessage {
 
-    /** In place of a time: the leader cannot say, or has not heard the receiver's clock. */
+    /**
+     * The value of {@code provenNanos} if the leader has no proof, or has not received a reading of
+     * the receiver's clock.
+     */
     public static final long NOTHING_PROVEN = Long.MIN_VALUE;
 
-    /** To a follower whose results are the same. */
+    /** Creates a heartbeat for a follower whose results agree with the leader's. */
     public Heartbeat(
         long term,
         long commitIndex,
@@ -296,13 +311,13 @@ public sealed interface PeerMessage extends Carried {
           0);
     }
 
-    /** Of a leader that proves nothing. */
+    /** Creates a heartbeat with {@link #NOTHING_PROVEN}. */
     public Heartbeat(
         long term, long commitIndex, long sentNanos, long transferId, long electionTimeoutNanos) {
       this(term, commitIndex, sentNanos, transferId, electionTimeoutNanos, NOTHING_PROVEN);
     }
 
-    /** Of a leader of which no lease is to be expected. */
+    /** Creates the heartbeat of a leader that uses no lease. */
     public Heartbeat(long term, long commitIndex, long sentNanos, long transferId) {
       this(term, commitIndex, sentNanos, transferId, 0);
     }
@@ -319,24 +334,27 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * @param sentNanos of the heartbeat that is answered
-   * @param matchIndex durable and known to match the leader's log: an acknowledgement that was true
-   *     before it was asked for
-   * @param lastIndex last index that the follower found to match, durable or not: a hint by which
-   *     the leader sees that an append was lost, or that a restarted follower does not know any
-   *     more where the logs meet
-   * @param holdOffNanos for how long after this contact the follower votes for nobody else; 0: it
-   *     promises nothing
-   * @param appliedIndex how far the follower's state machine is
-   * @param awaitsStateAt the follower's state machine needs a snapshot of at least this index; 0:
-   *     it needs none
-   * @param snapshotIndex up to where the follower's newest snapshot goes, or its state machine's
-   *     own store
-   * @param ownNanos the follower's clock when it sent this
-   * @param version the newest that the follower's state machine knows
-   * @param resultHash what its commands have resulted in, up to {@code appliedIndex}; 0: unknown
-   * @param differsAt the first command that it knows to have had another result than at the leader;
-   *     0: none
+   * The reply to a {@link Heartbeat}.
+   *
+   * @param sentNanos the value from the heartbeat
+   * @param matchIndex the index up to which the follower's log is durable and known to match the
+   *     leader's. That was already true before the heartbeat arrived
+   * @param lastIndex the last index that the follower found to match, whether durable or not. From
+   *     this hint the leader sees that an append was lost, or that a restarted follower no longer
+   *     knows how far the logs match
+   * @param holdOffNanos how long after this contact the follower refuses other candidates, or 0 if
+   *     it promises nothing
+   * @param appliedIndex the last entry that the follower has applied
+   * @param awaitsStateAt the index that a snapshot for the follower's state machine must reach at
+   *     least, or 0 if it needs none
+   * @param snapshotIndex the last entry in the follower's newest snapshot, or in its state
+   *     machine's durable store
+   * @param ownNanos the send time on the follower's clock
+   * @param version the newest version that the follower's state machine supports
+   * @param resultHash a hash of the results of its commands up to {@code appliedIndex}, or 0 if
+   *     unknown
+   * @param differsAt the first command whose result is known to differ from the leader's, or 0 if
+   *     there is none
    */
   record HeartbeatReply(
       long term,
@@ -353,7 +371,7 @@ public sealed interface PeerMessage extends Carried {
       long differsAt)
       implements PeerMessage {
 
-    /** Of a follower that promises nothing and has applied nothing. */
+    /** Creates the reply of a follower that promises nothing and has applied nothing. */
     public HeartbeatReply(long term, long sentNanos, long matchIndex, long lastIndex) {
       this(term, sentNanos, matchIndex, lastIndex, 0, 0, 0, 0, 0, 1, 0, 0);
     }
@@ -370,14 +388,15 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * InstallSnapshot (Raft 7, Figure 13): a part of the snapshot's bytes.
+   * The InstallSnapshot call of the Raft paper (section 7, Figure 13), which carries one part of a
+   * snapshot.
    *
-   * @param snapshot what is being sent; parts of snapshots with another content hash are never
-   *     mixed
-   * @param offset where {@code bytes} belong
-   * @param bytes shared, not copied
-   * @param sentNanos the leader's clock when it was sent
-   * @param transferId the leadership transfer that is under way, or {@link #NO_TRANSFER}
+   * @param snapshot the snapshot that is being sent. Parts of snapshots with different content
+   *     hashes are never mixed
+   * @param offset the position of {@code bytes} in the snapshot
+   * @param bytes the part, which is shared and not copied
+   * @param sentNanos the send time on the leader's clock
+   * @param transferId the leadership transfer that is in progress, or {@link #NO_TRANSFER}
    */
   record InstallSnapshot(
       long term,
@@ -409,11 +428,14 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * @param sentNanos of the part that is answered
-   * @param snapshotIndex the snapshot that is answered
-   * @param nextOffset how many bytes the follower has; the next part starts here
-   * @param done the snapshot, or a log that makes it unnecessary, is in place, durably up to {@code
-   *     snapshotIndex}
+   * The reply to an {@link InstallSnapshot}.
+   *
+   * @param sentNanos the value from the request
+   * @param snapshotIndex the index of the snapshot that the reply is about
+   * @param nextOffset the number of bytes that the follower has, which is where the next part
+   *     starts
+   * @param done true if the follower durably has everything up to {@code snapshotIndex}, either
+   *     from the snapshot or from its own log
    */
   record InstallSnapshotReply(
       long term, long sentNanos, long snapshotIndex, long nextOffset, boolean done)
@@ -437,11 +459,12 @@ public sealed interface PeerMessage extends Carried {
   // --- the thesis: pre-votes, leadership transfer, reads and forwarding
 
   /**
-   * Asks whether an election could be won; changes nothing at the receiver (thesis 9.6).
+   * Asks whether the sender could win an election (thesis 9.6). The request changes nothing at the
+   * receiver.
    *
-   * @param term the term that the election would have: the sender's next
-   * @param round number of the asking round, unique for the sender's boot id
-   * @param last end of the sender's log
+   * @param term the term that the election would have, which is the sender's next term
+   * @param round the number of this round of requests, which is unique for the sender's boot id
+   * @param last the end of the sender's log
    */
   record PreVoteRequest(long term, long round, LogPosition last) implements PeerMessage {
     @Override
@@ -461,8 +484,11 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * @param term of a grant: the asked term; of a refusal: the receiver's own
-   * @param round the round that is answered
+   * The reply to a {@link PreVoteRequest}.
+   *
+   * @param term the requested term if the pre-vote is granted, and otherwise the term of the member
+   *     that replies
+   * @param round the value from the request
    */
   record PreVoteReply(long term, long round, VoteVerdict verdict) implements PeerMessage {
     @Override
@@ -477,17 +503,19 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * The leader asks the receiver to stand for election at once (thesis 3.10).
+   * Tells the receiver to start an election at once, as part of a leadership transfer (thesis
+   * 3.10).
    *
-   * @param transferId the transfer, which the leader's newest message must name too; never {@link
-   *     #NO_TRANSFER}
-   * @param last end of the leader's log, which must be the receiver's
-   * @param leasesNanos how long leases may still last that rest on this leader, or on one before it
+   * @param transferId the transfer, which the leader's latest message must also name. It is never
+   *     {@link #NO_TRANSFER}
+   * @param last the end of the leader's log, which must also be the end of the receiver's log
+   * @param leasesNanos how much longer the leases that depend on this leader or an earlier one may
+   *     last
    */
   record TimeoutNow(long term, long transferId, LogPosition last, long leasesNanos)
       implements PeerMessage {
 
-    /** Of a leader of which no lease is to be expected. */
+    /** Creates the message of a leader that uses no lease. */
     public TimeoutNow(long term, long transferId, LogPosition last) {
       this(term, transferId, last, 0);
     }
@@ -504,17 +532,17 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * A member that has clients' reads asks the leader what they have to see (thesis 6.4).
+   * Asks the leader which index the pending reads of a member have to see (thesis 6.4).
    *
-   * @param round number of the question, unique for the sender's boot id: it is about the reads
-   *     that were there when it was first asked
-   * @param byLease whether the leader's lease is proof enough that it leads
-   * @param trace {@link RequestTrace#context} of the first of the reads that has one
+   * @param round the number of the request, which is unique for the sender's boot id. The request
+   *     covers the reads that were pending when it was first sent
+   * @param byLease whether the leader's lease is sufficient proof that it is still the leader
+   * @param trace the {@link RequestTrace#context} of the first read that has one
    */
   record ReadIndexRequest(long term, long round, boolean byLease, String trace)
       implements PeerMessage {
 
-    /** For reads that nobody traces. */
+    /** Creates a request for reads that are not traced. */
     public ReadIndexRequest(long term, long round, boolean byLease) {
       this(term, round, byLease, "");
     }
@@ -531,9 +559,11 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * @param round of the question that is answered
-   * @param index a committed entry: a member that has applied it has all that was answered when the
-   *     question came; 0: the sender leads no more, or hears no majority
+   * The reply to a {@link ReadIndexRequest}.
+   *
+   * @param round the value from the request
+   * @param index a committed index that covers every write that was confirmed when the request
+   *     arrived. It is 0 if the sender is no longer the leader or cannot reach a majority
    */
   record ReadIndexReply(long term, long round, long index) implements PeerMessage {
     @Override
@@ -548,10 +578,10 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Clients' commands, handed to the leader by a member that does not lead.
+   * Carries clients' commands from a member that is not the leader to the leader.
    *
-   * @param term the only one in which they may be appended
-   * @param requests one at least, to be appended in this order
+   * @param term the only term in which the commands may be appended
+   * @param requests at least one command, in the order in which they are to be appended
    */
   record ForwardProposal(long term, List<Forwarded> requests) implements PeerMessage {
     public ForwardProposal {
@@ -559,15 +589,15 @@ public sealed interface PeerMessage extends Carried {
       requireSome(requests);
     }
 
-    /** One command of the application. */
+    /** Creates a message with one command of the application. */
     public ForwardProposal(long term, long requestId, Bytes command) {
       this(term, List.of(new Forwarded(requestId, command, LogEntry.Kind.COMMAND)));
     }
 
     /**
-     * Number of the first request.
+     * Returns the id of the first request.
      *
-     * @deprecated there may be several: {@link #requests}
+     * @deprecated A message may have several requests; use {@link #requests}.
      */
     @Deprecated
     public long requestId() {
@@ -575,9 +605,9 @@ public sealed interface PeerMessage extends Carried {
     }
 
     /**
-     * The first command.
+     * Returns the first command.
      *
-     * @deprecated there may be several: {@link #requests}
+     * @deprecated A message may have several requests; use {@link #requests}.
      */
     @Deprecated
     public Bytes command() {
@@ -608,34 +638,34 @@ public sealed interface PeerMessage extends Carried {
   /**
    * A client's command in a {@link ForwardProposal}.
    *
-   * @param requestId number of the request, unique for the sender's boot id
-   * @param command shared, not copied
-   * @param kind {@link ClientRequest#kind}
-   * @param trace {@link RequestTrace#context}
+   * @param requestId the id of the request, which is unique for the sender's boot id
+   * @param command the command, which is shared and not copied
+   * @param kind the value of {@link ClientRequest#kind}
+   * @param trace the value of {@link RequestTrace#context}
    */
   record Forwarded(long requestId, Bytes command, LogEntry.Kind kind, String trace) {
 
-    /** One that nobody traces. */
+    /** Creates a request that is not traced. */
     public Forwarded(long requestId, Bytes command, LogEntry.Kind kind) {
       this(requestId, command, kind, "");
     }
 
-    /** What it takes in a message, at most. */
+    /** Returns the maximum size of this request in a message. */
     public int carriedBytes() {
       return NUMBERS_BYTES + command.length() + trace.length();
     }
   }
 
-  /** The request of the {@link ForwardProposal} with this number is the entry at this index. */
+  /** Says that the forwarded request with this id was appended at this index. */
   record Placed(long index, long requestId) {}
 
   /**
-   * How forwarded requests ended at the leader, each for itself: those of one {@link
-   * ForwardProposal} may be answered by several messages, and the other way round. A result is
-   * there only once it is committed and applied.
+   * Carries the outcomes of forwarded requests from the leader. The requests of one {@link
+   * ForwardProposal} may be answered by several replies, and one reply may answer several
+   * proposals. A result is sent only when the command is committed and applied.
    *
-   * @param term of the requests
-   * @param outcomes one at least
+   * @param term the term of the requests
+   * @param outcomes at least one outcome
    */
   record ForwardReply(long term, List<Answered> outcomes) implements PeerMessage {
     public ForwardReply {
@@ -643,15 +673,15 @@ public sealed interface PeerMessage extends Carried {
       requireSome(outcomes);
     }
 
-    /** How one request ended. */
+    /** Creates a reply with the outcome of one request. */
     public ForwardReply(long term, long requestId, Outcome outcome) {
       this(term, List.of(new Answered(requestId, outcome)));
     }
 
     /**
-     * Number of the first request.
+     * Returns the id of the first request.
      *
-     * @deprecated there may be several: {@link #outcomes}
+     * @deprecated A reply may have several outcomes; use {@link #outcomes}.
      */
     @Deprecated
     public long requestId() {
@@ -659,9 +689,9 @@ public sealed interface PeerMessage extends Carried {
     }
 
     /**
-     * How the first request ended.
+     * Returns the outcome of the first request.
      *
-     * @deprecated there may be several: {@link #outcomes}
+     * @deprecated A reply may have several outcomes; use {@link #outcomes}.
      */
     @Deprecated
     public Outcome outcome() {
@@ -689,9 +719,12 @@ public sealed interface PeerMessage extends Carried {
     }
   }
 
-  /** How the {@link Forwarded} request with this number ended. */
+  /** The outcome of the {@link Forwarded} request with this id. */
   record Answered(long requestId, Outcome outcome) {
-    /** What it takes in a message, at most; a character takes three bytes. */
+    /**
+     * Returns the maximum size of this outcome in a message, counting three bytes for each
+     * character.
+     */
     public int carriedBytes() {
       return NUMBERS_BYTES
           + (outcome instanceof Outcome.Committed done
@@ -703,7 +736,8 @@ public sealed interface PeerMessage extends Carried {
   // --- extensions: snapshots from any member, membership, restarts and duplicate processes
 
   /**
-   * By these a member fetches a snapshot from any member that has one, whatever their roles are.
+   * The messages with which a member fetches a snapshot from any member that has one, regardless of
+   * their roles.
    */
   sealed interface AboutSnapshots extends PeerMessage
       permits FetchSnapshot, SnapshotWanted, SnapshotPart {
@@ -712,7 +746,10 @@ public sealed interface PeerMessage extends Carried {
       return visitor.onSnapshots(this);
     }
 
-    /** They are judged by themselves: who asks may know whom it asks by its leader's word alone. */
+    /**
+     * Returns false, because these messages are validated by their own rules. The requester may
+     * know the other member only from what its leader said.
+     */
     @Override
     default boolean answers() {
       return false;
@@ -720,11 +757,12 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Says that its sender leads, or asks for votes, by a configuration that the receiver may lack:
-   * it has to believe the one from whom it will get it (thesis 4.1). Changes no term.
+   * Says that the sender is the leader or a candidate under a configuration that the receiver may
+   * not have yet. The receiver has to trust the member from which it will get that configuration
+   * (thesis 4.1). The message does not change any term.
    *
    * @param term the sender's term, for information only
-   * @param members where that configuration stands in the log
+   * @param members the position of that configuration in the log
    */
   record Introduction(long term, LogPosition members) implements PeerMessage {
     @Override
@@ -744,11 +782,12 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Tells a node that asks for votes that it is no longer a member. Changes no term.
+   * Tells a node that asks for votes that it is no longer a member. The message does not change any
+   * term.
    *
    * @param term the sender's term, for information only
-   * @param committed up to here the sender knows the log to be committed, and the members at that
-   *     place are others
+   * @param committed a position that the sender knows to be committed, at which the receiver is not
+   *     a member
    */
   record Removed(long term, LogPosition committed) implements PeerMessage {
     @Override
@@ -768,9 +807,9 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Announces that the sender has restarted: to all members at its start, and to any that addresses
-   * an old boot id. The header carries the present one. The receiver answers with {@link
-   * Acknowledged}. Changes no term.
+   * Announces that the sender has restarted. A member sends it to all others when it starts, and to
+   * any member that addresses an old boot id. The header carries the present boot id, and the
+   * receiver replies with {@link Acknowledged}. The message does not change any term.
    *
    * @param term the sender's term, for information only
    */
@@ -787,15 +826,18 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Answers the {@link OtherLife} of a restarted member with what that member promised in its
-   * earlier runs. If its disk still has all that, it need not do anything. Changes no term.
+   * The reply to an {@link OtherLife}. It reminds the restarted member of what it promised in its
+   * earlier runs. If that member's disk still has all of it, the member does not need to do
+   * anything. The message does not change any term.
    *
    * @param term the sender's term, for information only
-   * @param promised the newest term in which it voted, acknowledged or led, and up to where it had
-   *     the log then; {@link LogPosition#ZERO} if nothing was heard
-   * @param committed the newest entry that the sender knows to be committed
-   * @param knownStart number of the newest start of the receiver that the sender knows; 0: none
-   * @param ownStart that of the sender's own, if it is on its disk
+   * @param promised the latest term in which the receiver voted, acknowledged entries or was the
+   *     leader, and the end of its log at that time; {@link LogPosition#ZERO} if the sender has
+   *     heard nothing from it
+   * @param committed the latest entry that the sender knows to be committed
+   * @param knownStart the number of the receiver's latest start that the sender knows, or 0 if it
+   *     knows none
+   * @param ownStart the number of the sender's own start, if that is on its disk
    */
   record Acknowledged(
       long term, LogPosition promised, LogPosition committed, long knownStart, long ownStart)
@@ -805,7 +847,7 @@ public sealed interface PeerMessage extends Carried {
       return visitor.onAcknowledged(this);
     }
 
-    /** Meant only for the boot id that announced itself. */
+    /** Returns true, because the message is only for the boot id that announced itself. */
     @Override
     public boolean answers() {
       return true;
@@ -813,11 +855,14 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * By these the members find out whether two processes have one member's name. Says nothing about
-   * terms.
+   * The messages with which the members find out whether two processes use the same node id. They
+   * do not affect terms.
    */
   sealed interface AboutNamesakes extends PeerMessage {
-    /** More starts of one member than anybody hears of within a few seconds. */
+    /**
+     * The maximum number of boot ids in a message. It is more than the starts of one member that
+     * anybody hears of within a few seconds.
+     */
     int MAX_LIVES = 8;
 
     @Override
@@ -832,14 +877,15 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Which starts of a member its sender has heard itself, of late. Passed on to that member by all
-   * who hear of more than one: each may reach another process.
+   * Lists the boot ids of one member that the sender has recently heard from directly. Every member
+   * that hears of more than one boot id passes them on to that member, because each sender may
+   * reach a different process.
    *
    * @param term the sender's term, for information only
-   * @param lives at most {@link #MAX_LIVES}
-   * @param doubted whether it is proven that two of them run at one time
-   * @param ending the one that has to stop for good, since the group knows the other; {@link
-   *     Header#UNKNOWN_LIFE} if that is not decided
+   * @param lives at most {@link #MAX_LIVES} boot ids
+   * @param doubted whether it is proven that two of them run at the same time
+   * @param ending the boot id that has to stop permanently because the group knows the other one,
+   *     or {@link Header#UNKNOWN_LIFE} if that is not decided
    */
   record LivesHeard(long term, NodeId member, List<Long> lives, boolean doubted, long ending)
       implements AboutNamesakes {
@@ -848,18 +894,20 @@ public sealed interface PeerMessage extends Carried {
       doubted |= ending != Header.UNKNOWN_LIFE;
     }
 
-    /** Nobody has to stop, as far as its sender knows. */
+    /** Creates a message that tells no process to stop. */
     public LivesHeard(long term, NodeId member, List<Long> lives, boolean doubted) {
       this(term, member, lives, doubted, Header.UNKNOWN_LIFE);
     }
   }
 
   /**
-   * A process that was told of other starts of its member runs. A member that hears the same from
-   * one of those knows that both run at one time, however late the two messages are.
+   * Says that the sender is still running after it was told of other boot ids of its member. If a
+   * member gets the same statement from one of those boot ids, both processes have run at the same
+   * time, however long the two messages were delayed.
    *
    * @param term the sender's term, for information only
-   * @param others had begun when this was said; at most {@link #MAX_LIVES}
+   * @param others the boot ids that had started when this message was sent; at most {@link
+   *     #MAX_LIVES}
    */
   record StillHere(long term, List<Long> others) implements AboutNamesakes {
     public StillHere {

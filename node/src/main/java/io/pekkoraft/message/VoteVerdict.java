@@ -2,21 +2,23 @@ package io.pekkoraft.message;
 
 import org.apache.pekko.annotation.ApiMayChange;
 
-/** Why a vote or pre-vote is granted or not. The code is part of the wire format. */
+/**
+ * Says whether a vote or pre-vote is granted, and if not, why. The code is part of the wire format.
+ */
 @ApiMayChange
 public enum VoteVerdict {
   GRANT(0),
   /**
-   * Leader stickiness: a leader was heard, or this member started, less than an election timeout
-   * ago (thesis 4.2.3, 9.6); or the asker has not said yet what it knows of this member's earlier
-   * runs.
+   * Refused because of leader stickiness: the voter heard from a leader, or started, less than an
+   * election timeout ago (thesis 4.2.3 and 9.6). It is also the verdict while the candidate has not
+   * yet said what it knows of the voter's earlier runs.
    */
   HOLD_OFF(1),
-  /** The asked term is over (Raft 5.1). */
+  /** Refused because the requested term is over (Raft 5.1). */
   OLD_TERM(2),
-  /** Another candidate has this term's vote (Raft 5.2). */
+  /** Refused because the voter has voted for another candidate in this term (Raft 5.2). */
   ALREADY_VOTED(3),
-  /** The asker's log ends before ours (Raft 5.4.1). */
+  /** Refused because the candidate's log is less up to date than the voter's (Raft 5.4.1). */
   LOG_BEHIND(4);
 
   private final byte code;
@@ -34,6 +36,8 @@ public enum VoteVerdict {
   }
 
   /**
+   * Returns the verdict with this code.
+   *
    * @throws IllegalArgumentException if no verdict has this code
    */
   public static VoteVerdict of(byte code) {

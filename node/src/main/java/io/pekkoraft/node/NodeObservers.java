@@ -31,12 +31,21 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who hears, beside the log, what the members in an actor system decide: for metrics and tests. An
- * application listens to {@link io.pekkoraft.api.RaftGroup#subscribe}. Observers are called by the
- * members' thread and must not block; what they throw is logged.
+ * A setup that registers a {@link NodeObserver} for the members in an actor system, in addition to
+ * the normal logging. It is meant for metrics and tests; an application uses {@link
+ * io.pekkoraft.api.RaftGroup#subscribe} instead. Observers are called on the members' thread and
+ * must not block. Their exceptions are logged.
  *
  * <pre>{@code
- * ActorSystem.create(guardian, name, BootstrapSetup.create(config).and(new NodeObservers((group, self) -> mine)));
+ * NodeObserver observer = new NodeObserver() {
+ *   public void alarm(String what) {
+ *     System.err.println(what);
+ *   }
+ * };
+ * ActorSystem.create(
+ *     guardian,
+ *     "shop",
+ *     BootstrapSetup.create(config).and(new NodeObservers((identity, self) -> observer)));
  * }</pre>
  */
 @ApiMayChange
@@ -44,7 +53,10 @@ public final class NodeObservers extends Setup {
   private final BiFunction<GroupIdentity, NodeId, NodeObserver> observers;
 
   /**
-   * @param observers makes one for each start of a member; called in its actor
+   * Creates the setup.
+   *
+   * @param observers returns an observer each time a member starts. It is called in the member's
+   *     actor
    */
   public NodeObservers(BiFunction<GroupIdentity, NodeId, NodeObserver> observers) {
     this.observers = observers;
@@ -75,9 +87,10 @@ public final class NodeObservers extends Setup {
   }
 
   /**
-   * Has others hear too, of all members that are started in {@code system} from now on.
+   * Adds observers for all members that are started in {@code system} from now on.
    *
-   * @param observers makes one for each start of a member; called in its actor
+   * @param observers returns an observer each time a member starts. It is called in the member's
+   *     actor
    */
   public static void add(
       ActorSystem<?> system, BiFunction<GroupIdentity, NodeId, NodeObserver> observers) {

@@ -3,16 +3,16 @@ package io.pekkoraft.role;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * How long one command took, stage by stage, on its leader. Own disk and others' work at the same
- * time: either may come first.
+ * The time that one command spent in each stage on the leader. The leader and the followers write
+ * to their disks in parallel, so either may finish first.
  *
- * @param waitedNanos from when it was proposed, here, until it was appended to the leader's log; 0
+ * @param waitedNanos from the proposal in this process until the leader appended the command, or 0
  *     if another process proposed it
- * @param durableNanos from then until the leader had it on disk
- * @param replicatedNanos from then until so many others had it on disk that they and the leader are
- *     a majority
- * @param committedNanos from then until a majority had it on disk
- * @param appliedNanos from then until the state machine had applied it
+ * @param durableNanos from the append until the leader had the command on disk
+ * @param replicatedNanos from the append until enough followers had it on disk to form a majority
+ *     with the leader
+ * @param committedNanos from the append until a majority had it on disk
+ * @param appliedNanos from the append until the state machine had applied it
  */
 @ApiMayChange
 public record CommandTimes(

@@ -10,105 +10,122 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.VoteVerdict;
-import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears what a node decides, for logs, metrics and tests. Called in the node's actor; must not
- * block or throw.
+ * Receives the decisions of a member, for logs, metrics and tests. Register it with {@code
+ * io.pekkoraft.node.NodeObservers}. Unless a method says otherwise, it is called in the member's
+ * actor. No method may block or throw.
  */
 @ApiMayChange
 public interface NodeObserver {
 
+  /** Called when the member changes its role. */
   default void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {}
 
-  /** Told again where the same leader is heard after this node had looked for another one. */
+  /**
+   * Called when the member learns of a leader. It is called again if the member hears from the same
+   * leader after it had looked for another one.
+   */
   default void leaderKnown(NodeId leader, long term) {}
 
-  /** {@link NodePorts#leading}. */
+  /** Called when this member's leadership begins, and with null when it ends. */
   default void leading(@Nullable Leadership leadership) {}
 
-  /** Who the members are from now on, committed or not. */
+  /** Called when the member begins to use another configuration, whether it is committed or not. */
   default void membersChanged(Configuration members) {}
 
-  /** Other members are committed. Of changes that are committed together, the last is told. */
+  /**
+   * Called when another configuration is committed. If several are committed together, only the
+   * last is reported.
+   */
   default void membersCommitted(Configuration members) {}
 
-  /** This node was a member, and is none any more; called once in a run. */
+  /** Called when this member has been removed from the group, at most once per run. */
   default void removed() {}
 
+  /** Called when this member has granted or refused a vote or pre-vote. */
   default void voteDecided(NodeId candidate, boolean preVote, VoteVerdict verdict) {}
 
-  /** Another member did not give this one its vote, or would not. */
+  /** Called when another member has refused this member a vote or pre-vote. */
   default void voteRefused(NodeId voter, boolean preVote, VoteVerdict verdict) {}
 
-  /** A message that was not let in. */
+  /** Called when an incoming message was dropped by the check of its header. */
   default void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {}
 
-  /** A snapshot was written, or has gone to or come from another member, and how long that took. */
+  /**
+   * Called when a snapshot was written, sent or received, with its size and the time that it took.
+   */
   default void snapshotMoved(SnapshotWay way, long bytes, long nanos) {}
 
-  /** This node begins to fetch a snapshot from another member, or goes on after a start. */
+  /**
+   * Called when this member begins to fetch a snapshot from another member, or continues to after a
+   * restart.
+   */
   default void fetches(SnapshotDescriptor snapshot, NodeId from) {}
 
-  /** So many bytes of the snapshot that it {@link #fetches} are on its disk from an earlier try. */
+  /**
+   * Called when an earlier attempt has left {@code storedBytes} of the snapshot that this member
+   * {@link #fetches} on its disk.
+   */
   default void resumesFetch(SnapshotDescriptor snapshot, long storedBytes) {}
 
-  /** How long a command took that this leader has followed: one at a time. */
+  /** Reports the times of a command on this leader. The commands are sampled, one at a time. */
   default void commandTimed(CommandTimes times) {}
 
   /**
-   * How long a client of this process has waited for a command that was committed, whichever member
-   * leads: one at a time. Called by any thread.
+   * Reports how long a client in this process waited for a committed command, whichever member is
+   * the leader. The commands are sampled, one at a time. Any thread may call this method.
    */
   default void commandAnswered(long nanos) {}
 
   /**
-   * What a client of this process asked for was not done, or may not have been: each time that it
-   * asked. Called by any thread.
+   * Called for each attempt of a client in this process that failed or has an unknown outcome. Any
+   * thread may call this method.
    */
   default void requestFailed(Outcome outcome) {}
 
-  /** What this leader does with the members by itself, or why it does not. */
+  /** Reports a membership change that this leader makes automatically, or why it makes none. */
   default void autopilot(AutopilotRule.Decision decision) {}
 
   /**
-   * Something that no correct member does, or a snapshot that cannot be written. The node goes on,
-   * or has failed and says so by {@link #failed} too.
+   * Reports behaviour that no correct member shows, or a snapshot that cannot be written. The
+   * member continues, unless it also calls {@link #failed}.
    */
   default void alarm(String what) {}
 
   /**
-   * What keeps the node from doing its work has changed, as a disk that does not answer.
+   * Called when an obstacle to the member's work appears, changes or ends, such as a disk that does
+   * not answer.
    *
-   * @param trouble in words; empty when it is over
+   * @param trouble a description, or an empty string when the obstacle is gone
    */
   default void hindered(String trouble) {}
 
   /**
-   * The node applies no more commands, and takes part as before.
+   * Called when the member stops applying commands. It still votes and replicates.
    *
-   * @param cause what the state machine threw; null if it threw nothing
+   * @param cause what the state machine threw, or null if it threw nothing
    */
   default void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {}
 
-  /** From here on commands are applied by this version of the state machine. */
+  /** Called when this version of the state machine becomes active. */
   default void versionInForce(int version) {}
 
   /**
-   * A command has had another result on another member: one of the two state machines is not
-   * deterministic. Told on both.
+   * Called when a command had a different result on another member, which means that one of the two
+   * state machines is not deterministic. Both members report it.
    *
-   * @param index the first one, as far as both remember
+   * @param index the first such command, as far as both members remember
    */
   default void resultsDiffer(long index, NodeId other) {}
 
-  /** It goes on applying, from the state of this entry. */
+  /** Called when the member resumes applying commands, from the state at this index. */
   default void appliesAgain(long index) {}
 
-  /** The node takes no part any more. */
+  /** Called when the member has failed and no longer takes part. */
   default void failed(String reason, Throwable cause) {}
 }

@@ -7,22 +7,24 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * How a node behaves; the same on all members of a group.
+ * The protocol settings of a member, which should be the same on all members of a group. In
+ * production they come from the configuration under {@code pekko-raft}.
  *
- * @param heartbeatInterval how often a leader speaks
- * @param electionTimeout the least time without a leader before a node asks for an election; the
- *     real one is random, up to twice that (Raft 5.2)
- * @param driftBound by how much a clock may run too fast or too slow, as a fraction
- * @param maxAppendEntries entries in one append
- * @param maxAppendBytes payload in one append, unless a single entry has more; well below Artery's
- *     frame
- * @param maxInflightAppends appends to one follower that may be unanswered
- * @param maxCommandBytes a client's command may have so many bytes
- * @param maxUncommittedBytes commands that wait to be committed may have so many bytes in all
- * @param retainedLogBytes the log in memory may take so much before a snapshot is taken
- * @param snapshotPartBytes a snapshot is sent in parts of this size
- * @param autopilot what a leader does with the members by itself
- * @param snapshots when one is taken though the log has room
+ * @param heartbeatInterval how often the leader sends heartbeats
+ * @param electionTimeout the minimum time without a leader before a member tries to get elected.
+ *     The actual time is random, up to twice this value (Raft 5.2)
+ * @param driftBound the largest fraction by which a clock may run fast or slow
+ * @param maxAppendEntries the maximum number of entries in one append message
+ * @param maxAppendBytes the maximum payload of one append message, unless a single entry is larger.
+ *     It should be well below Artery's frame size
+ * @param maxInflightAppends the maximum number of unanswered append messages to one follower
+ * @param maxCommandBytes the maximum size of a client's command
+ * @param maxUncommittedBytes the maximum total size of the commands that are waiting to be
+ *     committed
+ * @param retainedLogBytes how much memory the log may take before a snapshot is taken
+ * @param snapshotPartBytes the size of the parts in which a snapshot is sent
+ * @param autopilot the membership changes that a leader makes automatically
+ * @param snapshots when to take a snapshot before the log reaches {@code retainedLogBytes}
  */
 @ApiMayChange
 public record NodeSettings(
@@ -39,7 +41,10 @@ public record NodeSettings(
     AutopilotSettings autopilot,
     SnapshotSettings snapshots) {
 
-  /** Heartbeat 50 ms, election timeout 500 ms; the others as in {@code reference.conf}. */
+  /**
+   * A heartbeat every 50 ms and an election timeout of 500 ms. The other values are those of {@code
+   * reference.conf}.
+   */
   public static final NodeSettings DEFAULTS =
       new NodeSettings(
           Duration.ofMillis(50),
@@ -56,7 +61,9 @@ public record NodeSettings(
   /** A restart, or a short cut, is over by then. */
   private static final int GONE_ELECTION_TIMEOUTS = 10;
 
-  /** Members that only change when somebody asks for it. */
+  /**
+   * Creates settings without automatic membership changes, and with the default snapshot settings.
+   */
   public NodeSettings(
       Duration heartbeatInterval,
       Duration electionTimeout,
@@ -84,7 +91,9 @@ public record NodeSettings(
   }
 
   /**
-   * @throws IllegalArgumentException naming the value that is out of range
+   * Validates the settings.
+   *
+   * @throws IllegalArgumentException if a value is out of range; the message names it
    */
   public NodeSettings {
     require(
@@ -114,7 +123,7 @@ public record NodeSettings(
     autopilot.requireLongerThan(electionTimeout.multipliedBy(GONE_ELECTION_TIMEOUTS));
   }
 
-  /** The same with other times. */
+  /** Returns a copy with another heartbeat interval and election timeout. */
   public NodeSettings with(Duration otherHeartbeatInterval, Duration otherElectionTimeout) {
     return new NodeSettings(
         otherHeartbeatInterval,
@@ -131,7 +140,7 @@ public record NodeSettings(
         snapshots);
   }
 
-  /** The same, but for what a leader does with the members by itself. */
+  /** Returns a copy with other autopilot settings. */
   public NodeSettings with(AutopilotSettings other) {
     return new NodeSettings(
         heartbeatInterval,
@@ -148,7 +157,7 @@ public record NodeSettings(
         snapshots);
   }
 
-  /** The same, but for when snapshots are taken. */
+  /** Returns a copy with other snapshot settings. */
   public NodeSettings with(SnapshotSettings other) {
     return new NodeSettings(
         heartbeatInterval,

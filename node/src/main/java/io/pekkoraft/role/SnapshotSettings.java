@@ -6,29 +6,31 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a state machine writes a snapshot though the log has room. {@code pekko-raft.snapshots} of
- * {@code reference.conf} explains each.
+ * Says when a member takes a snapshot before the log reaches its size limit, and what it keeps.
+ * {@code reference.conf} explains each value under {@code pekko-raft.snapshots}.
  *
- * @param everyEntries after so many entries; null: never
- * @param every after so long, if anything was applied since; null: never
- * @param kept so many files stay, the newest one included
- * @param keptLogBytes so much of the log stays on disk, at most, for members that are sent a
- *     snapshot
+ * @param everyEntries the number of entries after which a snapshot is taken, or null for never
+ * @param every the time after which a snapshot is taken if anything was applied, or null for never
+ * @param kept the number of snapshot files to keep, including the newest
+ * @param keptLogBytes the maximum size of the log that is kept on disk for members that are
+ *     receiving a snapshot
  */
 @ApiMayChange
 public record SnapshotSettings(
     @Nullable Long everyEntries, @Nullable Duration every, int kept, long keptLogBytes) {
 
-  /** Only when the log has outgrown its room. */
+  /** Takes a snapshot only when the log reaches its size limit, and keeps one file. */
   public static final SnapshotSettings DEFAULTS = new SnapshotSettings(null, null, 1);
 
-  /** With the default for members that are sent one. */
+  /** Creates settings with the default {@code keptLogBytes} of 1 GiB. */
   public SnapshotSettings(@Nullable Long everyEntries, @Nullable Duration every, int kept) {
     this(everyEntries, every, kept, 1L << 30);
   }
 
   /**
-   * @throws IllegalArgumentException naming the value that is out of range
+   * Validates the settings.
+   *
+   * @throws IllegalArgumentException if a value is out of range; the message names it
    */
   public SnapshotSettings {
     require(

@@ -2,13 +2,13 @@ package io.pekkoraft.role;
 
 import org.apache.pekko.annotation.ApiMayChange;
 
-/** Where a snapshot went. */
+/** What happened to a snapshot, as reported to {@link NodeObserver#snapshotMoved}. */
 @ApiMayChange
 public enum SnapshotWay {
-  /** From the state machine to a file of this member. */
+  /** This member wrote its state to a file. */
   TAKEN,
-  /** To another member. */
+  /** This member sent the snapshot to another member. */
   SENT,
-  /** From the leader. */
+  /** This member received the snapshot from another member. */
   RECEIVED
 }

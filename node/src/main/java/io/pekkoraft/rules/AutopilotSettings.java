@@ -8,19 +8,23 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader does with the members by itself; the same on all members of a group. {@code
- * pekko-raft.autopilot} of {@code reference.conf} explains each.
+ * The settings of the autopilot, with which a leader changes the members and moves the leadership
+ * automatically. They should be the same on all members of a group. {@code reference.conf} explains
+ * each value under {@code pekko-raft.autopilot}. A <em>standby</em> is a learner that the autopilot
+ * may promote.
  *
- * @param replaceAfter a voter that has been gone for so long is replaced by a standby; null: never
- * @param removeAfter a member that has been gone for so long is removed; null: never
- * @param voters so many are wanted: none is removed that would leave fewer, and with {@code
- *     replaceAfter} standbys are promoted until so many vote
- * @param promoteAfter who is to vote has answered for so long without a break, with the log
- * @param preferredLeaders who is to lead, the most preferred one first
- * @param preferAfter who is to lead because of that has answered for so long without a break, with
- *     the log
- * @param demoteExtraVoters whether, with {@code replaceAfter}, voters become standbys while more
- *     than {@code voters} vote
+ * @param replaceAfter how long a voter may be unreachable before a standby replaces it, or null for
+ *     never
+ * @param removeAfter how long a member may be unreachable before it is removed, or null for never
+ * @param voters the wanted number of voters. No voter is removed if fewer would remain, and with
+ *     {@code replaceAfter}, standbys are promoted until there are this many
+ * @param promoteAfter how long a member must have answered without interruption, and with an
+ *     up-to-date log, before it is promoted
+ * @param preferredLeaders the members that should be the leader, the most preferred one first
+ * @param preferAfter how long a preferred leader must have answered without interruption, and with
+ *     an up-to-date log, before it is given the leadership
+ * @param demoteExtraVoters whether, with {@code replaceAfter}, voters become standbys while there
+ *     are more than {@code voters}
  */
 @ApiMayChange
 public record AutopilotSettings(
@@ -32,12 +36,14 @@ public record AutopilotSettings(
     Duration preferAfter,
     boolean demoteExtraVoters) {
 
-  /** Nothing is done that nobody has asked for. */
+  /** Settings with which the autopilot does nothing. */
   public static final AutopilotSettings OFF =
       new AutopilotSettings(null, null, 3, Duration.ZERO, List.of(), Duration.ofSeconds(30));
 
   /**
-   * @throws IllegalArgumentException naming the value that is out of range
+   * Validates the settings.
+   *
+   * @throws IllegalArgumentException if a value is out of range; the message names it
    */
   public AutopilotSettings {
     preferredLeaders = List.copyOf(preferredLeaders);
@@ -61,9 +67,10 @@ public record AutopilotSettings(
   }
 
   /**
-   * Who restarts, or is cut off for a moment, is not gone.
+   * Checks that {@code replaceAfter} and {@code removeAfter} are at least {@code least}, so that a
+   * restart or a short network outage does not cost a member its place.
    *
-   * @throws IllegalArgumentException if a member would be gone too soon
+   * @throws IllegalArgumentException if one of them is shorter
    */
   public void requireLongerThan(Duration least) {
     requireLonger("replace-after", replaceAfter, least);

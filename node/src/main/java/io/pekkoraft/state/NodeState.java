@@ -10,8 +10,9 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows and must not forget, as the fold of its events, and the one thing it may
- * forget: how far the log is committed (Raft, Figure 2). Belongs to the node's actor.
+ * The Raft state of a member (Figure 2 of the Raft paper). The persistent part is built by applying
+ * events. The commit index is volatile, and may be forgotten at a restart. Only the member's actor
+ * may use an instance.
  */
 @ApiMayChange
 public final class NodeState {
@@ -23,7 +24,9 @@ public final class NodeState {
   private LogPosition heardCommitted = LogPosition.ZERO;
 
   /**
-   * @param configuration the members that the group was formed with
+   * Creates the state of a member with an empty log.
+   *
+   * @param configuration the members with which the group was formed
    */
   public NodeState(Configuration configuration) {
     this.configurations = new Configurations(configuration);
@@ -45,64 +48,74 @@ public final class NodeState {
     return log;
   }
 
-  /** The members: the newest configuration of the log, committed or not (Raft 6). */
+  /** Returns the latest configuration in the log, whether it is committed or not (Raft 6). */
   public Configuration configuration() {
     return configurations.newest();
   }
 
-  /** The entry that has it, or the snapshot; {@code ZERO} for what the group was formed with. */
+  /**
+   * Returns the position of the entry or snapshot that contains {@link #configuration}, or {@code
+   * ZERO} for the configuration with which the group was formed.
+   */
   public LogPosition configurationPosition() {
     return configurations.newestPosition();
   }
 
-  /** Those since the one that stands there, in their order; the last one is in force. */
+  /**
+   * Returns the configurations since the one at {@code earlier}, in order. The last one is in
+   * effect.
+   */
   public List<Configuration> configurationsSince(LogPosition earlier) {
     return configurations.since(earlier);
   }
 
-  /** How far the log is committed, as far as this node knows. */
+  /** Returns the position of the last entry that this member knows to be committed. */
   public LogPosition committed() {
     return new LogPosition(log.termAt(commitIndex), commitIndex);
   }
 
   /**
-   * The newest entry that is known to be committed, whether or not this log has it; volatile. A
-   * member that lacks it can win no election (Raft 5.4.3), unless a voter has lost what it had.
+   * Returns the latest entry that is known to be committed, even if this log does not have it. The
+   * value is not persisted. A member without that entry cannot win an election (Raft 5.4.3), unless
+   * a voter has lost data.
    */
   public LogPosition heardCommitted() {
     return heardCommitted;
   }
 
-  /** Another member says that this is committed. */
+  /** Records that another member has reported this position as committed. */
   public void heardCommitted(LogPosition committed) {
     if (committed.compareTo(heardCommitted) > 0) {
       heardCommitted = committed;
     }
   }
 
-  /** Whether the members are committed, as far as this node knows: else they may go back. */
+  /**
+   * Returns whether this member knows the latest configuration to be committed. If not, the
+   * configuration may still be undone.
+   */
   public boolean isConfigurationCommitted() {
     return configurationPosition().index() <= commitIndex;
   }
 
-  /** The newest configuration that is committed, as far as this node knows. */
+  /** Returns the latest configuration that this member knows to be committed. */
   public Configuration committedConfiguration() {
     return configurations.at(commitIndex);
   }
 
   /**
-   * The configuration in force at an entry.
+   * Returns the configuration that is in effect at an entry.
    *
-   * @param index not below the newest snapshot
+   * @param index an index that is not below that of the newest snapshot
    */
   public Configuration configurationAt(long index) {
     return configurations.at(index);
   }
 
   /**
-   * Whether a member may stand for election: a voter, and one that an uncommitted configuration has
-   * removed. It may be the only one with that entry, and needed until it is committed (thesis
-   * 4.2.2).
+   * Returns whether a member may stand for election. A voter may, and so may a voter that an
+   * uncommitted configuration has removed. The latter may be the only member with that entry, and
+   * be needed until it is committed (thesis 4.2.2).
    */
   public boolean mayStand(NodeId self, long incarnation) {
     Configuration before =
@@ -114,7 +127,7 @@ public final class NodeState {
     return configuration.isVoter(id) && configuration.has(id, incarnation);
   }
 
-  /** The newest snapshot, own or received, or null. */
+  /** Returns the newest snapshot, whether taken or received, or null if there is none. */
   public @Nullable SnapshotDescriptor snapshot() {
     return snapshot;
   }
@@ -123,16 +136,18 @@ public final class NodeState {
     return snapshot == null ? 0 : snapshot.index();
   }
 
-  /** Highest entry known to be committed; volatile. */
+  /**
+   * Returns the index of the last entry that is known to be committed. The value is not persisted.
+   */
   public long commitIndex() {
     return commitIndex;
   }
 
   /**
-   * Notes that entries up to {@code index} are committed.
+   * Records that the entries up to {@code index} are committed.
    *
-   * @return true if that is news
-   * @throws IllegalArgumentException if the log does not reach so far
+   * @return true if the commit index has advanced
+   * @throws IllegalArgumentException if the log ends before {@code index}
    */
   public boolean commitTo(long index) {
     if (index <= commitIndex) {
@@ -146,15 +161,17 @@ public final class NodeState {
   }
 
   /**
-   * Leaves the commands up to an entry to the journal, which has to have them; the newest {@code
-   * keptBytes} of the log stay. No event: the log is the same.
+   * Removes the commands up to {@code through} from memory, except for the newest {@code keptBytes}
+   * of the log. The journal must already have them. This is not an event, because the log does not
+   * change.
    */
   public void unload(long through, long keptBytes) {
     log.unload(through, keptBytes);
   }
 
   /**
-   * Folds an event in. Live operation and recovery go through here and nowhere else.
+   * Applies an event. Both normal operation and recovery change the persistent state only through
+   * this method.
    *
    * @throws IllegalArgumentException if the event cannot follow this state
    */

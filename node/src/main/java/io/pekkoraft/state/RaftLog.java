@@ -10,11 +10,12 @@ import java.util.List;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * The retained part of the log, in memory: the entries after {@link #base()}. It consists of pages,
- * so that both ends move without copying; old pages are packed. The oldest entries may be
- * {@linkplain LogEntry#unloaded unloaded}.
+ * The part of the log that is retained in memory, which is the entries after {@link #base()}. It
+ * consists of pages, so that both ends can move without copying, and old pages are packed. The
+ * oldest entries may be {@linkplain LogEntry#unloaded unloaded}, which means that their commands
+ * are only in the journal.
  *
- * <p>Not safe for use by several threads; {@link NodeState} changes it, all others read.
+ * <p>The class is not thread-safe. Only {@link NodeState} changes it.
  */
 @ApiMayChange
 public final class RaftLog {
@@ -35,7 +36,7 @@ public final class RaftLog {
   private LogPosition base = LogPosition.ZERO;
   private long baseHash = ChainHash.EMPTY;
 
-  /** The position just before the first retained entry. */
+  /** Returns the position just before the first retained entry. */
   public LogPosition base() {
     return base;
   }
@@ -56,38 +57,43 @@ public final class RaftLog {
     return hashAt(lastIndex);
   }
 
-  /** Estimated heap that the retained entries cost. */
+  /** Returns an estimate of the heap that the retained entries occupy. */
   public long retainedBytes() {
     return retainedBytes;
   }
 
-  /** The commands up to here are in the journal alone, or gone; the base at the least. */
+  /**
+   * Returns the index up to which the commands are not in memory. It is at least the index of the
+   * base.
+   */
   public long unloadedIndex() {
     return unloadedIndex;
   }
 
-  /** The size of the retained commands that are in the journal alone. */
+  /** Returns the size of the retained commands that are only in the journal. */
   public long unloadedBytes() {
     return unloadedBytes;
   }
 
-  /** Whether this very entry is retained, or is the base. */
+  /** Returns whether exactly this entry is retained or is the base. */
   public boolean holds(LogEntry entry) {
     return reaches(entry.index()) && hashAt(entry.index()) == entry.hash();
   }
 
-  /** The retained entries that have an earlier one skipped, in order. */
+  /** Returns the retained entries of the kind {@code SKIP}, in order. */
   public List<LogEntry> skips() {
     return skips;
   }
 
-  /** True if the term at this index is known: it is the base or a retained entry. */
+  /**
+   * Returns true if the term at this index is known, because it is the base or a retained entry.
+   */
   public boolean reaches(long index) {
     return index >= base.index() && index <= lastIndex();
   }
 
   /**
-   * The entry, unpacked if it is an old one.
+   * Returns the entry at this index, and unpacks it if necessary.
    *
    * @throws IndexOutOfBoundsException if the entry is not retained
    */
@@ -95,12 +101,15 @@ public final class RaftLog {
     return page(index).entry(place(index));
   }
 
-  /** The heap that this entry costs. */
+  /** Returns the heap that the entry at this index occupies. */
   public long heapBytes(long index) {
     return heapBytes(index - 1, index);
   }
 
-  /** The heap that all entries after one index cost, up to another. */
+  /**
+   * Returns the heap that the entries after {@code after}, up to and including {@code through},
+   * occupy.
+   */
   public long heapBytes(long after, long through) {
     long unloaded = Math.max(0, Math.min(through, unloadedIndex) - after);
     long sum = unloaded * LogEntry.heapBytes(0);
@@ -114,7 +123,10 @@ public final class RaftLog {
     return sum;
   }
 
-  /** The sum over all entries after one index, up to another. */
+  /**
+   * Returns the total payload size of the entries after {@code after}, up to and including {@code
+   * through}.
+   */
   public long payloadBytes(long after, long through) {
     long sum = 0;
     for (long index = after + 1; index <= through; index++) {
@@ -124,14 +136,18 @@ public final class RaftLog {
   }
 
   /**
-   * @throws IndexOutOfBoundsException unless {@link #reaches} says so
+   * Returns the term of the entry at this index.
+   *
+   * @throws IndexOutOfBoundsException if {@link #reaches} is false for the index
    */
   public long termAt(long index) {
     return index == base.index() ? base.term() : page(index).term(place(index));
   }
 
   /**
-   * @throws IndexOutOfBoundsException unless {@link #reaches} says so
+   * Returns the chain hash of the entry at this index.
+   *
+   * @throws IndexOutOfBoundsException if {@link #reaches} is false for the index
    */
   public long hashAt(long index) {
     return index == base.index() ? baseHash : page(index).hash(place(index));
@@ -154,11 +170,12 @@ public final class RaftLog {
   }
 
   /**
-   * The entries after {@code previousIndex}, up to limits.
+   * Returns the entries after {@code previousIndex}, up to the given limits.
    *
-   * @param maxEntries at most so many
-   * @param maxBytes at most so many bytes of payload, but one entry at least
-   * @throws IndexOutOfBoundsException unless {@link #reaches} {@code previousIndex}
+   * @param maxEntries the maximum number of entries
+   * @param maxBytes the maximum total payload size. The first entry is included even if it is
+   *     larger
+   * @throws IndexOutOfBoundsException if {@link #reaches} is false for {@code previousIndex}
    */
   public EntrySlice slice(long previousIndex, int maxEntries, long maxBytes) {
     int count = (int) Math.min(maxEntries, lastIndex() - previousIndex);
@@ -179,8 +196,8 @@ public final class RaftLog {
   }
 
   /**
-   * The largest index, not above {@code index}, whose term is at most {@code term}; the base at the
-   * least.
+   * Returns the largest index that is not above {@code index} and whose term is at most {@code
+   * term}. The result is at least the index of the base.
    */
   public long lastIndexWithTermAtMost(long term, long index) {
     long at = Math.min(index, lastIndex());

@@ -13,22 +13,35 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a group, and whose votes and acknowledgements count (Raft 6). Other code does not
- * count voters: it asks {@link #isMajority} and {@link #reachedByMajority}.
+ * The members of a group, which determine whose votes and acknowledgements count (section 6 of the
+ * Raft paper). A configuration is immutable. To change the members, derive the wanted configuration
+ * from the present one:
  *
- * <p>On its way from some voters to others a group is <em>joint</em>: then it takes a majority of
- * the old ones and one of the new ones to decide anything.
+ * <pre>{@code
+ * group.status().thenCompose(status -> {
+ *   Configuration present = status.configuration();
+ *   return group.changeMembers(present, present.without(NodeId.of("c")), Duration.ofSeconds(30));
+ * });
+ * }</pre>
  *
- * @param voters at least one, sorted by id; of a joint configuration, the new ones
- * @param outgoing the old voters of a joint configuration; otherwise empty
- * @param learners have the log, and are not counted
+ * <p>While a group changes from one set of voters to another, its configuration is <em>joint</em>:
+ * each decision then needs both a majority of the old voters and a majority of the new ones. For
+ * that reason, use {@link #isMajority} and {@link #reachedByMajority} instead of counting voters.
+ *
+ * @param voters at least one member, sorted by id. In a joint configuration, these are the new
+ *     voters
+ * @param outgoing the old voters of a joint configuration, and otherwise empty
+ * @param learners the members that receive the log but do not count towards a majority
  */
 @ApiMayChange
 public record Configuration(List<Member> voters, List<Member> outgoing, List<Member> learners) {
 
   /**
-   * @throws IllegalArgumentException if there is no voter, an id is there twice, as of a voter that
-   *     is a learner too, or a member has two incarnations, or is a witness and none
+   * Sorts and validates the members.
+   *
+   * @throws IllegalArgumentException if there is no voter, if an id is listed twice or as both a
+   *     voter and a learner, or if two entries for one id differ in their incarnation or in being a
+   *     witness
    */
   public Configuration {
     if (voters.isEmpty()) {
@@ -49,12 +62,12 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     requireOneIncarnation(outgoing, learners);
   }
 
-  /** A group that is not about to change, and has no learners. */
+  /** Creates a configuration that is not joint and has no learners. */
   public Configuration(List<Member> voters) {
     this(voters, List.of(), List.of());
   }
 
-  /** The same, with learners. */
+  /** Creates a configuration that is not joint. */
   public Configuration(List<Member> voters, List<Member> learners) {
     this(voters, List.of(), learners);
   }
@@ -99,7 +112,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
 
   // --- who takes part
 
-  /** All that have the log, sorted by id. */
+  /** Returns all members that receive the log, sorted by id. */
   public List<Member> members() {
     if (outgoing.isEmpty() && learners.isEmpty()) {
       return voters;
@@ -114,12 +127,12 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return sorted(all);
   }
 
-  /** All members but this one: those that it sends its log to, and asks for votes. */
+  /** Returns the ids of all members except {@code self}. */
   public List<NodeId> others(NodeId self) {
     return members().stream().map(Member::id).filter(id -> !id.equals(self)).toList();
   }
 
-  /** The member of this id, or null. */
+  /** Returns the member with this id, or null if there is none. */
   public @Nullable Member member(NodeId id) {
     Member voter = find(voters, id);
     Member found = voter == null ? find(learners, id) : voter;
@@ -135,13 +148,16 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return null;
   }
 
-  /** Whether the member of this id and incarnation is one: another data directory is another. */
+  /**
+   * Returns whether there is a member with this id and this incarnation. A node with another data
+   * directory has another incarnation.
+   */
   public boolean has(NodeId id, long incarnation) {
     Member member = member(id);
     return member != null && member.incarnation() == incarnation;
   }
 
-  /** The same members, each where this function says. */
+  /** Returns a copy in which each member has the address that the function returns. */
   public Configuration withAddresses(Function<Member, String> address) {
     return new Configuration(
         withAddresses(voters, address),
@@ -154,29 +170,32 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return members.stream().map(member -> member.at(address.apply(member))).toList();
   }
 
-  /** Whether the same members have the same parts; wherever they are. */
+  /**
+   * Returns whether both configurations have the same members in the same roles, ignoring
+   * addresses.
+   */
   public boolean isSameAs(Configuration other) {
     return withAddresses(member -> "").equals(other.withAddresses(member -> ""));
   }
 
-  /** The same, but this one votes, whatever it did before. */
+  /** Returns a copy in which the given member is a voter, whatever it was before. */
   public Configuration withVoter(Member member) {
     return new Configuration(with(voters, member), outgoing, without(learners, member.id()));
   }
 
   /**
-   * The same, but this one learns, whatever it did before.
+   * Returns a copy in which the given member is a learner, whatever it was before.
    *
-   * @throws IllegalArgumentException if nobody else votes
+   * @throws IllegalArgumentException if no voter would remain
    */
   public Configuration withLearner(Member member) {
     return new Configuration(without(voters, member.id()), outgoing, with(learners, member));
   }
 
   /**
-   * The same without this one.
+   * Returns a copy without the given member.
    *
-   * @throws IllegalArgumentException if nobody else votes
+   * @throws IllegalArgumentException if no voter would remain
    */
   public Configuration without(NodeId id) {
     return new Configuration(without(voters, id), outgoing, without(learners, id));
@@ -194,32 +213,38 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
 
   // --- whose votes count
 
-  /** Whether this one may vote, and stand for election: also of the old voters, while joint. */
+  /**
+   * Returns whether the member may vote and stand for election. In a joint configuration, that
+   * includes the old voters.
+   */
   public boolean isVoter(NodeId id) {
     return find(voters, id) != null || find(outgoing, id) != null;
   }
 
-  /** Whether this one votes once the group is no longer joint. */
+  /** Returns whether the member is a voter once the configuration is no longer joint. */
   public boolean isStayingVoter(NodeId id) {
     return find(voters, id) != null;
   }
 
-  /** Whether this one has no commands and no state: it votes, and never leads. */
+  /**
+   * Returns whether the member is a witness, which votes but stores no commands or state and never
+   * becomes the leader.
+   */
   public boolean isWitness(NodeId id) {
     Member member = member(id);
     return member != null && member.witness();
   }
 
-  /** Whether this one learns, and the group never makes it a voter by itself. */
+  /** Returns whether the member is a learner that the group never promotes automatically. */
   public boolean onlyLearns(NodeId id) {
     Member member = member(id);
     return member != null && member.onlyLearns();
   }
 
   /**
-   * Why no group should have these voters; empty if one may. Witnesses have to be fewer than the
-   * others: so each majority has a full copy of what it has committed, and there is another member
-   * to lead when one is lost.
+   * Returns an explanation if the voters include too many witnesses, and otherwise an empty string.
+   * There must be fewer witnesses than other voters. Then every majority has a full copy of what it
+   * has committed, and another member can take over when the leader is lost.
    */
   public String tooManyWitnesses() {
     long witnesses = votingWitnesses();
@@ -244,24 +269,34 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return voters.stream().filter(Member::witness).count();
   }
 
-  /** Whether witnesses alone are a majority: then nobody might have what is committed. */
+  /**
+   * Returns whether the witnesses alone are a majority. In that case, it is possible that no member
+   * has a committed command.
+   */
   public boolean canDecideWithoutCommands() {
     return isMajority(this::isWitness);
   }
 
   /**
-   * Whether so many vote, or more, once the group is no longer joint: for wishes, not for votes.
+   * Returns whether there are at least this many voters once the configuration is no longer joint.
+   * Do not use it to decide a vote.
    */
   public boolean hasVoters(int atLeast) {
     return voters.size() >= atLeast;
   }
 
-  /** How many vote once the group is no longer joint. Only {@link #isMajority} decides a vote. */
+  /**
+   * Returns the number of voters once the configuration is no longer joint. Only {@link
+   * #isMajority} decides a vote.
+   */
   public int voterCount() {
     return voters.size();
   }
 
-  /** How many voters are a majority; of a joint configuration, of the new ones. */
+  /**
+   * Returns the size of a majority of the voters. In a joint configuration, it refers to the new
+   * voters.
+   */
   public int quorum() {
     return quorum(voters);
   }
@@ -270,7 +305,10 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return voters.size() / 2 + 1;
   }
 
-  /** Whether those voters are a majority of whom this is true; while joint, of old and new ones. */
+  /**
+   * Returns whether the voters that match the predicate are a majority. In a joint configuration,
+   * they must be a majority of both the old and the new voters.
+   */
   public boolean isMajority(Predicate<NodeId> counts) {
     return isMajority(voters, counts) && (outgoing.isEmpty() || isMajority(outgoing, counts));
   }
@@ -285,7 +323,10 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return count >= quorum(voters);
   }
 
-  /** The greatest value that a majority has reached; while joint, one of old and one of new. */
+  /**
+   * Returns the greatest value that a majority of the voters has reached. In a joint configuration,
+   * a majority of both the old and the new voters must have reached it.
+   */
   public long reachedByMajority(ToLongFunction<NodeId> value) {
     long reached = reachedByMajority(voters, value);
     return outgoing.isEmpty() ? reached : Math.min(reached, reachedByMajority(outgoing, value));
@@ -304,12 +345,15 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
 
   // --- on the way to another one
 
-  /** True while a majority of old and one of new voters are needed (Raft 6). */
+  /** Returns true while decisions need a majority of both the old and the new voters (Raft 6). */
   public boolean isJoint() {
     return !outgoing.isEmpty();
   }
 
-  /** These members, and as learners all others that the wanted configuration has. */
+  /**
+   * Returns a copy that also has, as learners, the members of {@code wanted} that are not members
+   * yet.
+   */
   public Configuration admitting(Configuration wanted) {
     List<Member> more = new ArrayList<>(learners);
     for (Member member : wanted.members()) {
@@ -320,7 +364,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return new Configuration(voters, outgoing, more);
   }
 
-  /** The members that the wanted configuration has in another incarnation. */
+  /** Returns the ids of the members that have another incarnation in {@code wanted}. */
   public List<NodeId> replacedBy(Configuration wanted) {
     return members().stream()
         .filter(member -> wanted.member(member.id()) != null)
@@ -330,9 +374,10 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   }
 
   /**
-   * These members without the voters that are {@link #replacedBy} the wanted ones, and with the
-   * wanted ones in the place of learners, which are not counted: so an observer finds what such a
-   * learner was. All of them if no majority of voters would stay.
+   * Returns a copy that is prepared for the members that are {@link #replacedBy} {@code wanted}. A
+   * replaced voter is removed. A replaced learner is exchanged for its new incarnation at once,
+   * which is safe because learners do not count, and it keeps its {@code onlyLearns} flag. If no
+   * majority of the voters would remain, the result is this configuration.
    */
   public Configuration makingRoomFor(Configuration wanted) {
     List<NodeId> replaced = replacedBy(wanted);
@@ -350,20 +395,23 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   }
 
   /**
-   * Between this one and the wanted one, of which neither is joint; the wanted one if they have the
-   * same voters.
+   * Returns the joint configuration between this one and {@code wanted}, neither of which may be
+   * joint. If both have the same voters, the result is {@code wanted}.
    */
   public Configuration jointWith(Configuration wanted) {
     boolean sameVoters = new Configuration(voters).isSameAs(new Configuration(wanted.voters));
     return new Configuration(wanted.voters, sameVoters ? List.of() : voters, wanted.learners);
   }
 
-  /** What follows a joint one: the new voters alone. */
+  /** Returns the configuration that follows a joint one, in which only the new voters vote. */
   public Configuration settled() {
     return new Configuration(voters, List.of(), learners);
   }
 
-  /** The members by name, for people, with those that do not vote, or soon will not. */
+  /**
+   * Returns the names of the members as human-readable text, and marks witnesses, learners and
+   * voters that are leaving.
+   */
   public String describe() {
     return members().stream()
         .map(member -> member.id() + (member.witness() ? " (witness)" : "") + part(member.id()))
@@ -377,7 +425,10 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return isStayingVoter(id) ? "" : " (leaves)";
   }
 
-  /** As it was before there were others, for a group that has voters alone. */
+  /**
+   * Returns the components as text, and omits {@code outgoing} and {@code learners} if they are
+   * empty.
+   */
   @Override
   public String toString() {
     return "Configuration[voters="

@@ -4,18 +4,21 @@ import java.util.List;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * A run of entries and what stands before it: contiguous after {@code previous}, terms never fall.
+ * A sequence of consecutive log entries, together with the entry before them. The indexes follow
+ * {@code previous} without gaps, and the terms never decrease.
  *
- * @param previous position of the entry before the run ({@link LogPosition#ZERO} at the log's
- *     start)
- * @param previousHash chain hash of that entry
- * @param entries the run, possibly empty; shared, not copied
+ * @param previous the position of the entry before the sequence, or {@link LogPosition#ZERO} at the
+ *     start of the log
+ * @param previousHash the chain hash of that entry
+ * @param entries the entries, possibly none. The list is shared, not copied
  */
 @ApiMayChange
 public record EntrySlice(LogPosition previous, long previousHash, List<LogEntry> entries) {
 
   /**
-   * @throws IllegalArgumentException if an entry is out of place
+   * Validates the sequence.
+   *
+   * @throws IllegalArgumentException if an entry does not follow the previous one
    */
   public EntrySlice {
     long index = previous.index();
@@ -31,12 +34,12 @@ public record EntrySlice(LogPosition previous, long previousHash, List<LogEntry>
     }
   }
 
-  /** Index of the last entry, or of {@code previous} if there is none. */
+  /** Returns the index of the last entry, or that of {@code previous} if there are no entries. */
   public long lastIndex() {
     return previous.index() + entries.size();
   }
 
-  /** The same as a witness keeps it. */
+  /** Returns the slice as a witness stores it, without the commands. */
   public EntrySlice forWitness() {
     return new EntrySlice(
         previous, previousHash, entries.stream().map(LogEntry::forWitness).toList());

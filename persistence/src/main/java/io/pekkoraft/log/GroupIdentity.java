@@ -5,13 +5,14 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Which group a message or a log belongs to.
+ * Identifies the group that a message or a log belongs to.
  *
- * @param cluster name of the cluster
- * @param group name of the group in it
- * @param incarnation random, drawn when the group was formed: a group formed again under the same
- *     names is another group. The lower half stays when a group is recovered after the loss of its
- *     majority, the upper half grows with the time of day
+ * @param cluster the name of the cluster
+ * @param group the name of the group within the cluster
+ * @param incarnation a random number that was drawn when the group was formed, so that a group that
+ *     is formed again under the same names is a different group. When a group is recovered after
+ *     the loss of its majority, the lower 32 bits stay and the upper 32 bits grow with the time of
+ *     day
  */
 @ApiMayChange
 public record GroupIdentity(String cluster, String group, long incarnation) {
@@ -33,6 +34,8 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   private static final long CLOCK_ERROR = 1 << 20;
 
   /**
+   * Validates the names.
+   *
    * @throws IllegalArgumentException if a name is not valid
    */
   public GroupIdentity {

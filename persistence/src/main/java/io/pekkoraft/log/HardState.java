@@ -6,16 +6,17 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that must be durable before any answer that depends on it: Figure 2's currentTerm and
- * votedFor, and the promises that a member must keep across restarts.
+ * The state that a member must make durable before it sends any reply that depends on it. It
+ * consists of {@code currentTerm} and {@code votedFor} from Figure 2 of the Raft paper, and of the
+ * promises that a member must keep across restarts.
  *
- * @param term latest term this node has seen
- * @param votedFor whom it voted for in that term, if anyone
- * @param holdOffNanos the longest time for which this member may have promised, in this life or an
- *     earlier one, to vote for nobody else after it heard a leader; 0: unknown
- * @param needsReadmission true once this member has learnt that it lost what it had acknowledged:
- *     from then on it neither votes nor acknowledges nor leads
- * @param starts the newest start that this member knows of itself and of each other one, if any has
+ * @param term the latest term that this member has seen
+ * @param votedFor the candidate that it voted for in that term, or null
+ * @param holdOffNanos the longest time for which this member may have promised, in this run or an
+ *     earlier one, to refuse other candidates after hearing from a leader; 0 if unknown
+ * @param needsReadmission true once this member has learned that it lost data that it had
+ *     acknowledged. From then on it does not vote, acknowledge entries or become the leader
+ * @param starts the latest known start of this member and of each other member, for those that have
  *     restarted since the group was formed
  */
 @ApiMayChange
@@ -28,45 +29,45 @@ public record HardState(
   /** More than a group has members; of those that left, the ones longest ago are forgotten. */
   private static final int STARTS_REMEMBERED = 64;
 
-  /** Of a node that has seen no election. */
+  /** The state of a member that has seen no election. */
   public static final HardState INITIAL = new HardState(0, null);
 
   public HardState {
     starts = List.copyOf(starts);
   }
 
-  /** Of a group in which no member has restarted. */
+  /** Creates the state for a group in which no member has restarted. */
   public HardState(
       long term, @Nullable NodeId votedFor, long holdOffNanos, boolean needsReadmission) {
     this(term, votedFor, holdOffNanos, needsReadmission, List.of());
   }
 
-  /** Term and vote of a member that owes nothing else. */
+  /** Creates a state that has only a term and a vote. */
   public HardState(long term, @Nullable NodeId votedFor) {
     this(term, votedFor, 0, false);
   }
 
-  /** A newer term, in which nobody has the vote yet. */
+  /** Returns a copy with a newer term, in which the member has not voted yet. */
   public HardState inTerm(long newer) {
     return new HardState(newer, null, holdOffNanos, needsReadmission, starts);
   }
 
-  /** The vote of this term is given. */
+  /** Returns a copy with a vote for the candidate in the current term. */
   public HardState votingFor(NodeId candidate) {
     return new HardState(term, candidate, holdOffNanos, needsReadmission, starts);
   }
 
-  /** Another longest promise. */
+  /** Returns a copy with another {@code holdOffNanos}. */
   public HardState holdingOffFor(long nanos) {
     return new HardState(term, votedFor, nanos, needsReadmission, starts);
   }
 
-  /** This member has lost what it had acknowledged; nothing takes that back. */
+  /** Returns a copy that records the loss of acknowledged data. This cannot be undone. */
   public HardState inNeedOfReadmission() {
     return new HardState(term, votedFor, holdOffNanos, true, starts);
   }
 
-  /** A newer start of a member, this one's included. */
+  /** Returns a copy that records a newer start of a member, which may be this member itself. */
   public HardState knowing(MemberStart start) {
     List<MemberStart> newest = new ArrayList<>(starts);
     newest.removeIf(known -> known.member().equals(start.member()));
@@ -76,7 +77,10 @@ public record HardState(
         term, votedFor, holdOffNanos, needsReadmission, newest.subList(from, newest.size()));
   }
 
-  /** Number of the newest start of this member that is known; 0 if it has never restarted. */
+  /**
+   * Returns the number of the latest known start of the given member, or 0 if it has never
+   * restarted.
+   */
   public long startOf(NodeId member, long incarnation) {
     for (MemberStart start : starts) {
       if (start.member().equals(member) && start.incarnation() == incarnation) {

@@ -4,30 +4,33 @@ import java.util.List;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
-/** What a node persists. Persisted events form the log: recovery is the fold over them. */
+/**
+ * An event that a member persists in its journal. At startup, the member replays these events to
+ * rebuild its log.
+ */
 @DoNotInherit
 public sealed interface JournalEvent {
 
   /**
-   * The first event of every journal: whose it is.
+   * The first event of every journal, which names its owner.
    *
    * @param group the group
    * @param node the member
-   * @param nodeIncarnation the identity of the data directory that the member was admitted with
-   * @param configuration the members that the group was formed with
+   * @param nodeIncarnation the identity of the data directory with which the member was admitted
+   * @param configuration the members with which the group was formed
    */
   record Founded(
       GroupIdentity group, NodeId node, long nodeIncarnation, Configuration configuration)
       implements JournalEvent {}
 
   /**
-   * All that changed since the batch before, in the order: snapshot, truncation, entries.
+   * All changes since the previous batch. They apply in this order: snapshot, truncation, entries.
    *
-   * @param hardState restated in full, so that nothing before the newest batch is needed to know
-   *     term and vote
-   * @param snapshot a snapshot received from the leader that replaces the log so far, or null
-   * @param truncateFrom first index to remove before appending; 0 for none
-   * @param entries to append, contiguous
+   * @param hardState the complete hard state, so that the newest batch alone gives the term and the
+   *     vote
+   * @param snapshot a received snapshot that replaces the log so far, or null
+   * @param truncateFrom the first index to remove before appending, or 0 to remove nothing
+   * @param entries the consecutive entries to append
    */
   record LogBatch(
       HardState hardState,
@@ -36,7 +39,10 @@ public sealed interface JournalEvent {
       List<LogEntry> entries)
       implements JournalEvent {
 
-    /** The same, with entries that are {@linkplain LogEntry#unloaded unloaded}. */
+    /**
+     * Returns a copy whose entries are {@linkplain LogEntry#unloaded unloaded}, which means that
+     * their commands are only in the journal.
+     */
     public LogBatch unloaded() {
       return new LogBatch(
           hardState, snapshot, truncateFrom, entries.stream().map(LogEntry::unloaded).toList());

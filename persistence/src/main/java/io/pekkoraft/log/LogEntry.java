@@ -5,34 +5,34 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * One entry of the log: what to apply, where it stands, and the chain hash over it and all before
- * it.
+ * One entry of the log. It has a payload to apply, a position, and a <em>chain hash</em>, which
+ * covers this entry and all earlier ones.
  *
- * <p>The payload is opaque to the protocol and must not be changed once the entry exists; it is
- * shared, not copied.
+ * <p>The protocol does not interpret a command's payload. The array is shared, not copied, so it
+ * must not be modified once the entry exists.
  */
 @ApiMayChange
 public final class LogEntry {
 
-  /** What an entry is for. The code is part of the wire and disk formats. */
+  /** The purpose of an entry. Its code is part of the wire and disk formats. */
   public enum Kind {
     /**
-     * Nothing to apply: a new leader's first entry, which commits those of earlier terms (Raft
-     * 5.4.2).
+     * An entry with nothing to apply. A new leader appends one first, to commit the entries of
+     * earlier terms (Raft 5.4.2).
      */
     NO_OP(0),
     /** A command of the application. */
     COMMAND(1),
     /**
-     * Names a committed command, by {@code SkippedEntry}: from here on the state is the one of a
-     * history without it.
+     * Names a committed command to skip, encoded as a {@code SkippedEntry}. From this entry on, the
+     * state is as if that command had never been applied.
      */
     SKIP(2),
-    /** Who the members are, in force from when it is appended (Raft 6). */
+    /** A new configuration of members, which takes effect as soon as it is appended (Raft 6). */
     CONFIGURATION(3),
     /**
-     * What a session asks for, a command mostly, with the log time at which it was appended: {@code
-     * SessionEntry}.
+     * A request of a session, usually a command, with the log time at which it was appended. It is
+     * encoded as a {@code SessionEntry}.
      */
     SESSION(4);
 
@@ -46,12 +46,17 @@ public final class LogEntry {
       return code;
     }
 
-    /** True if it may hold a command of the application, which a witness does not keep. */
+    /**
+     * Returns true if an entry of this kind may contain a command of the application, which a
+     * witness does not store.
+     */
     public boolean mayHoldCommand() {
       return this == COMMAND || this == SESSION;
     }
 
     /**
+     * Returns the kind with this code.
+     *
      * @throws IllegalArgumentException if no kind has this code
      */
     public static Kind of(byte code) {
@@ -105,7 +110,7 @@ public final class LogEntry {
     this.payloadBytes = payloadBytes;
   }
 
-  /** The entry that follows one whose chain hash is {@code previousHash}. */
+  /** Creates the entry that follows an entry whose chain hash is {@code previousHash}. */
   public static LogEntry following(
       long previousHash, long index, long term, Kind kind, byte[] payload) {
     if (index < 1 || term < 1) {
@@ -135,7 +140,10 @@ public final class LogEntry {
     return new LogEntry(index, term, kind, WITHHELD, previousHash, hash, 0);
   }
 
-  /** This entry as a witness keeps it: what the protocol itself reads is whole. */
+  /**
+   * Returns this entry as a witness stores it. The payload is removed if it may contain a command,
+   * and kept otherwise.
+   */
   public LogEntry forWitness() {
     return kind.mayHoldCommand() ? withoutPayload(previousHash, hash, index, term, kind) : this;
   }
@@ -178,9 +186,9 @@ public final class LogEntry {
   }
 
   /**
-   * Shared, not copied: do not change it.
+   * Returns the payload. The array is shared, so do not modify it.
    *
-   * @throws IllegalStateException if the command is in the journal alone
+   * @throws IllegalStateException if the command is only in the journal and not in memory
    */
   public byte[] payload() {
     if (isUnloaded()) {
@@ -189,24 +197,31 @@ public final class LogEntry {
     return payload;
   }
 
-  /** The length of the payload, wherever that is. */
+  /** Returns the length of the payload, even if it is only in the journal. */
   public int payloadBytes() {
     return payloadBytes;
   }
 
-  /** True of a command of which only place and chain hash are known, as on a witness. */
+  /**
+   * Returns true for a command of which only the position and the chain hash are known, as on a
+   * witness.
+   */
   public boolean lacksPayload() {
     return payload == WITHHELD;
   }
 
   /**
-   * The chain hash over this entry and all before it: equal on all nodes that hold the same log.
+   * Returns the chain hash over this entry and all earlier ones. It is equal on all members that
+   * have the same log.
    */
   public long hash() {
     return hash;
   }
 
-  /** The chain hash of the entry before this one, so that any run of entries can be verified. */
+  /**
+   * Returns the chain hash of the previous entry, with which any sequence of entries can be
+   * verified.
+   */
   public long previousHash() {
     return previousHash;
   }
@@ -215,12 +230,14 @@ public final class LogEntry {
     return new LogPosition(term, index);
   }
 
-  /** Estimated bytes of heap that keeping this entry costs. */
+  /** Returns an estimate of the heap that this entry occupies, in bytes. */
   public long heapBytes() {
     return heapBytes(payload.length);
   }
 
-  /** Estimated bytes of heap that keeping an entry with a payload of this length costs. */
+  /**
+   * Returns an estimate of the heap that an entry with a payload of this length occupies, in bytes.
+   */
   public static long heapBytes(int payloadBytes) {
     return OVERHEAD_BYTES + (long) payloadBytes;
   }
@@ -241,7 +258,9 @@ public final class LogEntry {
     return Long.hashCode(hash);
   }
 
-  /** Position, kind and size; never the payload, which may be secret. */
+  /**
+   * Returns the position, kind and size. The payload is never included, because it may be secret.
+   */
   @Override
   public String toString() {
     return index

@@ -3,13 +3,14 @@ package io.pekkoraft.log;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Where a log ends, or an entry stands. Ordered as logs are compared in elections: the later term
- * wins; in equal terms, the longer log (Raft 5.4.1).
+ * The term and index of an entry, or of the end of a log. Positions are ordered as logs are
+ * compared in an election: the later term is greater, and within one term the greater index (Raft
+ * 5.4.1).
  */
 @ApiMayChange
 public record LogPosition(long term, long index) implements Comparable<LogPosition> {
 
-  /** Before the first entry. */
+  /** The position before the first entry. */
   public static final LogPosition ZERO = new LogPosition(0, 0);
 
   public LogPosition {

@@ -3,52 +3,61 @@ package io.pekkoraft.log;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * A member of a group as a configuration admits it.
+ * A member of a group, as a {@link Configuration} lists it.
  *
- * @param id its name
- * @param incarnation the identity of its data directory: a wiped disk comes back under the same
- *     name with another one, and its votes and acknowledgements count for nothing
- * @param address where its actor system listens, as {@code pekko://system@host:port}
- * @param witness true if it votes and acknowledges, but keeps neither commands nor a state, and
- *     never leads; the same for as long as it has this data directory
- * @param onlyLearns true of a learner that the group never makes a voter by itself: it is none that
- *     catches up, and no standby
+ * @param id the member's name
+ * @param incarnation the identity of its data directory. A node whose disk was wiped returns with
+ *     the same name but another incarnation, so its votes and acknowledgements do not count
+ * @param address the address of its actor system, in the form {@code pekko://system@host:port}
+ * @param witness true if the member votes and acknowledges entries, but stores no commands or state
+ *     and never becomes the leader. This cannot change while it has the same data directory
+ * @param onlyLearns true for a permanent learner, which the group never promotes automatically. It
+ *     is false for a learner that is catching up to become a voter, and for a standby
  */
 @ApiMayChange
 public record Member(
     NodeId id, long incarnation, String address, boolean witness, boolean onlyLearns) {
 
-  /** One that may vote. */
+  /** Creates a member that may become a voter. */
   public Member(NodeId id, long incarnation, String address, boolean witness) {
     this(id, incarnation, address, witness, false);
   }
 
-  /** A member that has all: log and state. */
+  /** Creates an ordinary member, which stores both the log and the state. */
   public Member(NodeId id, long incarnation, String address) {
     this(id, incarnation, address, false);
   }
 
-  /** What a process is to be that has yet to join under this name: a learner for good. */
+  /**
+   * Returns a placeholder for a process that has yet to join under this name, and is to be a
+   * permanent learner.
+   */
   public static Member toLearn(NodeId id) {
     return new Member(id, 0, "", false, true);
   }
 
-  /** False of one that is {@link #toLearn}, for as long as nobody has joined under its name. */
+  /**
+   * Returns false for a placeholder from {@link #toLearn}, until a process has joined under its
+   * name.
+   */
   public boolean hasJoined() {
     return incarnation != 0;
   }
 
-  /** The same member, listening there. */
+  /** Returns a copy with another address. */
   public Member at(String newAddress) {
     return new Member(id, incarnation, newAddress, witness, onlyLearns);
   }
 
-  /** The same member, which the group may make a voter by itself, or may not. */
+  /** Returns a copy with another value of {@code onlyLearns}. */
   public Member onlyLearning(boolean only) {
     return only == onlyLearns ? this : new Member(id, incarnation, address, witness, only);
   }
 
-  /** As it was before there were witnesses and others, for all but those. */
+  /**
+   * Returns the components as text, and omits {@code witness} and {@code onlyLearns} if they are
+   * false.
+   */
   @Override
   public String toString() {
     return "Member[id="

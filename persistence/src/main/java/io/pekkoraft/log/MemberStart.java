@@ -3,12 +3,12 @@ package io.pekkoraft.log;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * The newest start of a member that is known.
+ * The latest known start of a member.
  *
- * @param member its name
- * @param incarnation of its data directory
- * @param number greater than that of any earlier start on the same disk; two starts on copies of
- *     one disk have different ones
+ * @param member the member's name
+ * @param incarnation the identity of its data directory
+ * @param number a number that is greater than that of any earlier start on the same disk. Two
+ *     starts on copies of one disk have different numbers
  */
 @ApiMayChange
 public record MemberStart(NodeId member, long incarnation, long number) {}

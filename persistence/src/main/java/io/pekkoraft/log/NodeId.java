@@ -3,8 +3,8 @@ package io.pekkoraft.log;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * The name of a member, chosen by the operator; unique in its cluster and independent of its
- * address.
+ * The name of a member. The operator chooses it; it is unique in the cluster and independent of the
+ * member's address.
  *
  * @param value 1 to 64 of the characters {@code A-Z a-z 0-9 . _ -}
  */
@@ -12,6 +12,8 @@ import org.apache.pekko.annotation.ApiMayChange;
 public record NodeId(String value) implements Comparable<NodeId> {
 
   /**
+   * Validates the name.
+   *
    * @throws IllegalArgumentException if {@code value} is not a valid name
    */
   public NodeId {

@@ -20,34 +20,22 @@ public sealed interface Asked {
    */
   record Query(List<ClientRequest> reads) implements Asked {}
 
-  /**
-   * Asks for a snapshot. Answer with {@code SnapshotTaken} or {@code SnapshotNotTaken}.
-   */
+  /** Asks for a snapshot. Answer with {@code SnapshotTaken} or {@code SnapshotNotTaken}. */
   record TakeSnapshot() implements Asked {}
 
-  /**
-   * Asks the state machine to restore a snapshot. Answer with {@code Applied}.
-   */
+  /** Asks the state machine to restore a snapshot. Answer with {@code Applied}. */
   record Restore(SnapshotDescriptor snapshot) implements Asked {}
 
-  /**
-   * Allows the log that the snapshot covers to be deleted. It needs no answer.
-   */
+  /** Allows the log that the snapshot covers to be deleted. It needs no answer. */
   record Compact(SnapshotDescriptor snapshot) implements Asked {}
 
-  /**
-   * Asks for log entries from the disk. Answer with {@code LogRead}.
-   */
+  /** Asks for log entries from the disk. Answer with {@code LogRead}. */
   record ReadLog(long firstIndex, long maxBytes) implements Asked {}
 
-  /**
-   * Asks for a part of a snapshot to send to a follower. Answer with {@code SnapshotPartRead}.
-   */
+  /** Asks for a part of a snapshot to send to a follower. Answer with {@code SnapshotPartRead}. */
   record ReadPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes)
       implements Asked {}
 
-  /**
-   * Asks to store a received part of a snapshot. Answer with {@code SnapshotPartStored}.
-   */
+  /** Asks to store a received part of a snapshot. Answer with {@code SnapshotPartStored}. */
   record StorePart(SnapshotDescriptor snapshot, long offset, Bytes bytes) implements Asked {}
 }

@@ -113,16 +113,12 @@ public final class Cluster extends MessagesInHand {
     return cluster;
   }
 
-  /**
-   * Creates a group with {@link #SETTINGS} and seed 1, and starts all its members.
-   */
+  /** Creates a group with {@link #SETTINGS} and seed 1, and starts all its members. */
   public static Cluster of(int size) {
     return of(size, SETTINGS, 1);
   }
 
-  /**
-   * Creates a group and starts all its members.
-   */
+  /** Creates a group and starts all its members. */
   public static Cluster of(int size, NodeSettings settings, long seed) {
     String replay = "a scenario of " + size + ", seed " + seed;
     Cluster cluster = new Cluster(CheckedSimulator.of(size, settings, 0, seed, replay));
@@ -151,16 +147,12 @@ public final class Cluster extends MessagesInHand {
     return simulation;
   }
 
-  /**
-   * Returns the names of all members, whether they are running or not.
-   */
+  /** Returns the names of all members, whether they are running or not. */
   public List<String> members() {
     return others();
   }
 
-  /**
-   * Returns the names of all members except the given ones.
-   */
+  /** Returns the names of all members except the given ones. */
   public List<String> others(String... names) {
     List<String> others = new ArrayList<>();
     for (SimulatedMember node : simulation.nodes()) {
@@ -173,9 +165,7 @@ public final class Cluster extends MessagesInHand {
 
   // --- time
 
-  /**
-   * Lets this many milliseconds of virtual time pass.
-   */
+  /** Lets this many milliseconds of virtual time pass. */
   public void elapse(long millis) {
     elapse(Duration.ofMillis(millis));
   }
@@ -189,9 +179,7 @@ public final class Cluster extends MessagesInHand {
     simulation.elapse(time);
   }
 
-  /**
-   * Returns the virtual time since the start.
-   */
+  /** Returns the virtual time since the start. */
   public Duration now() {
     return Duration.ofNanos(simulation.nowNanos());
   }
@@ -256,16 +244,12 @@ public final class Cluster extends MessagesInHand {
     return leader[0];
   }
 
-  /**
-   * Waits until a member has the given role, for at most {@code millis} of virtual time.
-   */
+  /** Waits until a member has the given role, for at most {@code millis} of virtual time. */
   public void awaitRole(String name, RaftStatus.Role role, long millis) {
     await(name + " is " + role, Duration.ofMillis(millis), () -> member(name).kind() == role);
   }
 
-  /**
-   * Waits until the member's state machine has applied the entry at {@code index}.
-   */
+  /** Waits until the member's state machine has applied the entry at {@code index}. */
   public void awaitApplied(String name, long index) {
     SimulatedMember node = member(name);
     await(
@@ -318,9 +302,7 @@ public final class Cluster extends MessagesInHand {
     return requests.serving(blocking, Duration.ofSeconds(10));
   }
 
-  /**
-   * Proposes a command as bytes and waits for its result; see {@link TypedClient#call}.
-   */
+  /** Proposes a command as bytes and waits for its result; see {@link TypedClient#call}. */
   public byte[] call(String name, byte[] command) {
     return this.<byte[], byte[]>client(bytes -> bytes, bytes -> bytes).call(name, command);
   }
@@ -333,9 +315,7 @@ public final class Cluster extends MessagesInHand {
     return new TypedClient<>(this, toBytes, done -> toResult.apply(done.result()));
   }
 
-  /**
-   * Returns a client for a {@link TypedStateMachine} that uses the same codecs.
-   */
+  /** Returns a client for a {@link TypedStateMachine} that uses the same codecs. */
   public <C, A> TypedClient<C, A> client(Codecs<C, ?, A> codecs) {
     return new TypedClient<>(this, codecs.commands()::toBytes, codecs::answer);
   }
@@ -357,25 +337,19 @@ public final class Cluster extends MessagesInHand {
     throw new IllegalStateException(name + " has no " + type.getName() + ", but " + there);
   }
 
-  /**
-   * Proposes a generated command of 16 bytes through a member, and returns at once.
-   */
+  /** Proposes a generated command of 16 bytes through a member, and returns at once. */
   public Operation propose(String name) {
     return simulation.operations().propose(member(name), 16, TIMEOUT);
   }
 
-  /**
-   * Proposes a generated command through a member, and waits until it is committed.
-   */
+  /** Proposes a generated command through a member, and waits until it is committed. */
   public void commit(String name) {
     Operation operation = propose(name);
     await(
         "a command is committed", TIMEOUT, () -> operation.outcome() instanceof Outcome.Committed);
   }
 
-  /**
-   * Requests a leadership transfer, and returns at once; see {@link TransferOperation#outcome}.
-   */
+  /** Requests a leadership transfer, and returns at once; see {@link TransferOperation#outcome}. */
   public TransferOperation transfer(String from, String to) {
     return simulation.operations().transfer(member(from), NodeId.of(to), TIMEOUT);
   }
@@ -394,9 +368,7 @@ public final class Cluster extends MessagesInHand {
     return node.id().value();
   }
 
-  /**
-   * Starts a new process like {@link #join}, which is to become a witness.
-   */
+  /** Starts a new process like {@link #join}, which is to become a witness. */
   public String joinAsWitness() {
     SimulatedMember node = simulation.join(true);
     node.start();
@@ -435,9 +407,7 @@ public final class Cluster extends MessagesInHand {
     return names.stream().map(name -> member(name).member()).toList();
   }
 
-  /**
-   * Waits until the requested membership change is committed.
-   */
+  /** Waits until the requested membership change is committed. */
   public void awaitChanged(MembersOperation change) {
     await(
         "the members change: " + change,
@@ -445,43 +415,33 @@ public final class Cluster extends MessagesInHand {
         () -> change.outcome() instanceof MembershipOutcome.Changed);
   }
 
-  /**
-   * Returns the members that the group has agreed on.
-   */
+  /** Returns the members that the group has agreed on. */
   public Configuration configuration() {
     return simulation.configuration();
   }
 
   // --- faults
 
-  /**
-   * Drops all messages from one member to another. The opposite direction still works.
-   */
+  /** Drops all messages from one member to another. The opposite direction still works. */
   public void cutOneWay(String from, String to) {
     simulation.network().cutOneWay(member(from).index(), member(to).index());
     simulation.noteWorld("cut " + from + " -> " + to);
   }
 
-  /**
-   * Drops all messages between two members, in both directions.
-   */
+  /** Drops all messages between two members, in both directions. */
   public void cut(String one, String other) {
     simulation.network().cut(member(one).index(), member(other).index());
     simulation.noteWorld("cut " + one + " - " + other);
   }
 
-  /**
-   * Splits the network in two: the given members on one side, and all others on the other.
-   */
+  /** Splits the network in two: the given members on one side, and all others on the other. */
   public void partition(String... side) {
     for (String name : side) {
       others(side).forEach(other -> cut(name, other));
     }
   }
 
-  /**
-   * Drops all messages from and to a member.
-   */
+  /** Drops all messages from and to a member. */
   public void isolate(String name) {
     others(name).forEach(other -> cut(name, other));
   }
@@ -525,9 +485,7 @@ public final class Cluster extends MessagesInHand {
     member(name).start();
   }
 
-  /**
-   * Kills a member's process if it is running, and starts it again.
-   */
+  /** Kills a member's process if it is running, and starts it again. */
   public void restart(String name) {
     member(name).crash();
     start(name);
@@ -554,9 +512,7 @@ public final class Cluster extends MessagesInHand {
     member(name).pause();
   }
 
-  /**
-   * Lets a paused member continue.
-   */
+  /** Lets a paused member continue. */
   public void resume(String name) {
     member(name).resume();
   }
@@ -634,16 +590,12 @@ public final class Cluster extends MessagesInHand {
     member(name).wipe();
   }
 
-  /**
-   * Keeps the member's writes from reaching its disk, until {@link #releaseWrites}.
-   */
+  /** Keeps the member's writes from reaching its disk, until {@link #releaseWrites}. */
   public void holdWrites(String name) {
     member(name).running().storage().holdWrites();
   }
 
-  /**
-   * Lets the member's writes reach its disk again.
-   */
+  /** Lets the member's writes reach its disk again. */
   public void releaseWrites(String name) {
     member(name).running().storage().releaseWrites();
   }
@@ -655,16 +607,12 @@ public final class Cluster extends MessagesInHand {
     member(name).running().hangStateMachine(true);
   }
 
-  /**
-   * Lets a blocked state machine continue.
-   */
+  /** Lets a blocked state machine continue. */
   public void releaseStateMachine(String name) {
     member(name).running().hangStateMachine(false);
   }
 
-  /**
-   * Makes the member's disk {@code factor} times slower, until its process ends.
-   */
+  /** Makes the member's disk {@code factor} times slower, until its process ends. */
   public void slowDisk(String name, int factor) {
     if (factor < 1) {
       throw new IllegalArgumentException("a slow disk takes 1 time as long or more: " + factor);
@@ -724,16 +672,12 @@ public final class Cluster extends MessagesInHand {
 
   // --- what is so
 
-  /**
-   * Returns a human-readable report of the members and of the last events of the run.
-   */
+  /** Returns a human-readable report of the members and of the last events of the run. */
   public String report(String headline) {
     return simulation.report(headline, "");
   }
 
-  /**
-   * Returns the name of the leader of the highest term, or null if there is none.
-   */
+  /** Returns the name of the leader of the highest term, or null if there is none. */
   public @Nullable String leader() {
     for (String name : members()) {
       if (member(name).isLeader() && term(name) == highestTerm()) {
@@ -747,30 +691,22 @@ public final class Cluster extends MessagesInHand {
     return member(name).isRunning();
   }
 
-  /**
-   * Returns the status of a running member, as it would report it in production.
-   */
+  /** Returns the status of a running member, as it would report it in production. */
   public RaftStatus status(String name) {
     return member(name).status();
   }
 
-  /**
-   * Returns the index of the last entry that the member has applied, or 0 before the first.
-   */
+  /** Returns the index of the last entry that the member has applied, or 0 before the first. */
   public long appliedIndex(String name) {
     return simulation.invariants().appliedIndex(member(name));
   }
 
-  /**
-   * Allows the member to fail or raise an alarm from now on without failing the test.
-   */
+  /** Allows the member to fail or raise an alarm from now on without failing the test. */
   public void expectAlarm(String name) {
     simulation.invariants().expectFailure(member(name));
   }
 
-  /**
-   * Returns the alarms that the member has raised, which are problems that need an operator.
-   */
+  /** Returns the alarms that the member has raised, which are problems that need an operator. */
   public List<String> alarms(String name) {
     return simulation.invariants().alarms(member(name));
   }
@@ -783,9 +719,7 @@ public final class Cluster extends MessagesInHand {
     return member(name).state().term();
   }
 
-  /**
-   * Returns the highest term of any running member, or 0 if none is running.
-   */
+  /** Returns the highest term of any running member, or 0 if none is running. */
   public long highestTerm() {
     return simulation.nodes().stream()
         .filter(SimulatedMember::isRunning)

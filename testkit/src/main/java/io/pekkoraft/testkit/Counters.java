@@ -15,9 +15,7 @@ import org.apache.pekko.annotation.InternalApi;
 @ApiMayChange
 public final class Counters {
 
-  /**
-   * The kinds of faults and protocol events that are counted.
-   */
+  /** The kinds of faults and protocol events that are counted. */
   public enum Kind {
     CRASH,
     RESTART,
@@ -142,9 +140,7 @@ public final class Counters {
     add(steps, kind, 1);
   }
 
-  /**
-   * Adds the counts of another run to these.
-   */
+  /** Adds the counts of another run to these. */
   public void addAll(Counters other) {
     other.counts.forEach((kind, count) -> add(counts, kind, count.value));
     other.steps.forEach((kind, count) -> add(steps, kind, count.value));

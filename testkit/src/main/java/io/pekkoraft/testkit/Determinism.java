@@ -41,13 +41,13 @@ import org.apache.pekko.annotation.InternalApi;
  * <p>The check runs the commands in several ways, to expose what the state must not depend on:
  *
  * <ul>
- * <li>Two instances take turns. This reveals static state, random numbers, identity hash codes, and
- * iteration orders that depend on them.
- * <li>A third instance runs later, which reveals the use of a clock. It writes no snapshot before
- * the end, which reveals a {@code writeSnapshot} that changes the state.
- * <li>A new instance and a used instance are restored from snapshots and continue from there. This
- * reveals state that a snapshot omits, and state that {@code restore} does not clear.
- * <li>Each snapshot is written twice, and commands and earlier results must stay unmodified.
+ *   <li>Two instances take turns. This reveals static state, random numbers, identity hash codes,
+ *       and iteration orders that depend on them.
+ *   <li>A third instance runs later, which reveals the use of a clock. It writes no snapshot before
+ *       the end, which reveals a {@code writeSnapshot} that changes the state.
+ *   <li>A new instance and a used instance are restored from snapshots and continue from there.
+ *       This reveals state that a snapshot omits, and state that {@code restore} does not clear.
+ *   <li>Each snapshot is written twice, and commands and earlier results must stay unmodified.
  * </ul>
  *
  * <p>The time in the {@link CommandContext} advances by one second between two commands, and timers

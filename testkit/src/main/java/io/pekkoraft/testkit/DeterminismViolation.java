@@ -17,9 +17,7 @@ public final class DeterminismViolation extends AssertionError {
     this.index = index;
   }
 
-  /**
-   * Returns the position of the command at which the problem first showed, counted from 1.
-   */
+  /** Returns the position of the command at which the problem first showed, counted from 1. */
   public long index() {
     return index;
   }

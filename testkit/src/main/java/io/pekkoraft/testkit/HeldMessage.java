@@ -27,16 +27,12 @@ public final class HeldMessage<M extends PeerMessage> {
     return message;
   }
 
-  /**
-   * Returns the name of the sender.
-   */
+  /** Returns the name of the sender. */
   public String from() {
     return envelope.header().from().value();
   }
 
-  /**
-   * Returns the name of the receiver.
-   */
+  /** Returns the name of the receiver. */
   public String to() {
     return envelope.header().to().value();
   }
@@ -46,9 +42,7 @@ public final class HeldMessage<M extends PeerMessage> {
     return held == envelope;
   }
 
-  /**
-   * Returns true until the message is released or discarded.
-   */
+  /** Returns true until the message is released or discarded. */
   public boolean isHeld() {
     return simulation.network().held().stream().anyMatch(this::isThis);
   }
@@ -65,9 +59,7 @@ public final class HeldMessage<M extends PeerMessage> {
     simulation.elapse(Duration.ZERO);
   }
 
-  /**
-   * Delivers a copy before this method returns. The message itself is not affected.
-   */
+  /** Delivers a copy before this method returns. The message itself is not affected. */
   public void deliverCopy() {
     simulation.scheduleAt(
         simulation.nowNanos(),

@@ -27,9 +27,7 @@ public final class Hold<M extends PeerMessage> {
     simulation.network().hold(matches);
   }
 
-  /**
-   * Returns a copy of the list of held messages, in the order in which they were sent.
-   */
+  /** Returns a copy of the list of held messages, in the order in which they were sent. */
   public List<HeldMessage<M>> messages() {
     List<HeldMessage<M>> messages = new ArrayList<>();
     for (Envelope envelope : simulation.network().held()) {
@@ -54,16 +52,12 @@ public final class Hold<M extends PeerMessage> {
     messages.get(0).release();
   }
 
-  /**
-   * Delivers all held messages now, in order. Later messages are still kept back.
-   */
+  /** Delivers all held messages now, in order. Later messages are still kept back. */
   public void releaseAll() {
     messages().forEach(HeldMessage::release);
   }
 
-  /**
-   * Drops all held messages.
-   */
+  /** Drops all held messages. */
   public void discardAll() {
     messages().forEach(HeldMessage::discard);
   }

@@ -11,9 +11,7 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A membership change that a test has requested, with its outcome.
- */
+/** A membership change that a test has requested, with its outcome. */
 @ApiMayChange
 public final class MembersOperation extends OperatorRequest {
   private final WantedMembers members;
@@ -32,9 +30,7 @@ public final class MembersOperation extends OperatorRequest {
     return members;
   }
 
-  /**
-   * Returns the outcome, or null while the change is in progress.
-   */
+  /** Returns the outcome, or null while the change is in progress. */
   public @Nullable MembershipOutcome outcome() {
     Outcome known = answer();
     return known == null ? null : OutcomeEncoding.decodeMembership(known);

@@ -15,9 +15,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
-/**
- * The methods of {@link Cluster} that hold, delay, drop, duplicate and inject messages.
- */
+/** The methods of {@link Cluster} that hold, delay, drop, duplicate and inject messages. */
 @ApiMayChange
 abstract class MessagesInHand {
   private final Simulator simulation;
@@ -60,31 +58,23 @@ abstract class MessagesInHand {
     return handle;
   }
 
-  /**
-   * Keeps back all messages of this kind from now on.
-   */
+  /** Keeps back all messages of this kind from now on. */
   public <M extends PeerMessage> Hold<M> hold(Class<M> kind) {
     return hold(kind, "", envelope -> true);
   }
 
-  /**
-   * Keeps back the messages of this kind from one member to another from now on.
-   */
+  /** Keeps back the messages of this kind from one member to another from now on. */
   public <M extends PeerMessage> Hold<M> hold(Class<M> kind, String from, String to) {
     return hold(kind, " from " + from + " to " + to, between(from, to));
   }
 
-  /**
-   * Keeps back the messages of this kind that the given member sends from now on.
-   */
+  /** Keeps back the messages of this kind that the given member sends from now on. */
   public <M extends PeerMessage> Hold<M> holdFrom(Class<M> kind, String from) {
     NodeId sender = member(from).id();
     return hold(kind, " from " + from, envelope -> envelope.header().from().equals(sender));
   }
 
-  /**
-   * Keeps back the messages of this kind that are sent to the given member from now on.
-   */
+  /** Keeps back the messages of this kind that are sent to the given member from now on. */
   public <M extends PeerMessage> Hold<M> holdTo(Class<M> kind, String to) {
     NodeId receiver = member(to).id();
     return hold(kind, " to " + to, envelope -> envelope.header().to().equals(receiver));
@@ -110,24 +100,18 @@ abstract class MessagesInHand {
     simulation.network().rules().delay(e -> kind.isInstance(e.message()), by.toNanos());
   }
 
-  /**
-   * Drops all messages of this kind, until {@link Cluster#heal}.
-   */
+  /** Drops all messages of this kind, until {@link Cluster#heal}. */
   public void drop(Class<? extends PeerMessage> kind) {
     simulation.network().rules().lose(e -> kind.isInstance(e.message()));
   }
 
-  /**
-   * Drops the messages of this kind from one member to another, until {@link Cluster#heal}.
-   */
+  /** Drops the messages of this kind from one member to another, until {@link Cluster#heal}. */
   public void drop(Class<? extends PeerMessage> kind, String from, String to) {
     Predicate<Envelope> link = between(from, to);
     simulation.network().rules().lose(e -> kind.isInstance(e.message()) && link.test(e));
   }
 
-  /**
-   * Delivers each message of this kind twice, until {@link Cluster#heal}.
-   */
+  /** Delivers each message of this kind twice, until {@link Cluster#heal}. */
   public void duplicate(Class<? extends PeerMessage> kind) {
     simulation.network().rules().copy(e -> kind.isInstance(e.message()), 1);
   }
@@ -140,30 +124,22 @@ abstract class MessagesInHand {
     simulation.network().rules().disorder(envelope -> true, longest.toNanos());
   }
 
-  /**
-   * Stops keeping back new messages. Messages that are already held stay held.
-   */
+  /** Stops keeping back new messages. Messages that are already held stay held. */
   public void holdNoMore() {
     simulation.network().holdNoMore();
   }
 
-  /**
-   * Prevents all other members from winning a pre-vote, until {@link #holdNoMore}.
-   */
+  /** Prevents all other members from winning a pre-vote, until {@link #holdNoMore}. */
   public void onlyMayWin(String name) {
     hold(PreVoteReply.class, "", envelope -> !envelope.header().to().equals(NodeId.of(name)));
   }
 
-  /**
-   * Drops all held messages.
-   */
+  /** Drops all held messages. */
   public void discardHeld() {
     simulation.network().discardHeld();
   }
 
-  /**
-   * Delivers the oldest held message of this kind from one member to another now.
-   */
+  /** Delivers the oldest held message of this kind from one member to another now. */
   public void release(Class<? extends PeerMessage> kind, String from, String to) {
     Predicate<Envelope> link = between(from, to);
     int released =
@@ -177,18 +153,14 @@ abstract class MessagesInHand {
     simulation.elapse(Duration.ZERO);
   }
 
-  /**
-   * Delivers all held messages in order, and stops keeping back new ones.
-   */
+  /** Delivers all held messages in order, and stops keeping back new ones. */
   public void releaseAll() {
     holdNoMore();
     simulation.network().release(envelope -> true, Integer.MAX_VALUE);
     simulation.elapse(Duration.ZERO);
   }
 
-  /**
-   * Returns the held messages of this kind.
-   */
+  /** Returns the held messages of this kind. */
   public List<Envelope> held(Class<? extends PeerMessage> kind) {
     return simulation.network().held().stream()
         .filter(envelope -> kind.isInstance(envelope.message()))
@@ -225,9 +197,7 @@ abstract class MessagesInHand {
     deliver(new Envelope(header, message));
   }
 
-  /**
-   * Delivers a message now, for example one that was lost or has already been delivered.
-   */
+  /** Delivers a message now, for example one that was lost or has already been delivered. */
   public void deliver(Envelope envelope) {
     simulation.scheduleAt(
         simulation.nowNanos(),

@@ -153,9 +153,7 @@ public final class NodeUnderTest {
 
   // --- what the test lets happen
 
-  /**
-   * Delivers any command to the member.
-   */
+  /** Delivers any command to the member. */
   public void deliver(NodeCommand command) {
     running();
     Behavior<NodeCommand> present = role;
@@ -223,9 +221,7 @@ public final class NodeUnderTest {
         group, NodeId.of(peer), 1, bootIds.getOrDefault(peer, PEERS_BOOT_ID), ITSELF, 1, bootId);
   }
 
-  /**
-   * Simulates a restart of another member, whose later messages carry the new boot id.
-   */
+  /** Simulates a restart of another member, whose later messages carry the new boot id. */
   public void restarted(String peer, long newBootId) {
     bootIds.put(peer, newBootId);
   }
@@ -261,9 +257,7 @@ public final class NodeUnderTest {
     deliver(new NodeCommand.Persisted(write.ticket()));
   }
 
-  /**
-   * Calls {@link #persist} until no write is in progress.
-   */
+  /** Calls {@link #persist} until no write is in progress. */
   public void persistAll() {
     while (ports.writing() != null) {
       persist();
@@ -309,25 +303,19 @@ public final class NodeUnderTest {
     return entries;
   }
 
-  /**
-   * Proposes a command as a client would. {@code then} receives the outcome once there is one.
-   */
+  /** Proposes a command as a client would. {@code then} receives the outcome once there is one. */
   public void propose(byte[] command, Consumer<Outcome> then) {
     deliver(new NodeCommand.Proposals(List.of(new ScriptedRequest(command, then))));
   }
 
   // --- what the node has said
 
-  /**
-   * Returns all messages that the member has sent, oldest first.
-   */
+  /** Returns all messages that the member has sent, oldest first. */
   public List<Envelope> sent() {
     return List.copyOf(ports.sent());
   }
 
-  /**
-   * Returns the messages of one kind that were sent to the given member, oldest first.
-   */
+  /** Returns the messages of one kind that were sent to the given member, oldest first. */
   public <M extends PeerMessage> List<M> sentTo(String member, Class<M> kind) {
     return ports.sent().stream()
         .filter(envelope -> envelope.header().to().value().equals(member))
@@ -337,24 +325,18 @@ public final class NodeUnderTest {
         .toList();
   }
 
-  /**
-   * Clears the record of sent messages.
-   */
+  /** Clears the record of sent messages. */
   public void forgetSent() {
     ports.sent().clear();
   }
 
-  /**
-   * Returns the batch that is being written, or null if there is none.
-   */
+  /** Returns the batch that is being written, or null if there is none. */
   public @Nullable LogBatch writing() {
     HandMovedPorts.Write write = ports.writing();
     return write == null ? null : write.batch();
   }
 
-  /**
-   * Returns the running timers, each with its deadline on the member's clock.
-   */
+  /** Returns the running timers, each with its deadline on the member's clock. */
   public Map<Timeout, Long> timers() {
     return Map.copyOf(ports.timers());
   }
@@ -367,9 +349,7 @@ public final class NodeUnderTest {
     return List.copyOf(ports.asked());
   }
 
-  /**
-   * Returns the alarms that the member has raised, which are problems that need an operator.
-   */
+  /** Returns the alarms that the member has raised, which are problems that need an operator. */
   public List<String> alarms() {
     return List.copyOf(ports.alarms());
   }
@@ -380,9 +360,7 @@ public final class NodeUnderTest {
     return status().role();
   }
 
-  /**
-   * Returns the term, vote, log, commit index and snapshot that the process has in memory.
-   */
+  /** Returns the term, vote, log, commit index and snapshot that the process has in memory. */
   public NodeState state() {
     return running().node().state();
   }
@@ -391,9 +369,7 @@ public final class NodeUnderTest {
     return state().term();
   }
 
-  /**
-   * Returns the member that it voted for in its current term, or null if it has not voted.
-   */
+  /** Returns the member that it voted for in its current term, or null if it has not voted. */
   public @Nullable NodeId vote() {
     return state().hardState().votedFor();
   }
@@ -406,9 +382,7 @@ public final class NodeUnderTest {
     return status().appliedIndex();
   }
 
-  /**
-   * Returns the configuration that the member uses now.
-   */
+  /** Returns the configuration that the member uses now. */
   public Configuration configuration() {
     return status().configuration();
   }
@@ -423,30 +397,22 @@ public final class NodeUnderTest {
     return answer[0];
   }
 
-  /**
-   * Returns the term and vote that would survive a crash now.
-   */
+  /** Returns the term and vote that would survive a crash now. */
   public HardState durableHardState() {
     return disk.hardState();
   }
 
-  /**
-   * Returns the index of the last entry that would survive a crash now.
-   */
+  /** Returns the index of the last entry that would survive a crash now. */
   public long durableLastIndex() {
     return disk.lastIndex();
   }
 
-  /**
-   * Returns all batches that would survive a crash now.
-   */
+  /** Returns all batches that would survive a crash now. */
   public List<LogBatch> durableBatches() {
     return disk.read().batches();
   }
 
-  /**
-   * Returns the reading of the member's monotonic clock.
-   */
+  /** Returns the reading of the member's monotonic clock. */
   public long clockNanos() {
     return ports.monotonicNanos();
   }

@@ -13,9 +13,7 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A command that a test has proposed, with its outcome.
- */
+/** A command that a test has proposed, with its outcome. */
 @ApiMayChange
 public final class Operation implements ClientRequest {
   private final Simulator simulation;
@@ -67,9 +65,7 @@ public final class Operation implements ClientRequest {
     return node;
   }
 
-  /**
-   * Returns the outcome, or null while the command is pending.
-   */
+  /** Returns the outcome, or null while the command is pending. */
   public @Nullable Outcome outcome() {
     return outcome;
   }

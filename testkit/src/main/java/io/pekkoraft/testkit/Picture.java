@@ -19,9 +19,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  */
 @ApiMayChange
 public final class Picture {
-  /**
-   * The number of steps that a picture keeps by default. It keeps the last steps of the run.
-   */
+  /** The number of steps that a picture keeps by default. It keeps the last steps of the run. */
   public static final int MAX_STEPS = Integer.getInteger("raft.picture.steps", 20_000);
 
   private final Recorder recorder;
@@ -31,9 +29,7 @@ public final class Picture {
     this.recorder = recorder;
   }
 
-  /**
-   * Starts to record the simulation. Recording does not change the run.
-   */
+  /** Starts to record the simulation. Recording does not change the run. */
   public static Picture of(Simulation simulation) {
     return of(simulation, MAX_STEPS);
   }
@@ -47,16 +43,12 @@ public final class Picture {
     return new Picture(SimulatorRecorder.attach(simulation.simulator(), maxSteps));
   }
 
-  /**
-   * Returns a picture of an existing recording.
-   */
+  /** Returns a picture of an existing recording. */
   public static Picture of(Recorder recorder) {
     return new Picture(recorder);
   }
 
-  /**
-   * Sets the title, which should describe the run in a few words.
-   */
+  /** Sets the title, which should describe the run in a few words. */
   public Picture titled(String what) {
     title = what;
     return this;
@@ -71,9 +63,7 @@ public final class Picture {
     recorder.failed("an expectation of the test", what);
   }
 
-  /**
-   * Returns what has been recorded so far.
-   */
+  /** Returns what has been recorded so far. */
   public Recording recording() {
     return recorder.recording();
   }
@@ -88,9 +78,7 @@ public final class Picture {
     page().write(recording(), file);
   }
 
-  /**
-   * Returns the HTML text that {@link #writeTo} would write.
-   */
+  /** Returns the HTML text that {@link #writeTo} would write. */
   public String html() {
     return page().html(recording());
   }

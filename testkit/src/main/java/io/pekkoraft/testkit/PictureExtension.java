@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 /**
  * A JUnit extension that writes a {@link Picture} of each failed test, or of every test if {@link
  * Pictures} is configured so. The picture shows the last {@link Cluster} or {@code
- * ApplicationCluster} that the test created, in a field initializer or later. Add {@code
- * @ExtendWith(PictureExtension.class)} to a class of plain tests.
+ * ApplicationCluster} that the test created, in a field initializer or later. Add
+ * {@code @ExtendWith(PictureExtension.class)} to a class of plain tests.
  */
 @ApiMayChange
 public final class PictureExtension

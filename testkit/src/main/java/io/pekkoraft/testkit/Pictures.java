@@ -31,9 +31,7 @@ public final class Pictures {
 
   private Pictures() {}
 
-  /**
-   * Returns the present value of the system property {@code raft.picture}.
-   */
+  /** Returns the present value of the system property {@code raft.picture}. */
   public static Wanted wanted() {
     return switch (System.getProperty("raft.picture", "failed")) {
       case "all" -> Wanted.ALL;
@@ -150,9 +148,7 @@ public final class Pictures {
     return file;
   }
 
-  /**
-   * Starts to record the clusters that this thread creates, unless pictures are turned off.
-   */
+  /** Starts to record the clusters that this thread creates, unless pictures are turned off. */
   public static void beginScenario() {
     RECORDS.set(wanted() != Wanted.NONE);
     LAST.remove();

@@ -178,9 +178,7 @@ public final class RaftTestKit {
     return settings(SettingsReader.protocol(given.withFallback(known)));
   }
 
-  /**
-   * Returns a copy whose members use these settings instead of {@link #SETTINGS}.
-   */
+  /** Returns a copy whose members use these settings instead of {@link #SETTINGS}. */
   public RaftTestKit settings(NodeSettings nodeSettings) {
     RaftTestKit copy = copy();
     copy.settings = nodeSettings;
@@ -269,9 +267,7 @@ public final class RaftTestKit {
     return copy;
   }
 
-  /**
-   * Creates the group and starts all its members. No leader has been elected yet.
-   */
+  /** Creates the group and starts all its members. No leader has been elected yet. */
   public Cluster start() {
     String how = replay.isEmpty() ? "RaftTestKit seed " + seed : replay;
     double worst = drift;

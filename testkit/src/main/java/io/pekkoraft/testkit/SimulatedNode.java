@@ -26,9 +26,7 @@ public final class SimulatedNode {
     return member.id();
   }
 
-  /**
-   * Starts a new process from the data on the disk.
-   */
+  /** Starts a new process from the data on the disk. */
   public void start() {
     member.start();
   }
@@ -54,9 +52,7 @@ public final class SimulatedNode {
     member.resume();
   }
 
-  /**
-   * Returns the member's role, which is {@code FAILED} while no process is running.
-   */
+  /** Returns the member's role, which is {@code FAILED} while no process is running. */
   public RaftStatus.Role kind() {
     return member.kind();
   }
@@ -65,16 +61,12 @@ public final class SimulatedNode {
     return member.isLeader();
   }
 
-  /**
-   * Returns the state that the process has in memory. The member must be running.
-   */
+  /** Returns the state that the process has in memory. The member must be running. */
   public NodeState state() {
     return member.state();
   }
 
-  /**
-   * Returns the status that the member reports.
-   */
+  /** Returns the status that the member reports. */
   public RaftStatus status() {
     return member.status();
   }

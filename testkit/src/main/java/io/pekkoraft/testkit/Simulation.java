@@ -81,9 +81,7 @@ public final class Simulation {
     return simulator.nowNanos();
   }
 
-  /**
-   * Returns the number of events so far.
-   */
+  /** Returns the number of events so far. */
   public long events() {
     return simulator.events();
   }
@@ -96,9 +94,7 @@ public final class Simulation {
     return simulator.traceHash();
   }
 
-  /**
-   * Lets virtual time pass.
-   */
+  /** Lets virtual time pass. */
   public void elapse(Duration time) {
     simulator.elapse(time);
   }

@@ -8,9 +8,7 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A leadership transfer that a test has requested, with its outcome.
- */
+/** A leadership transfer that a test has requested, with its outcome. */
 @ApiMayChange
 public final class TransferOperation {
   private final Simulator simulation;
@@ -24,9 +22,7 @@ public final class TransferOperation {
     this.node = node;
   }
 
-  /**
-   * Returns the outcome, or null while the transfer is in progress.
-   */
+  /** Returns the outcome, or null while the transfer is in progress. */
   public @Nullable TransferOutcome outcome() {
     return outcome;
   }

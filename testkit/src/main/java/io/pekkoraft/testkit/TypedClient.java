@@ -34,9 +34,7 @@ public final class TypedClient<C, R> {
     this.toResult = toResult;
   }
 
-  /**
-   * A proposed command, with its outcome.
-   */
+  /** A proposed command, with its outcome. */
   public static final class Request<R> {
     private final Operation operation;
     private final Function<Outcome.Committed, ? extends R> toResult;

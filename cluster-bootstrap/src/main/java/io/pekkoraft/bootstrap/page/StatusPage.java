@@ -25,16 +25,17 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * A page that shows, live, how some groups are on all their members, from any process that has one.
- * The runnable node serves it at {@code /}; an application mounts it in its own routes:
+ * A live web page that shows the status of all members of some groups. Any process that has a
+ * member of those groups can serve it. The runnable node serves it at {@code /}, and an application
+ * adds it to its own routes:
  *
  * <pre>{@code
  * StatusPage page = new StatusPage(system, List.of("counter"));
- * path("raft", () -> get(() -> handle(page::handle)))
+ * Route route = path("raft", () -> get(() -> handle(page::handle)));
  * }</pre>
  *
- * <p>It shows the names and addresses of the members, and none of the data that the groups hold. It
- * needs {@code pekko-http}, and nothing from elsewhere.
+ * <p>The page shows the names and addresses of the members, but none of the groups' data. It needs
+ * the dependency {@code pekko-http}, and loads nothing from other sites.
  */
 @DoNotInherit
 public final class StatusPage {
@@ -48,7 +49,9 @@ public final class StatusPage {
   private final String policy;
 
   /**
-   * @param groups as they are named in {@code PekkoRaft.start}
+   * Creates a page for the given groups.
+   *
+   * @param groups the names that were given to {@code PekkoRaft.start}
    */
   public StatusPage(ActorSystem<?> system, List<String> groups) {
     this(new GroupsView(system, groups, null));
@@ -92,7 +95,10 @@ public final class StatusPage {
     }
   }
 
-  /** Answers a {@code GET}, wherever it is mounted. A silent member does not delay it for long. */
+  /**
+   * Answers a {@code GET} request, at whichever path the page is mounted. A member that does not
+   * answer delays the response only briefly.
+   */
   public CompletionStage<HttpResponse> handle(HttpRequest request) {
     if (request.getUri().rawQueryString().orElse("").equals(GROUPS)) {
       return groups.look().thenApply(StatusPage::json);

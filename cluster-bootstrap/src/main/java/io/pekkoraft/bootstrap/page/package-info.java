@@ -1,4 +1,4 @@
-/** A page for people that shows how groups are. Start with {@code StatusPage}. */
+/** A web page that shows the status of groups. Start with {@code StatusPage}. */
 @NullMarked
 package io.pekkoraft.bootstrap.page;
 

@@ -4,11 +4,12 @@ import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Which node this is, and of which group.
+ * Identifies a node and the group that it belongs to.
  *
- * @param cluster name of the cluster
- * @param group name of the group in it
- * @param incarnation identity of the node's data directory
+ * @param cluster the name of the cluster
+ * @param group the name of the group within the cluster
+ * @param node the id of the node
+ * @param incarnation the identity of the node's data directory
  */
 @ApiMayChange
 public record Identity(String cluster, String group, NodeId node, long incarnation) {

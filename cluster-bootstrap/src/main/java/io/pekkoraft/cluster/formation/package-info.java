@@ -1,10 +1,10 @@
 /**
- * How a group comes into being: by the durable, unanimous promise of a configured list of nodes,
- * once.
+ * Forms a new group. A group is formed only once, when all nodes of a configured list have durably
+ * promised to be its members.
  *
- * <p>Each node tells the others its {@link io.pekkoraft.cluster.formation.Statement}: who it is,
- * whom it expects, and how far it is. Start with {@link
- * io.pekkoraft.cluster.formation.BootstrapDecider}, which holds the rules; {@link
+ * <p>Each node sends the others its {@link io.pekkoraft.cluster.formation.Statement}, which says
+ * who it is, which nodes it expects, and how far it has got. {@link
+ * io.pekkoraft.cluster.formation.BootstrapDecider} contains the rules, and {@link
  * io.pekkoraft.cluster.formation.FormationActor} carries them out.
  */
 @NullMarked

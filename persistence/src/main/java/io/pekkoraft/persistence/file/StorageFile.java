@@ -4,13 +4,13 @@ import java.io.IOException;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * One open file. Used by one thread at a time. A thread's interruption neither fails a call nor
- * closes the file.
+ * An open file, to be used by one thread at a time. Interrupting that thread neither fails a call
+ * nor closes the file.
  */
 @DoNotInherit
 public interface StorageFile extends AutoCloseable {
 
-  /** The length of the file in bytes. */
+  /** Returns the length of the file in bytes. */
   long size() throws IOException;
 
   /**
@@ -24,8 +24,9 @@ public interface StorageFile extends AutoCloseable {
   void write(long position, byte[] source, int offset, int length) throws IOException;
 
   /**
-   * When this returns, everything written to the file before is durable. After an exception nobody
-   * knows, and asking again proves nothing: the system may report a lost write only once.
+   * Makes everything that was written to the file durable. After an exception it is unknown what is
+   * durable, and a successful retry proves nothing, because the operating system may report a lost
+   * write only once.
    */
   void flush() throws IOException;
 

@@ -1,8 +1,8 @@
 /**
- * The few things that the stores ask of a file system, behind a port. Start at {@link
- * io.pekkoraft.persistence.file.Storage}; {@link io.pekkoraft.persistence.file.DirectoryStorage} is
- * the real one, tests and simulations bring others through {@link
- * io.pekkoraft.persistence.file.StorageProvider}.
+ * The small file system interface that the stores use. Start with {@link
+ * io.pekkoraft.persistence.file.Storage}. {@link io.pekkoraft.persistence.file.DirectoryStorage}
+ * implements it with real files, and tests and simulations supply other implementations through
+ * {@link io.pekkoraft.persistence.file.StorageProvider}.
  */
 @NullMarked
 package io.pekkoraft.persistence.file;

@@ -130,9 +130,7 @@ public final class ApplicationCluster implements AutoCloseable {
 
   // --- who is there
 
-  /**
-   * Returns the underlying machines, network and virtual time.
-   */
+  /** Returns the underlying machines, network and virtual time. */
   public VirtualWorld world() {
     return world;
   }
@@ -141,9 +139,7 @@ public final class ApplicationCluster implements AutoCloseable {
     return machines.stream().map(Machine::name).toList();
   }
 
-  /**
-   * Returns the names of all processes except the given ones.
-   */
+  /** Returns the names of all processes except the given ones. */
   public List<String> others(String... names) {
     return names().stream().filter(name -> !List.of(names).contains(name)).toList();
   }
@@ -152,9 +148,7 @@ public final class ApplicationCluster implements AutoCloseable {
     return world.machine(name);
   }
 
-  /**
-   * Returns true from the start of a process until its end, even while it is paused.
-   */
+  /** Returns true from the start of a process until its end, even while it is paused. */
   public boolean isRunning(String name) {
     return machine(name).isRunning();
   }
@@ -188,9 +182,7 @@ public final class ApplicationCluster implements AutoCloseable {
 
   // --- processes come and go
 
-  /**
-   * Starts a process from the data on its disk. Does nothing if it is already running.
-   */
+  /** Starts a process from the data on its disk. Does nothing if it is already running. */
   public void start(String name) {
     Machine machine = machine(name);
     if (!machine.isRunning()) {
@@ -201,16 +193,12 @@ public final class ApplicationCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * Kills a process without warning, like {@code kill -9}.
-   */
+  /** Kills a process without warning, like {@code kill -9}. */
   public void crash(String name) {
     machine(name).kill();
   }
 
-  /**
-   * Cuts the power of a machine. Data that was not flushed to its disk may be lost.
-   */
+  /** Cuts the power of a machine. Data that was not flushed to its disk may be lost. */
   public void losePower(String name) {
     machine(name).losePower();
   }
@@ -224,9 +212,7 @@ public final class ApplicationCluster implements AutoCloseable {
     machine(name).terminate();
   }
 
-  /**
-   * Freezes a process until {@link #resume}, like SIGSTOP. Its clock keeps running.
-   */
+  /** Freezes a process until {@link #resume}, like SIGSTOP. Its clock keeps running. */
   public void pause(String name) {
     machine(name).pause();
   }
@@ -235,9 +221,7 @@ public final class ApplicationCluster implements AutoCloseable {
     machine(name).resume();
   }
 
-  /**
-   * Kills all processes, like {@link #crash}.
-   */
+  /** Kills all processes, like {@link #crash}. */
   @Override
   public void close() {
     names().forEach(this::crash);
@@ -245,31 +229,23 @@ public final class ApplicationCluster implements AutoCloseable {
 
   // --- the network
 
-  /**
-   * Drops all messages from one process to another. The opposite direction still works.
-   */
+  /** Drops all messages from one process to another. The opposite direction still works. */
   public void cutOneWay(String from, String to) {
     world.network().cut(from, to);
   }
 
-  /**
-   * Drops all messages between two processes, in both directions.
-   */
+  /** Drops all messages between two processes, in both directions. */
   public void cut(String one, String other) {
     cutOneWay(one, other);
     cutOneWay(other, one);
   }
 
-  /**
-   * Drops all messages from and to a process.
-   */
+  /** Drops all messages from and to a process. */
   public void isolate(String name) {
     others(name).forEach(other -> cut(name, other));
   }
 
-  /**
-   * Splits the network in two: the given processes on one side, and all others on the other.
-   */
+  /** Splits the network in two: the given processes on one side, and all others on the other. */
   public void partition(String... side) {
     for (String one : side) {
       others(side).forEach(other -> cut(one, other));
@@ -300,9 +276,7 @@ public final class ApplicationCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * Delays messages of this class and its subclasses by the additional time {@code more}.
-   */
+  /** Delays messages of this class and its subclasses by the additional time {@code more}. */
   public void delay(Class<?> kind, Duration more) {
     world.network().delay(carries(kind), more);
   }
@@ -345,9 +319,7 @@ public final class ApplicationCluster implements AutoCloseable {
     MachineBoot.current().takeTime(duration.toNanos());
   }
 
-  /**
-   * Returns the virtual time since the start.
-   */
+  /** Returns the virtual time since the start. */
   public Duration now() {
     return Duration.ofNanos(world.nowNanos());
   }

@@ -161,18 +161,14 @@ public final class ApplicationTestKit {
     return copy;
   }
 
-  /**
-   * Returns a copy whose actor systems are created with this additional setup.
-   */
+  /** Returns a copy whose actor systems are created with this additional setup. */
   public ApplicationTestKit setup(ActorSystemSetup more) {
     ApplicationTestKit copy = copy();
     copy.setup = more;
     return copy;
   }
 
-  /**
-   * Creates the machines and starts a process on each.
-   */
+  /** Creates the machines and starts a process on each. */
   public ApplicationCluster start() {
     VirtualWorld world =
         VirtualWorld.of(seed, replay.isEmpty() ? "ApplicationTestKit seed " + seed : replay);

@@ -87,9 +87,7 @@ public final class Disk {
     directorySyncsUntilFailure = more;
   }
 
-  /**
-   * Sets the free space: from now on, all files together can grow by this many bytes.
-   */
+  /** Sets the free space: from now on, all files together can grow by this many bytes. */
   public void setUsable(long bytes) {
     usableBytes = bytes;
   }
@@ -177,9 +175,7 @@ public final class Disk {
     return mostNanos > 0 ? "slow" : "";
   }
 
-  /**
-   * Returns the number of calls that have changed something.
-   */
+  /** Returns the number of calls that have changed something. */
   public long calls() {
     return calls;
   }
@@ -190,30 +186,22 @@ public final class Disk {
     return version;
   }
 
-  /**
-   * Returns the number of failed flushes, of both files and directories.
-   */
+  /** Returns the number of failed flushes, of both files and directories. */
   public long failedFlushes() {
     return failedFlushes;
   }
 
-  /**
-   * Returns the number of writes that failed for lack of space.
-   */
+  /** Returns the number of writes that failed for lack of space. */
   public long refusedWrites() {
     return refusedWrites;
   }
 
-  /**
-   * Returns the number of sectors and directory entries that power losses have destroyed.
-   */
+  /** Returns the number of sectors and directory entries that power losses have destroyed. */
   public long piecesLost() {
     return piecesLost;
   }
 
-  /**
-   * Returns the number of unflushed sectors and directory entries that survived a power loss.
-   */
+  /** Returns the number of unflushed sectors and directory entries that survived a power loss. */
   public long piecesKept() {
     return piecesKept;
   }
@@ -288,9 +276,7 @@ public final class Disk {
     directories.values().forEach(SimulatedDirectory::wipe);
   }
 
-  /**
-   * A copy of all files of a disk at one point in time.
-   */
+  /** A copy of all files of a disk at one point in time. */
   public static final class Copy {
     private final Map<String, Map<String, byte[]>> directories = new TreeMap<>();
 
@@ -326,9 +312,7 @@ public final class Disk {
     }
   }
 
-  /**
-   * Returns a copy of the data that is durable now.
-   */
+  /** Returns a copy of the data that is durable now. */
   public Copy copy() {
     Copy copy = new Copy();
     directories.forEach((path, directory) -> copy.directories.put(path, directory.durable()));

@@ -38,9 +38,7 @@ public final class Flight {
     this.wire = wire;
   }
 
-  /**
-   * Returns the sequence number of the message, in the order of sending.
-   */
+  /** Returns the sequence number of the message, in the order of sending. */
   public long number() {
     return number;
   }
@@ -53,16 +51,12 @@ public final class Flight {
     return to;
   }
 
-  /**
-   * Returns the object that was sent. The receiver gets a deserialized copy.
-   */
+  /** Returns the object that was sent. The receiver gets a deserialized copy. */
   public Object message() {
     return message;
   }
 
-  /**
-   * Returns the Raft message that this flight carries, or null if it carries something else.
-   */
+  /** Returns the Raft message that this flight carries, or null if it carries something else. */
   public @Nullable PeerMessage peerMessage() {
     return message instanceof Envelope envelope ? envelope.message() : null;
   }

@@ -102,23 +102,17 @@ public final class Instances {
         .toList();
   }
 
-  /**
-   * Returns the greatest token of any instance that has acted, or 0 if none has.
-   */
+  /** Returns the greatest token of any instance that has acted, or 0 if none has. */
   public long newestToken() {
     return newestToken;
   }
 
-  /**
-   * Returns the tokens of all instances that have started, in the order of their starts.
-   */
+  /** Returns the tokens of all instances that have started, in the order of their starts. */
   public List<Long> tokens() {
     return begun.stream().map(one -> one.token).toList();
   }
 
-  /**
-   * Returns the number of handlers that have begun.
-   */
+  /** Returns the number of handlers that have begun. */
   public long acts() {
     return acts;
   }

@@ -66,9 +66,7 @@ public final class Machine {
     this.disk = new Disk(this, random.split());
   }
 
-  /**
-   * Returns the name of the machine, which is also its host name.
-   */
+  /** Returns the name of the machine, which is also its host name. */
   public String name() {
     return name;
   }
@@ -78,9 +76,7 @@ public final class Machine {
     return world;
   }
 
-  /**
-   * Returns the address of its actor system: {@code pekko://system@name:2551}.
-   */
+  /** Returns the address of its actor system: {@code pekko://system@name:2551}. */
   public Address address() {
     return address;
   }
@@ -148,9 +144,7 @@ public final class Machine {
     clockRate = rate;
   }
 
-  /**
-   * Returns the reading of the machine's monotonic clock.
-   */
+  /** Returns the reading of the machine's monotonic clock. */
   public long clockNanos() {
     return clockOrigin + (long) (world.time().nowNanos() * clockRate);
   }
@@ -276,9 +270,7 @@ public final class Machine {
     waited.forEach(Runnable::run);
   }
 
-  /**
-   * Unblocks the threads that {@link #hang} has blocked.
-   */
+  /** Unblocks the threads that {@link #hang} has blocked. */
   public void hangNoMore() {
     hang(dispatcher -> false);
   }
@@ -303,9 +295,7 @@ public final class Machine {
     disk.losePower();
   }
 
-  /**
-   * Returns how often the machine has lost power.
-   */
+  /** Returns how often the machine has lost power. */
   public long powerLosses() {
     return powerLosses;
   }
@@ -382,9 +372,7 @@ public final class Machine {
     }
   }
 
-  /**
-   * Freezes the process until {@link #resume}, like SIGSTOP. Its clock keeps running.
-   */
+  /** Freezes the process until {@link #resume}, like SIGSTOP. Its clock keeps running. */
   public void pause() {
     MachineBoot running = boot;
     if (running != null && !running.isPaused()) {
@@ -409,9 +397,7 @@ public final class Machine {
     return resumedNanos;
   }
 
-  /**
-   * Returns whether the machine has a process that is paused.
-   */
+  /** Returns whether the machine has a process that is paused. */
   public boolean isPaused() {
     MachineBoot running = boot;
     return running != null && running.isPaused();

@@ -72,38 +72,28 @@ public final class Network {
 
   // --- orders
 
-  /**
-   * Sets the range of the time that a message takes.
-   */
+  /** Sets the range of the time that a message takes. */
   public void delay(Duration least, Duration most) {
     leastNanos = least.toNanos();
     mostNanos = most.toNanos();
   }
 
-  /**
-   * Delays the matching messages by the additional time {@code more}, until {@link #healAll}.
-   */
+  /** Delays the matching messages by the additional time {@code more}, until {@link #healAll}. */
   public void delay(Predicate<Flight> which, Duration more) {
     delays.add(new Delay(which, more.toNanos()));
   }
 
-  /**
-   * Sets the probability that a message is lost.
-   */
+  /** Sets the probability that a message is lost. */
   public void lose(double probability) {
     loss = probability;
   }
 
-  /**
-   * Sets the probability that a message arrives twice.
-   */
+  /** Sets the probability that a message arrives twice. */
   public void duplicate(double probability) {
     duplication = probability;
   }
 
-  /**
-   * Sets the probability that a message may be overtaken by later ones on the same link.
-   */
+  /** Sets the probability that a message may be overtaken by later ones on the same link. */
   public void reorder(double probability) {
     reordering = probability;
   }
@@ -129,9 +119,7 @@ public final class Network {
     }
   }
 
-  /**
-   * Breaks the existing connections between two machines. Both ends notice it.
-   */
+  /** Breaks the existing connections between two machines. Both ends notice it. */
   public void breakConnections(String one, String other) {
     world.fault("network", "break " + one + " - " + other);
     MachineBoot boot = world.machine(one).boot();
@@ -151,9 +139,7 @@ public final class Network {
     world.fault("network", "heal " + from + " -> " + to);
   }
 
-  /**
-   * Ends all cuts and the delays for kinds of messages. Held messages stay held.
-   */
+  /** Ends all cuts and the delays for kinds of messages. Held messages stay held. */
   public void healAll() {
     cuts.clear();
     delays.clear();
@@ -178,23 +164,17 @@ public final class Network {
     holding = which;
   }
 
-  /**
-   * Stops keeping back new messages. Messages that are already held stay held.
-   */
+  /** Stops keeping back new messages. Messages that are already held stay held. */
   public void holdNothing() {
     holding = flight -> false;
   }
 
-  /**
-   * Returns the held messages, in the order of sending.
-   */
+  /** Returns the held messages, in the order of sending. */
   public List<Flight> held() {
     return List.copyOf(held);
   }
 
-  /**
-   * Sends a held message now, even if its connection has closed in the meantime.
-   */
+  /** Sends a held message now, even if its connection has closed in the meantime. */
   public void release(Flight flight) {
     if (!held.remove(flight)) {
       throw new IllegalArgumentException("not held: " + flight);
@@ -202,25 +182,19 @@ public final class Network {
     fly(flight, false);
   }
 
-  /**
-   * Sends all held messages, in their original order.
-   */
+  /** Sends all held messages, in their original order. */
   public void releaseAll() {
     List<Flight> all = held();
     all.forEach(this::release);
   }
 
-  /**
-   * Drops all held messages.
-   */
+  /** Drops all held messages. */
   public void dropHeld() {
     held.forEach(world.listener()::lost);
     held.clear();
   }
 
-  /**
-   * Registers a listener that sees every message when it is sent, before any fault affects it.
-   */
+  /** Registers a listener that sees every message when it is sent, before any fault affects it. */
   public void onSend(Consumer<Flight> listener) {
     listeners.add(listener);
   }
@@ -230,9 +204,7 @@ public final class Network {
     arrivals.add(listener);
   }
 
-  /**
-   * Returns the number of messages that were sent.
-   */
+  /** Returns the number of messages that were sent. */
   public long sent() {
     return sent;
   }
@@ -245,23 +217,17 @@ public final class Network {
     return lost;
   }
 
-  /**
-   * Returns the number of messages that were lost at random; see {@link #lose}.
-   */
+  /** Returns the number of messages that were lost at random; see {@link #lose}. */
   public long lostByChance() {
     return lostByChance;
   }
 
-  /**
-   * Returns the number of messages that later ones on the same link were allowed to overtake.
-   */
+  /** Returns the number of messages that later ones on the same link were allowed to overtake. */
   public long overtaken() {
     return overtaken;
   }
 
-  /**
-   * Returns the number of messages that were duplicated.
-   */
+  /** Returns the number of messages that were duplicated. */
   public long doubled() {
     return doubled;
   }

@@ -62,9 +62,7 @@ public final class VirtualWorld {
     Pictures.made(this::picture);
   }
 
-  /**
-   * Creates a world whose random choices all follow from {@code seed}.
-   */
+  /** Creates a world whose random choices all follow from {@code seed}. */
   public static VirtualWorld of(long seed) {
     return of(seed, "seed " + seed);
   }
@@ -111,9 +109,7 @@ public final class VirtualWorld {
     return !problems.isEmpty();
   }
 
-  /**
-   * Adds a machine whose actor system will have the same name. No process runs on it yet.
-   */
+  /** Adds a machine whose actor system will have the same name. No process runs on it yet. */
   public Machine add(String name) {
     return add(name, name);
   }
@@ -151,9 +147,7 @@ public final class VirtualWorld {
 
   // --- time
 
-  /**
-   * Returns the virtual nanoseconds since the world was created.
-   */
+  /** Returns the virtual nanoseconds since the world was created. */
   public long nowNanos() {
     return time.nowNanos();
   }
@@ -206,9 +200,7 @@ public final class VirtualWorld {
     return time.steps();
   }
 
-  /**
-   * Cuts the power of all machines at the same instant.
-   */
+  /** Cuts the power of all machines at the same instant. */
   public void losePower() {
     machines.values().forEach(Machine::losePower);
   }
@@ -223,16 +215,12 @@ public final class VirtualWorld {
     return trace.hash();
   }
 
-  /**
-   * Returns the last few hundred events, oldest first.
-   */
+  /** Returns the last few hundred events, oldest first. */
   public List<String> lines() {
     return trace.lines();
   }
 
-  /**
-   * Adds a line to the trace and to its hash.
-   */
+  /** Adds a line to the trace and to its hash. */
   public void note(String who, String what) {
     trace(who, what);
     listener.noted(who, what);

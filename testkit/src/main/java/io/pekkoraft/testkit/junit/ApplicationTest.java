@@ -38,13 +38,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ApiMayChange
 public @interface ApplicationTest {
 
-  /**
-   * The number of seeds for which the test runs.
-   */
+  /** The number of seeds for which the test runs. */
   int seeds() default 1;
 
-  /**
-   * The first seed.
-   */
+  /** The first seed. */
   long firstSeed() default 1;
 }

@@ -45,18 +45,12 @@ public @interface RaftTest {
    */
   Class<? extends StateMachine> stateMachine() default StateMachine.class;
 
-  /**
-   * The number of members. It applies only together with {@link #stateMachine}.
-   */
+  /** The number of members. It applies only together with {@link #stateMachine}. */
   int members() default 3;
 
-  /**
-   * The number of seeds for which the test runs.
-   */
+  /** The number of seeds for which the test runs. */
   int seeds() default 1;
 
-  /**
-   * The first seed.
-   */
+  /** The first seed. */
   long firstSeed() default 1;
 }

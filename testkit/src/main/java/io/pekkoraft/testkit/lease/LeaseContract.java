@@ -49,9 +49,7 @@ public abstract class LeaseContract {
   private final List<Losses> allLosses = new ArrayList<>();
   private final String name = "contract-" + NAMES.incrementAndGet();
 
-  /**
-   * The constructor for subclasses.
-   */
+  /** The constructor for subclasses. */
   protected LeaseContract() {}
 
   /**
@@ -60,16 +58,12 @@ public abstract class LeaseContract {
    */
   protected abstract LeaseHarness harness();
 
-  /**
-   * Returns how long a test waits for something that must happen eventually.
-   */
+  /** Returns how long a test waits for something that must happen eventually. */
   protected Duration patience() {
     return Duration.ofSeconds(40);
   }
 
-  /**
-   * Returns how often each of two competing owners acquires the lease.
-   */
+  /** Returns how often each of two competing owners acquires the lease. */
   protected int rounds() {
     return 30;
   }

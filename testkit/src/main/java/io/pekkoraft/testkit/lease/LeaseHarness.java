@@ -29,9 +29,7 @@ public interface LeaseHarness {
    */
   void cutOff(Side side);
 
-  /**
-   * Ends a {@link #cutOff}. Does nothing if the side is not cut off.
-   */
+  /** Ends a {@link #cutOff}. Does nothing if the side is not cut off. */
   void reconnect(Side side);
 
   /**

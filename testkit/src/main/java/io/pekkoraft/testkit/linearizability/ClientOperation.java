@@ -4,34 +4,35 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client asked, and what became of it. Times are ticks of the {@link History}: they say what
- * came before what, nothing else.
+ * One request of a client, with its outcome. The times are ticks of the {@link History}, which give
+ * only the order of events.
  *
- * @param client who asked; for reports only
- * @param input what was asked
- * @param outcome whether the client knows what became of it
- * @param output what it was told; null unless {@link Outcome#RETURNED}
- * @param invoked before the request left the client
- * @param returned after the answer came; {@link #NEVER} if it may take effect at any later time
+ * @param client the name of the client, which is used only in reports
+ * @param input the request
+ * @param outcome what the client knows about the effect
+ * @param output the response, which is null unless the outcome is {@link Outcome#RETURNED}
+ * @param invoked a tick from before the request left the client
+ * @param returned a tick from after the response arrived, or {@link #NEVER} if the operation may
+ *     take effect at any later time
  */
 @ApiMayChange
 public record ClientOperation<I, O>(
     String client, I input, Outcome outcome, @Nullable O output, long invoked, long returned) {
 
-  /** Later than any tick. */
+  /** A time that is later than any tick. */
   public static final long NEVER = Long.MAX_VALUE;
 
-  /** What a client knows of an operation. */
+  /** What a client knows about the effect of an operation. */
   public enum Outcome {
-    /** It took effect once, between its call and its return, and this is its output. */
+    /** The operation took effect once, between its call and its return, and its output is known. */
     RETURNED,
-    /** It never took effect and never will. */
+    /** The operation did not take effect and never will. */
     FAILED,
-    /** It takes effect once, at any time after its call, or never. */
+    /** The operation takes effect at most once, at any time after its call. */
     UNKNOWN
   }
 
-  /** Refuses an operation that contradicts itself. */
+  /** Rejects components that contradict each other. */
   public ClientOperation {
     if ((outcome == Outcome.RETURNED) != (output != null)) {
       throw new IllegalArgumentException(
@@ -50,7 +51,7 @@ public record ClientOperation<I, O>(
     return new ClientOperation<>(client, input, Outcome.UNKNOWN, null, invoked, NEVER);
   }
 
-  /** {@code [12, 15] client 3: Put[key=x, value=1] -> ok}. */
+  /** Returns a line such as {@code [12, 15] client 3: Put[key=x, value=1] -> ok}. */
   @Override
   public String toString() {
     return "["

@@ -9,33 +9,30 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records what clients ask and what they are told, from any threads of one process. Only the order
- * of events counts, not the time between them: a tick is drawn before a request leaves, and another
- * one after its answer came.
+ * Records the requests of clients and their responses, from any threads of one process. Only the
+ * order of events counts, not the time between them: the history draws one tick before a request
+ * leaves, and another after its response has arrived. {@link LinearizabilityChecker} has an
+ * example.
  *
- * <pre>{@code
- * History<Input, Output> history = new History<>();
- * History.Call<Input, Output> call = history.invoke("client 1", input);
- * // ... ask ...
- * call.returned(output); // or failed(), or unknown()
- * }</pre>
- *
- * @param <I> what a client asks
- * @param <O> what it is told
+ * @param <I> the type of the requests
+ * @param <O> the type of the responses
  */
 @ApiMayChange
 public final class History<I, O> {
   private final AtomicLong ticks = new AtomicLong();
   private final ConcurrentLinkedQueue<Call<I, O>> calls = new ConcurrentLinkedQueue<>();
 
-  /** A client is about to ask. Call it before the request leaves. */
+  /** Records the start of an operation. Call this method before the request leaves the client. */
   public Call<I, O> invoke(String client, I input) {
     Call<I, O> call = new Call<>(client, input, ticks);
     calls.add(call);
     return call;
   }
 
-  /** All so far, in no particular order; what has not ended yet has an unknown outcome. */
+  /**
+   * Returns all operations so far, in no particular order. Those that have not ended have an
+   * unknown outcome.
+   */
   public List<ClientOperation<I, O>> operations() {
     List<ClientOperation<I, O>> operations = new ArrayList<>();
     for (Call<I, O> call : calls) {
@@ -44,7 +41,7 @@ public final class History<I, O> {
     return operations;
   }
 
-  /** An operation under way. It ends once; thread-safe. */
+  /** An operation in progress, which can be ended once. It is thread-safe. */
   public static final class Call<I, O> {
     private final AtomicLong ticks;
     private volatile ClientOperation<I, O> operation;
@@ -56,17 +53,23 @@ public final class History<I, O> {
               client, input, Outcome.UNKNOWN, null, ticks.incrementAndGet(), ClientOperation.NEVER);
     }
 
-    /** The answer came, and is this. */
+    /** Records the response. */
     public void returned(O output) {
       end(Outcome.RETURNED, output);
     }
 
-    /** It is certain that it had no effect and will have none: a refusal, not a time-out. */
+    /**
+     * Records that the operation certainly had no effect and will have none. Use it for a refusal,
+     * but not for a timeout.
+     */
     public void failed() {
       end(Outcome.FAILED, null);
     }
 
-    /** Nobody knows. The same as never to say anything: it may still take effect, at any time. */
+    /**
+     * Records that the outcome is unknown, so the operation may still take effect at any time. This
+     * is the same as never ending the call.
+     */
     public void unknown() {
       if (operation.outcome() != Outcome.UNKNOWN) {
         throw new IllegalStateException("has ended already: " + operation);
@@ -88,7 +91,7 @@ public final class History<I, O> {
               ticks.incrementAndGet());
     }
 
-    /** As it is now. */
+    /** Returns the operation as it is recorded now. */
     public ClientOperation<I, O> operation() {
       return operation;
     }

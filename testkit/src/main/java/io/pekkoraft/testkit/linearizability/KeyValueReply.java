@@ -3,18 +3,20 @@ package io.pekkoraft.testkit.linearizability;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
-/** What a client of a store of keys and values is told. */
+/** A response of a key-value store; see {@link KeyValueSpecification}. */
 @DoNotInherit
 public sealed interface KeyValueReply {
 
-  /** It was done. */
+  /** The write was done. */
   record Done() implements KeyValueReply {}
 
-  /** The value was not the expected one, and is what it was. */
+  /** The value was not the expected one, and is unchanged. */
   record Refused() implements KeyValueReply {}
 
   /**
-   * @param value null if there is none
+   * The result of a read.
+   *
+   * @param value the value, or null if the key has none
    */
   record Value(@Nullable String value) implements KeyValueReply {}
 }

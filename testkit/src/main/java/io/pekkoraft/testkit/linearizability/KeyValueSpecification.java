@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Keys and values, each key a partition of its own, empty at first. Let every write have a value of
- * its own: two equal ones hide each other's faults.
+ * The specification of a key-value store that is empty at first. Each key is a partition of its
+ * own. Give every write a unique value, because two equal values can hide a fault.
  */
 @ApiMayChange
 public final class KeyValueSpecification

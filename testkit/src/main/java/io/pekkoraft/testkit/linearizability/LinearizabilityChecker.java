@@ -9,48 +9,61 @@ import java.util.Map;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Decides whether a history is linearizable: whether each operation can have taken effect at one
- * moment between its call and its return, so that all outputs are those of the {@link
- * Specification}.
+ * Decides whether a history is linearizable. That is the case if each operation can have taken
+ * effect at a single moment between its call and its return, so that all outputs agree with the
+ * {@link Specification}.
  *
- * <p>The search is that of Wing and Gong, with Lowe's memo of configurations seen, for each
- * partition by itself. It needs no stack, so histories may be long; what makes it slow is many
- * operations at once on one key, and above all many whose outcome is unknown.
+ * <pre>{@code
+ * History<KeyValueRequest, KeyValueReply> history = new History<>();
+ * var call = history.invoke("client 1", new KeyValueRequest.Put("x", "1"));
+ * // Send the request to the system under test, then record how it ended.
+ * call.returned(new KeyValueReply.Done()); // or failed(), or unknown()
  *
- * @param <S> state
- * @param <I> what a client asks
- * @param <O> what it is told
+ * new LinearizabilityChecker<>(new KeyValueSpecification()).check(history).orFail();
+ * }</pre>
+ *
+ * <p>The checker searches each partition separately, with the algorithm of Wing and Gong and Lowe's
+ * cache of the search configurations already seen. It does not use recursion, so histories may be
+ * long. It becomes slow with many concurrent operations on one key, and especially with many whose
+ * outcome is unknown.
+ *
+ * @param <S> the type of the state
+ * @param <I> the type of the requests
+ * @param <O> the type of the responses
  */
 @ApiMayChange
 public final class LinearizabilityChecker<S, I, O> {
 
-  /** Configurations that are looked at per partition unless told otherwise: some 200 MB of memo. */
+  /** The default number of search configurations per partition. It needs about 200 MB of memory. */
   public static final long DEFAULT_BUDGET = 2_000_000;
 
   private final Specification<S, I, O> specification;
   private final long budget;
 
-  /** With {@link #DEFAULT_BUDGET}. */
+  /** Creates a checker with the {@link #DEFAULT_BUDGET}. */
   public LinearizabilityChecker(Specification<S, I, O> specification) {
     this(specification, DEFAULT_BUDGET);
   }
 
   /**
-   * @param budget configurations to look at per partition before giving up; each is kept in memory
+   * Creates a checker with another budget.
+   *
+   * @param budget how many search configurations to examine per partition before giving up. Each is
+   *     kept in memory
    */
   public LinearizabilityChecker(Specification<S, I, O> specification, long budget) {
     this.specification = specification;
     this.budget = budget;
   }
 
-  /** Checks what was recorded so far. */
+  /** Checks the operations that were recorded so far. */
   public Verdict check(History<I, O> history) {
     return check(history.operations());
   }
 
   /**
-   * Checks operations in any order. {@link Verdict.NotLinearizable} of one partition is preferred
-   * to {@link Verdict.Unknown} of another.
+   * Checks operations that are given in any order. If one partition is {@link
+   * Verdict.NotLinearizable} and another is {@link Verdict.Unknown}, the former is returned.
    */
   public Verdict check(Collection<ClientOperation<I, O>> operations) {
     Map<Object, List<ClientOperation<I, O>>> partitions = new LinkedHashMap<>();

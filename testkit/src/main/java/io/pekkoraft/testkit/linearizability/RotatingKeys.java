@@ -7,9 +7,10 @@ import java.util.Map;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * Keys for a load whose history is to be checked: a few at a time, each given up for a fresh one
- * after so many operations, or when so many of them may be under way or have an unknown outcome.
- * Each of those doubles, at worst, what a search has to look at. Thread-safe.
+ * Chooses the keys for a workload so that its history stays cheap to check. Only a few keys are in
+ * use at a time. A key is replaced with a fresh one after a number of operations, or when too many
+ * of its operations are pending or have an unknown outcome. In the worst case, each such operation
+ * doubles the work of the search. The class is thread-safe.
  */
 @ApiMayChange
 public final class RotatingKeys {
@@ -31,10 +32,12 @@ public final class RotatingKeys {
   }
 
   /**
-   * @param prefix of all keys
-   * @param atOnce keys that are in use at a time
-   * @param maxOperations after which a key is not handed out any more
-   * @param maxOpen operations of a key that have not ended, or whose outcome is unknown
+   * Creates the first keys.
+   *
+   * @param prefix the prefix of all keys
+   * @param atOnce the number of keys that are in use at a time
+   * @param maxOperations the number of operations after which a key is replaced
+   * @param maxOpen the number of pending or unknown operations at which a key is replaced
    */
   public RotatingKeys(String prefix, int atOnce, int maxOperations, int maxOpen) {
     this.prefix = prefix;
@@ -52,9 +55,9 @@ public final class RotatingKeys {
   }
 
   /**
-   * A key for one operation, which is open until {@link #ended}.
+   * Returns the key for one operation, which counts as pending until {@link #ended} is called.
    *
-   * @param random at least 0: keys are taken by its remainder
+   * @param random a non-negative number, whose remainder selects the key
    */
   public synchronized String take(int random) {
     int slot = random % present.size();
@@ -69,7 +72,10 @@ public final class RotatingKeys {
     return use.key;
   }
 
-  /** An operation with this key ended, and its outcome is known. If it is not: do not call this. */
+  /**
+   * Reports that an operation on this key has ended with a known outcome. Do not call this method
+   * if the outcome is unknown.
+   */
   public synchronized void ended(String key) {
     Use use = byKey.get(key);
     if (use != null) {
@@ -77,12 +83,12 @@ public final class RotatingKeys {
     }
   }
 
-  /** Keys that {@link #take} chooses among at present. */
+  /** Returns the keys from which {@link #take} chooses at present. */
   public synchronized List<String> present() {
     return present.stream().map(use -> use.key).toList();
   }
 
-  /** Keys so far. */
+  /** Returns the number of keys that were created so far. */
   public synchronized long made() {
     return made;
   }

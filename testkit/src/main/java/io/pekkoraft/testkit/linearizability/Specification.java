@@ -3,37 +3,43 @@ package io.pekkoraft.testkit.linearizability;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * What one process, which does one operation after the other and never fails, would do. Its methods
- * are called by one thread and have no side effect.
+ * Describes the correct behaviour of a system, as a single process that performs one operation
+ * after another and never fails. The methods are called by one thread and must have no side
+ * effects.
  *
- * @param <S> state: immutable, with {@code equals} and {@code hashCode}
- * @param <I> what a client asks
- * @param <O> what it is told
+ * @param <S> the type of the state, which must be immutable and implement {@code equals} and {@code
+ *     hashCode}
+ * @param <I> the type of the requests
+ * @param <O> the type of the responses
  */
 @ApiMayChange
 public interface Specification<S, I, O> {
 
-  /** What an operation does to a state, and what its client is told. */
+  /** The state after an operation, and the response to its client. */
   record Step<S, O>(S state, O output) {}
 
-  /** The state before the first operation, of each partition. */
+  /** Returns the state of each partition before the first operation. */
   S initial();
 
-  /** Does an operation. Every input is possible in every state: what is refused has an output. */
+  /**
+   * Performs an operation. It must accept every input in every state, so express a refusal as an
+   * output.
+   */
   Step<S, O> step(S state, I input);
 
   /**
-   * Whether a client may have been told {@code observed} where the specification says {@code
-   * expected}. Something other than equality where clients are not told everything.
+   * Returns whether a client may have seen {@code observed} when the specification says {@code
+   * expected}. The default is equality; override it if clients do not see the whole output.
    */
   default boolean agrees(O expected, O observed) {
     return expected.equals(observed);
   }
 
   /**
-   * Operations of different partitions do not affect each other, so each partition is looked at by
-   * itself, which is much faster (Herlihy and Wing: linearizability is a local property). The same
-   * for all unless overridden; mostly it is the key.
+   * Returns the partition of an operation, which is usually its key. Operations of different
+   * partitions must not affect each other. Each partition is then checked separately, which is much
+   * faster, and valid because linearizability is a local property (Herlihy and Wing). By default,
+   * all operations are in one partition.
    */
   default Object partition(I input) {
     return "all";

@@ -2,38 +2,38 @@ package io.pekkoraft.testkit.linearizability;
 
 import org.apache.pekko.annotation.DoNotInherit;
 
-/** What {@link LinearizabilityChecker} found. */
+/** The result of a {@link LinearizabilityChecker}. */
 @DoNotInherit
 public sealed interface Verdict {
 
   /**
-   * There is an order that explains everything.
+   * The checker found an order of the operations that explains all responses.
    *
-   * @param operations looked at, of all partitions
-   * @param configurations that the search went through
+   * @param operations the number of operations in all partitions
+   * @param configurations the number of search configurations that were examined
    */
   record Linearizable(long operations, long configurations) implements Verdict {}
 
   /**
-   * There is none.
+   * No order of the operations explains all responses.
    *
-   * @param explanation the operations that conflict, for people
+   * @param explanation a human-readable description of the operations that conflict
    */
   record NotLinearizable(String explanation) implements Verdict {}
 
   /**
-   * The search gave up. Not a pass: let more keys share the load, have fewer operations whose
-   * outcome is unknown (see {@link RotatingKeys}), or allow more.
+   * The search gave up, which is not a pass. Spread the load over more keys, have fewer operations
+   * with an unknown outcome (see {@link RotatingKeys}), or raise the budget.
    *
-   * @param reason what there was too much of
+   * @param reason why the search was too large
    */
   record Unknown(String reason) implements Verdict {}
 
   /**
-   * For tests: only one of the three will do.
+   * Fails the test unless the history is linearizable.
    *
-   * @return this
-   * @throws AssertionError unless it is {@link Linearizable}
+   * @return this verdict
+   * @throws AssertionError unless the verdict is {@link Linearizable}
    */
   default Linearizable orFail() {
     if (this instanceof Linearizable linearizable) {

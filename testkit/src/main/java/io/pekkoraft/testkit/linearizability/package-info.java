@@ -1,8 +1,9 @@
 /**
- * Was what clients saw linearizable? A {@link io.pekkoraft.testkit.linearizability.History} records
- * what they asked and were told, a {@link io.pekkoraft.testkit.linearizability.Specification} says
- * what one process without faults would have answered, and {@link
- * io.pekkoraft.testkit.linearizability.LinearizabilityChecker} looks for an order that explains it.
+ * Checks whether what the clients of a system saw was linearizable. A {@link
+ * io.pekkoraft.testkit.linearizability.History} records their requests and responses. A {@link
+ * io.pekkoraft.testkit.linearizability.Specification} says what a single process without faults
+ * would have answered. {@link io.pekkoraft.testkit.linearizability.LinearizabilityChecker} searches
+ * for an order of the operations that explains all responses.
  */
 @NullMarked
 package io.pekkoraft.testkit.linearizability;

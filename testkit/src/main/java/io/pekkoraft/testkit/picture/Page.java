@@ -17,13 +17,14 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A recording as one HTML file that needs nothing else: no network, no server. The same recording
- * gives the same bytes. The layout of the data is read again in {@code model.js}.
+ * Renders a recording as one self-contained HTML file, which needs no network and no server. The
+ * same recording always gives the same bytes. The script {@code model.js} reads the data that this
+ * class writes.
  *
- * @param title what was run
- * @param invariant what was violated, or empty
- * @param what how it was violated, or empty
- * @param replay the command that runs it again, or empty
+ * @param title a description of the run
+ * @param invariant the name of the violated invariant, or an empty string
+ * @param what how the invariant was violated, or an empty string
+ * @param replay the command that repeats the run, or an empty string
  */
 @ApiMayChange
 public record Page(String title, String invariant, String what, String replay) {
@@ -41,9 +42,9 @@ public record Page(String title, String invariant, String what, String replay) {
   };
 
   /**
-   * Writes the file, and the directories above it if they are missing.
+   * Writes the file, and creates missing parent directories.
    *
-   * @throws UncheckedIOException if that fails
+   * @throws UncheckedIOException if the file cannot be written
    */
   public void write(Recording recording, Path file) {
     try {
@@ -57,7 +58,7 @@ public record Page(String title, String invariant, String what, String replay) {
     }
   }
 
-  /** The file's text. */
+  /** Returns the HTML text of the file. */
   public String html(Recording recording) {
     StringBuilder scripts = new StringBuilder();
     for (String script : SCRIPTS) {

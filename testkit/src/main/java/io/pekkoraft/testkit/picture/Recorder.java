@@ -2,24 +2,24 @@ package io.pekkoraft.testkit.picture;
 
 import org.apache.pekko.annotation.DoNotInherit;
 
-/** Fills a {@link Recording} while a run goes on, in the run's own thread. */
+/** Fills a {@link Recording} during a run, on the thread of that run. */
 @DoNotInherit
 public interface Recorder {
 
-  /** What was recorded so far. */
+  /** Returns what has been recorded so far. */
   Recording recording();
 
-  /** The present instant of the run. */
+  /** Returns the present time of the run. */
   long nowNanos();
 
-  /** The command that runs it again. */
+  /** Returns the command that repeats the run. */
   String replay();
 
   /**
-   * The run has failed; nothing if that is known already.
+   * Records that the run has failed. Does nothing if a failure is already recorded.
    *
-   * @param violated in a few words
-   * @param how in more words
+   * @param violated a short name for the failure
+   * @param how a longer description
    */
   void failed(String violated, String how);
 }

@@ -13,50 +13,52 @@ import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened in a run, as lanes, steps on them, messages between them and the state of each lane
- * after each step. Bounded: the newest steps are kept, older ones are folded into the state at
- * which the picture begins. Belongs to the thread of the run.
+ * The events of a run. Each participant has a <em>lane</em>. The recording has the steps on each
+ * lane, the messages between lanes, and the state of each lane after each step.
+ *
+ * <p>Its size is bounded: only the latest steps are kept, and older ones are merged into the state
+ * with which the picture begins. Only the thread of the run may use a recording.
  */
 @ApiMayChange
 public final class Recording {
-  /** In place of a lane: the step happens to the world. */
+  /** The lane number for a step that concerns the whole run and not one lane. */
   public static final int WORLD = -1;
 
   /** Time 0 is the beginning of the run. */
   static final long NOT_YET = -1;
 
-  /** What kind of step it is: how it is drawn, and whether it can be hidden. */
+  /** The kind of a step, which determines how it is drawn and whether it can be hidden. */
   public enum Sort {
     /** A message arrives. */
     MESSAGE,
-    /** A timer, or an answer of a helper. */
+    /** A timer fires, or one of the participant's own helpers replies. */
     OWN,
-    /** Something has become durable. */
+    /** A write has become durable. */
     DISK,
-    /** A client asks, or is answered. */
+    /** A client sends a request or gets a response. */
     CLIENT,
-    /** Something goes wrong on purpose, or is put right. */
+    /** An injected fault begins or ends. */
     FAULT,
-    /** Something else that somebody found worth telling. */
+    /** Any other event that is worth showing. */
     NOTE,
-    /** What must not happen has happened. */
+    /** An invariant is violated. */
     VIOLATION
   }
 
-  /** What became of a message. */
+  /** What happened to a message. */
   public enum Fate {
     UNDER_WAY,
     DELIVERED,
     LOST,
-    /** Kept back, and never released. */
+    /** The message was kept back and never released. */
     HELD,
-    /** It came where no process ran. */
+    /** The message arrived where no process was running. */
     NOBODY_THERE,
-    /** It was handed over, and not let in. */
+    /** The message was delivered, but the receiver dropped it. */
     REFUSED
   }
 
-  /** How an operation of a client ended. */
+  /** How a client's operation ended. */
   public enum Answer {
     OPEN,
     DONE,
@@ -67,11 +69,12 @@ public final class Recording {
   /**
    * A kind of message.
    *
-   * @param name in full
-   * @param label what stands at an arrow; {@code {field}} is replaced by the field's value
-   * @param family messages of one family look alike and are shown or hidden together
-   * @param answer true if it answers another
-   * @param fields names of the values that each message of this kind has
+   * @param name the full name
+   * @param label the text at an arrow, in which {@code {field}} is replaced with the value of that
+   *     field
+   * @param family messages of one family look alike, and are shown or hidden together
+   * @param answer true if the message is a reply to another
+   * @param fields the names of the values that each message of this kind has
    */
   public record Kind(
       String name, String label, String family, boolean answer, List<String> fields) {
@@ -80,7 +83,7 @@ public final class Recording {
     }
   }
 
-  /** A copy of a message, from its sending to its end. */
+  /** One copy of a message, from its sending to its end. */
   public static final class Message {
     final int kind;
     final int from;
@@ -106,30 +109,30 @@ public final class Recording {
       this.values = values;
     }
 
-    /** The network had doubled it. */
+    /** Marks the message as a duplicate that the network made. */
     public Message asCopy() {
       copy = true;
       return this;
     }
 
-    /** Nobody sent it: the test made it. */
+    /** Marks the message as one that the test injected. */
     public Message asUnsent() {
       unsent = true;
       return this;
     }
 
-    /** The receiver was paused when it came. */
+    /** Records that the receiver was paused when the message arrived. */
     public void waited() {
       waited = true;
     }
 
-    /** It is kept back from now on. */
+    /** Records that the message is kept back from now on. */
     public void hold() {
       fate = Fate.HELD;
       held = true;
     }
 
-    /** It is under way again. */
+    /** Records that the message is in transit again. */
     public void release() {
       fate = Fate.UNDER_WAY;
     }
@@ -139,7 +142,7 @@ public final class Recording {
     }
   }
 
-  /** What a client asked for. */
+  /** A request of a client. */
   public static final class Operation {
     final int lane;
     final String what;
@@ -177,10 +180,13 @@ public final class Recording {
   private String violation = "";
 
   /**
-   * @param lanes their names, in the order in which they are drawn; more can be added
-   * @param fields of a lane's state
-   * @param kinds of messages; more can be added
-   * @param maxSteps how many steps are kept; what is kept beside them is bounded by it too
+   * Creates an empty recording.
+   *
+   * @param lanes the names of the lanes, in the order in which they are drawn. More can be added
+   *     later
+   * @param fields the names of the values in a lane's state
+   * @param kinds the kinds of messages. More can be added later
+   * @param maxSteps how many steps are kept, which also bounds everything else that is kept
    */
   public Recording(List<String> lanes, List<String> fields, List<Kind> kinds, int maxSteps) {
     this.fields = List.copyOf(fields);
@@ -191,9 +197,9 @@ public final class Recording {
   }
 
   /**
-   * Another lane, beside those that there are; of its state nothing is known yet.
+   * Adds a lane whose state is not known yet.
    *
-   * @return its place
+   * @return the number of the lane
    */
   public int addLane(String name) {
     lanes.add(name);
@@ -203,9 +209,9 @@ public final class Recording {
   }
 
   /**
-   * Another kind of message.
+   * Adds a kind of message.
    *
-   * @return its place in the list of kinds
+   * @return its position in the list of kinds
    */
   public int addKind(Kind kind) {
     kinds.add(kind);
@@ -215,11 +221,12 @@ public final class Recording {
   // --- steps
 
   /**
-   * Begins a step; what is told from now on belongs to it.
+   * Begins a step. Everything that is recorded from now on belongs to it.
    *
-   * @param lane or {@link #WORLD}
-   * @param what in a few words
-   * @param message that arrives, if one does; then {@code what} may be empty
+   * @param lane the number of a lane, or {@link #WORLD}
+   * @param what a short description
+   * @param message the message that arrives in this step, or null. With a message, {@code what} may
+   *     be empty
    */
   public void step(long timeNanos, int lane, Sort sort, String what, @Nullable Message message) {
     endNanos = Math.max(endNanos, timeNanos);
@@ -248,16 +255,16 @@ public final class Recording {
     return last;
   }
 
-  /** Adds a line to the present step: what was decided, what changed. */
+  /** Adds a line of text to the present step, such as a decision or a change. */
   public void note(String text) {
     step().notes.add(text);
   }
 
   /**
-   * Says how a lane is after the present step.
+   * Records the state of a lane after the present step.
    *
-   * @param values one for each field: a {@link Long}, a {@link String} or null; copied
-   * @return true if that differs from before
+   * @param values a {@link Long}, a {@link String} or null for each field. The values are copied
+   * @return true if the state has changed
    */
   public boolean state(int lane, @Nullable Object[] values) {
     @Nullable Object[] before = present.get(lane);
@@ -273,17 +280,17 @@ public final class Recording {
     return changed;
   }
 
-  /** True if a lane is not as it was after the last step. */
+  /** Returns true if the values differ from the lane's last recorded state. */
   public boolean differs(int lane, @Nullable Object[] values) {
     return !Arrays.equals(present.get(lane), values);
   }
 
   /**
-   * What must not happen has happened, in a step of its own. Only the first time counts.
+   * Records a violation in a step of its own. Only the first violation is recorded.
    *
-   * @param lane where it was noticed, or {@link #WORLD}
-   * @param violated in a few words
-   * @param how in more words
+   * @param lane the lane on which it was noticed, or {@link #WORLD}
+   * @param violated a short name for the violation
+   * @param how a longer description
    */
   public void violated(long timeNanos, int lane, String violated, String how) {
     if (invariant.isEmpty()) {
@@ -294,12 +301,12 @@ public final class Recording {
     }
   }
 
-  /** What was violated, or empty. */
+  /** Returns the name of the violated invariant, or an empty string if there is none. */
   public String invariant() {
     return invariant;
   }
 
-  /** How it was violated, or empty. */
+  /** Returns how the invariant was violated, or an empty string if none was. */
   public String violation() {
     return violation;
   }
@@ -307,12 +314,12 @@ public final class Recording {
   // --- messages
 
   /**
-   * A message leaves in the present step, if that is on the sender's lane at this very time, or in
-   * none.
+   * Records that a message is sent. It belongs to the present step if that step is on the sender's
+   * lane at the same time, and otherwise to no step.
    *
-   * @param kind its place in the list of kinds
-   * @param values one for each field of its kind: a {@link Long}, a {@link String} or null; not
-   *     copied
+   * @param kind the position of its kind in the list of kinds
+   * @param values a {@link Long}, a {@link String} or null for each field of its kind. The array is
+   *     not copied
    */
   public Message sent(long timeNanos, int kind, int from, int to, @Nullable Object[] values) {
     PictureStep last = steps.peekLast();
@@ -327,14 +334,14 @@ public final class Recording {
     return message;
   }
 
-  /** A message comes to its end without being handled. */
+  /** Records that a message ends without being handled. */
   public void end(Message message, Fate fate, long timeNanos) {
     message.fate = fate;
     message.endNanos = timeNanos;
     message.endStep = NOT_YET;
   }
 
-  /** The message that the present step handles is not let in. */
+  /** Records that the receiver dropped the message of the present step. */
   public void refused() {
     Message message = step().message;
     if (message != null) {
@@ -344,14 +351,14 @@ public final class Recording {
 
   // --- clients
 
-  /** A client asks something of a lane, in the present step. */
+  /** Records a client's request to a lane, in the present step. */
   public Operation asked(long timeNanos, int lane, String what) {
     Operation operation = new Operation(lane, what, timeNanos, nextNumber - 1);
     operations.add(operation);
     return operation;
   }
 
-  /** It is answered, in the present step. */
+  /** Records the response to a request, in the present step. */
   public void answered(long timeNanos, Operation operation, Answer answer, String outcome) {
     operation.answer = answer;
     operation.outcome = outcome;
@@ -361,7 +368,10 @@ public final class Recording {
 
   // --- what is so for a while
 
-  /** Something begins to be so, unless it is so already. */
+  /**
+   * Begins a band, which shows a condition that lasts for some time. Does nothing if that band is
+   * already open.
+   */
   public void begins(long timeNanos, String what) {
     if (!open.containsKey(what)) {
       Band band = new Band(what, timeNanos);
@@ -370,7 +380,7 @@ public final class Recording {
     }
   }
 
-  /** It is so no more. */
+  /** Ends the band with this description. */
   public void ends(long timeNanos, String what) {
     Band band = open.remove(what);
     if (band != null) {
@@ -394,7 +404,7 @@ public final class Recording {
     return messages.size() + operations.size() + bands.size();
   }
 
-  /** The run has gone on until then, though nothing happened. */
+  /** Extends the recording to this time, even though nothing has happened. */
   public void until(long timeNanos) {
     endNanos = Math.max(endNanos, timeNanos);
   }
@@ -443,7 +453,7 @@ public final class Recording {
     return bands;
   }
 
-  /** How many steps there were, kept or not. */
+  /** Returns the number of steps so far, including those that are no longer kept. */
   public long count() {
     return nextNumber;
   }

@@ -49,9 +49,7 @@ public final class ScenarioTests {
                             name(path), path.toUri(), () -> ScenarioRunner.check(path))));
   }
 
-  /**
-   * Returns all scenario files in a folder and its subfolders, sorted by path.
-   */
+  /** Returns all scenario files in a folder and its subfolders, sorted by path. */
   public static List<Path> files(Path folder) {
     return list(folder).stream()
         .flatMap(path -> Files.isDirectory(path) ? files(path).stream() : Stream.of(path))
