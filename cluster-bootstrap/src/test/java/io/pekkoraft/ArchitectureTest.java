@@ -84,6 +84,7 @@ final class ArchitectureTest {
           "session",
           "coordination",
           "structures",
+          "replicated",
           "host",
           "node",
           "api", // only the helpers of its public types count

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.ApiMayChange;
 
@@ -169,5 +170,10 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
   @Override
   public void close() {
     client.close();
+  }
+
+  @Override
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    return client.whenReady(timeout);
   }
 }

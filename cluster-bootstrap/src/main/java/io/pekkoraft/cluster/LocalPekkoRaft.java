@@ -31,6 +31,8 @@ import io.pekkoraft.log.NameRules;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.persistence.wal.WalStores;
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedRef;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.RequestTimeout;
@@ -279,6 +281,17 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   public RaftMember start(RaftGroupSetup setup) {
     requireApplicationGroup(setup.name(), "starts by itself. Choose another name");
     return groups.start(setup);
+  }
+
+  @Override
+  public <S> ReplicatedRef<S> start(Replicated<S> definition) {
+    ActorSystem<?> system = here.system();
+    return definition.ref(system, start(definition.name(), definition.stateMachine(system)));
+  }
+
+  @Override
+  public <S> ReplicatedRef<S> connect(Replicated<S> definition) {
+    return definition.ref(here.system(), DistantGroup.find(here.system(), definition.name()));
   }
 
   @Override

@@ -3,6 +3,11 @@ package io.pekkoraft.cluster;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedInternals;
+import io.pekkoraft.replicated.ReplicatedRef;
+import io.pekkoraft.replicated.ReplicatedValue;
+import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.RequestTimeout;
 import java.time.Duration;
@@ -232,5 +237,42 @@ public abstract class PekkoRaft implements Extension {
   /** A stand-in has no actor system, so it gets the default of the setting. */
   Duration requestTimeout() {
     return RequestTimeout.of(ConfigFactory.defaultReference());
+  }
+
+  /**
+   * Starts this process's member of a replicated state, and returns its handle at once. Call it on
+   * every member. Requests wait until the group has a leader.
+   *
+   * <pre>{@code
+   * ReplicatedRef<Accounts> bank = PekkoRaft.get(system).start(new Bank());
+   * }</pre>
+   *
+   * @throws IllegalArgumentException if the state, a command or a query has no usable serializer
+   * @throws OperatorException if this process cannot host the group; the message names the setting
+   * @throws IllegalStateException as {@link #start(String, StateMachine)}
+   */
+  public <S> ReplicatedRef<S> start(Replicated<S> definition) {
+    throw new UnsupportedOperationException(getClass().getName() + " starts no replicated state");
+  }
+
+  /** Like {@link #start(Replicated)}, for a state that {@link Replicated#of} has defined. */
+  public final <C, S> ReplicatedValueRef<C, S> start(ReplicatedValue<C, S> definition) {
+    return ReplicatedInternals.valueRef(start((Replicated<S>) definition));
+  }
+
+  /**
+   * Returns a handle of a replicated state whose members run in other processes. It finds them as
+   * {@link DistantGroup#find} does. Close the handle when it is no longer needed.
+   *
+   * @param definition the same as the members have
+   * @throws OperatorException if the configuration does not say where the members are
+   */
+  public <S> ReplicatedRef<S> connect(Replicated<S> definition) {
+    throw new UnsupportedOperationException(getClass().getName() + " connects to no groups");
+  }
+
+  /** Like {@link #connect(Replicated)}, for a state that {@link Replicated#of} has defined. */
+  public final <C, S> ReplicatedValueRef<C, S> connect(ReplicatedValue<C, S> definition) {
+    return ReplicatedInternals.valueRef(connect((Replicated<S>) definition));
   }
 }

@@ -4,6 +4,7 @@ import io.pekkoraft.client.EpochBinding;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 
 /** A view that is bound to an epoch which its client is not in. It rejects every request. */
 record OtherEpoch(RaftClient client, long epoch) implements RaftClient {
@@ -48,5 +49,10 @@ record OtherEpoch(RaftClient client, long epoch) implements RaftClient {
         // It was never opened.
       }
     };
+  }
+
+  @Override
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    return client.whenReady(timeout);
   }
 }

@@ -1,8 +1,10 @@
 package io.pekkoraft.api;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
@@ -121,5 +123,31 @@ public interface RaftClient {
   default RaftClient inEpoch(long epoch) {
     long present = epoch();
     return epoch == 0 || present == 0 || epoch == present ? this : new OtherEpoch(this, epoch);
+  }
+
+  /**
+   * Waits until the group can serve requests through this client. A member is ready when it has a
+   * leader and has caught up with it ({@link RaftHealth#ready}). A remote client is ready when it
+   * has found the leader. A group can lose its leader at any time, so a later request may still
+   * fail.
+   *
+   * <p>This method sets no time limit, because the first start of a group waits for all members.
+   *
+   * @return fails with an {@link IllegalStateException} if the member fails or is stopped, the
+   *     client is closed, or the actor system ends
+   */
+  default CompletionStage<Done> whenReady() {
+    return whenReady(ChronoUnit.FOREVER.getDuration());
+  }
+
+  /**
+   * Like {@link #whenReady()}, with a time limit.
+   *
+   * @return fails with a {@link java.util.concurrent.TimeoutException} when the timeout has passed.
+   *     Its message says what the group is waiting for
+   */
+  default CompletionStage<Done> whenReady(Duration timeout) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException(getClass().getName() + " cannot wait for its group"));
   }
 }

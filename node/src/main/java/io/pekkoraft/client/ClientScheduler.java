@@ -37,4 +37,18 @@ public interface ClientScheduler {
 
   /** A stage for the application: it ends as the given one does, and its callbacks may block. */
   <T> CompletionStage<T> handOver(CompletionStage<T> stage);
+
+  /**
+   * Completed with true after the delay, or with false if the scheduler shuts down first. The stage
+   * is {@linkplain #handOver handed over}.
+   */
+  default CompletionStage<Boolean> sleep(Duration delay) {
+    CompletableFuture<Boolean> slept = new CompletableFuture<>();
+    if (schedule(delay, () -> slept.complete(true))) {
+      completeAfter(slept, delay.plusDays(1), () -> false); // a shutdown drops scheduled tasks
+    } else {
+      slept.complete(false);
+    }
+    return handOver(slept);
+  }
 }

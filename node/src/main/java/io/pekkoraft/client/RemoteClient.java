@@ -2,6 +2,7 @@ package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
@@ -21,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -201,6 +203,19 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   }
 
   @Override
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    return Readiness.await(scheduler, timeout, () -> CompletableFuture.completedFuture(health()));
+  }
+
+  private RaftHealth health() {
+    String why = whyNoLeader;
+    if (closed) {
+      return new RaftHealth(false, false, "this client was closed");
+    }
+    return why == null ? RaftHealth.GOOD : new RaftHealth(true, false, why);
+  }
+
+  @Override
   public long epoch() {
     return unbound.epoch();
   }
@@ -233,6 +248,11 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
     @Override
     public long epoch() {
       return epoch == EpochBinding.NONE ? queue.epoch() : epoch.epoch();
+    }
+
+    @Override
+    public CompletionStage<Done> whenReady(Duration timeout) {
+      return RemoteClient.this.whenReady(timeout);
     }
 
     @Override

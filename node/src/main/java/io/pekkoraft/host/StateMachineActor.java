@@ -11,6 +11,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.MachineAdapter;
+import io.pekkoraft.machine.ResultDigest;
 import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.machine.SnapshotFileAccess;
 import io.pekkoraft.machine.Witness;
@@ -322,6 +323,13 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     @Override
     public long stateHash() {
       return stateMachine.hashOfState();
+    }
+
+    @Override
+    public long resultHash(byte[] result) {
+      return stateMachine instanceof ResultDigest own
+          ? own.digestOf(result)
+          : MachineAdapter.super.resultHash(result);
     }
 
     @Override

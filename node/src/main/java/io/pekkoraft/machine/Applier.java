@@ -173,7 +173,7 @@ public final class Applier {
   }
 
   private int hash(byte[] result) {
-    long hash = ChainHash.xxh64(result, 0, result.length, 0);
+    long hash = machine.resultHash(result);
     if (appliedIndex % ResultHashes.BLOCK == 0) {
       hash ^= machine.stateHash();
     }

@@ -4,6 +4,7 @@ import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Effect;
+import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,11 @@ public interface MachineAdapter {
   /** Of the state; 0 if there is none. */
   default long stateHash() {
     return 0;
+  }
+
+  /** What members compare of a command's result; see {@link ResultDigest}. */
+  default long resultHash(byte[] result) {
+    return ChainHash.xxh64(result, 0, result.length, 0);
   }
 
   /** This one is in force from here on. */

@@ -11,7 +11,15 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.replicated.Command;
+import io.pekkoraft.replicated.Query;
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedInternals;
+import io.pekkoraft.replicated.ReplicatedRef;
+import io.pekkoraft.replicated.ReplicatedValue;
+import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.client.ReplicatedClients;
 import io.pekkoraft.testkit.client.Requests;
 import io.pekkoraft.testkit.client.SimulatedGroup;
 import io.pekkoraft.testkit.engine.SimulatedMember;
@@ -26,9 +34,14 @@ import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -96,6 +109,8 @@ public final class Cluster extends MessagesInHand {
   private final Simulator simulation;
   private final Requests requests = new Requests(this);
   private final WrittenLogs logs;
+  private final Map<String, ReplicatedRef<?>> refs = new HashMap<>();
+  private @Nullable ReplicatedClients replicated;
 
   @InternalApi
   public Cluster(Simulator simulation) {
@@ -352,6 +367,86 @@ public final class Cluster extends MessagesInHand {
   /** Requests a leadership transfer, and returns at once; see {@link TransferOperation#outcome}. */
   public TransferOperation transfer(String from, String to) {
     return simulation.operations().transfer(member(from), NodeId.of(to), TIMEOUT);
+  }
+
+  // --- replicated state
+
+  void replicate(@Nullable ReplicatedClients clients) {
+    replicated = clients;
+  }
+
+  /**
+   * Sends a command through a member, as {@link ReplicatedRef#ask} does, and lets virtual time pass
+   * until the reply arrives.
+   *
+   * @throws io.pekkoraft.api.RaftRequestException if the command gets no reply
+   */
+  public <R> R ask(String member, Command<R> command) {
+    return await(anyRef(member).ask(command));
+  }
+
+  /**
+   * Reads through a member, as {@link ReplicatedRef#read} does, and lets virtual time pass until
+   * the reply arrives.
+   *
+   * @throws io.pekkoraft.api.RaftRequestException if the query gets no reply
+   */
+  public <R> R read(String member, Query<R> query) {
+    return await(anyRef(member).read(query));
+  }
+
+  /**
+   * Returns the handle that an application has on a member. Its requests make progress while
+   * virtual time passes, for example in {@link #await(CompletionStage)}. The handle outlives
+   * crashes of the member. Use it only in the test's thread.
+   *
+   * @param definition gives the handle its type; of the same class and name as the kit's
+   * @throws IllegalStateException if this cluster runs another definition, or none
+   */
+  @SuppressWarnings("unchecked") // the definitions are of one class
+  public <S> ReplicatedRef<S> ref(String member, Replicated<S> definition) {
+    Replicated<?> running = replicated().definition();
+    if (running.getClass() != definition.getClass() || !running.name().equals(definition.name())) {
+      throw new IllegalStateException(
+          "this cluster runs '%s', a %s".formatted(running.name(), running.getClass().getName()));
+    }
+    return (ReplicatedRef<S>) anyRef(member);
+  }
+
+  /** Like {@link #ref(String, Replicated)}, for a state that {@link Replicated#of} has defined. */
+  public <C, S> ReplicatedValueRef<C, S> ref(String member, ReplicatedValue<C, S> definition) {
+    return ReplicatedInternals.valueRef(ref(member, (Replicated<S>) definition));
+  }
+
+  private ReplicatedRef<?> anyRef(String member) {
+    return refs.computeIfAbsent(
+        member,
+        name -> replicated().newRef(new SimulatedGroup(simulation, member(name), requests)));
+  }
+
+  private ReplicatedClients replicated() {
+    if (replicated == null) {
+      throw new IllegalStateException(
+          "this cluster runs no replicated state; use @RaftTest(replicated = ...) or"
+              + " RaftTestKit.replicating");
+    }
+    return replicated;
+  }
+
+  /**
+   * Lets virtual time pass until a stage is complete, and returns its value. If the stage fails
+   * with an unchecked exception, this method throws that exception.
+   *
+   * @throws AssertionError if the stage is not complete within ten minutes of virtual time
+   */
+  public <T> T await(CompletionStage<T> stage) {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    await("a stage is complete", Duration.ofMinutes(10), future::isDone);
+    try {
+      return future.join();
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+    }
   }
 
   // --- members

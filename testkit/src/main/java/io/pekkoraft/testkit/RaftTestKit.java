@@ -6,7 +6,9 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.host.SettingsReader;
+import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.client.ReplicatedClients;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.invariant.CheckedSimulator;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +70,7 @@ public final class RaftTestKit {
           + " snapshot-part-bytes = 4 KiB";
 
   private final Function<String, ? extends StateMachine> newStateMachine;
+  private @Nullable ReplicatedClients replicated;
   private int members = 3;
   private long seed = 1;
   private String replay = "";
@@ -103,8 +107,33 @@ public final class RaftTestKit {
     return new RaftTestKit(newStateMachine);
   }
 
+  /**
+   * Creates a kit for a {@link Replicated} state, with three members and seed 1. The serializers
+   * are those of the test's {@code application.conf}. Send requests with {@link Cluster#ask},
+   * {@link Cluster#read} and {@link Cluster#ref}.
+   */
+  public static RaftTestKit replicating(Replicated<?> definition) {
+    return replicating(ReplicatedClients.of(definition));
+  }
+
+  /**
+   * Like {@link #replicating(Replicated)}, with the serializers of the given actor system. The
+   * members do not run in that system.
+   */
+  public static RaftTestKit replicating(Replicated<?> definition, ActorSystem<?> system) {
+    return replicating(new ReplicatedClients(definition, system));
+  }
+
+  private static RaftTestKit replicating(ReplicatedClients clients) {
+    var unused = clients.newStateMachine(); // reports a missing serializer before any run
+    RaftTestKit kit = of(clients::newStateMachine);
+    kit.replicated = clients;
+    return kit;
+  }
+
   private RaftTestKit copy() {
     RaftTestKit copy = new RaftTestKit(newStateMachine);
+    copy.replicated = replicated;
     copy.members = members;
     copy.seed = seed;
     copy.replay = replay;
@@ -279,6 +308,7 @@ public final class RaftTestKit {
       simulation.nodes().forEach(node -> node.clock().runAt(1, 0));
     }
     Cluster cluster = Cluster.through(simulation);
+    cluster.replicate(replicated);
     clocks.forEach((member, rate) -> cluster.member(member).clock().runAt(rate, 0));
     simulation.workload().runApplicationOf(id -> newState(id.value()));
     simulation.workload().describeBy(words);

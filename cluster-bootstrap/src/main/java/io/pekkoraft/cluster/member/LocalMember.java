@@ -3,9 +3,12 @@ package io.pekkoraft.cluster.member;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.GroupEvent;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.Readiness;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.backup.BackupSchedule;
 import io.pekkoraft.cluster.directory.DataDirectory;
@@ -182,6 +185,12 @@ public final class LocalMember extends MemberRequests {
     return running == null
         ? CompletableFuture.completedFuture(notStarted())
         : running.status().thenApply(this::explained);
+  }
+
+  @Override
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    return Readiness.await(
+        ClientScheduler.of(here.system()), timeout, () -> status().thenApply(RaftHealth::of));
   }
 
   @Override

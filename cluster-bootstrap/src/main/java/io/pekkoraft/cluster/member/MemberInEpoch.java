@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.Done;
 
 /** A member as {@link RaftClient#inEpoch} shows it. The view outlives the member's returns. */
 final class MemberInEpoch implements RaftClient {
@@ -64,5 +65,10 @@ final class MemberInEpoch implements RaftClient {
     }
     Outcome why = running == null ? member.withoutGroup() : EpochBinding.refusal(running.epoch());
     return CompletableFuture.completedFuture(refused.apply(why));
+  }
+
+  @Override
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    return member.whenReady(timeout);
   }
 }

@@ -5,13 +5,16 @@ import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.client.Readiness;
 import io.pekkoraft.client.RetryingClient;
 import io.pekkoraft.host.Listeners;
 import io.pekkoraft.layout.SessionRequest;
@@ -266,5 +269,27 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
           }
         });
     return answer;
+  }
+
+  /** While the member is down, this goes on waiting. */
+  @Override
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    CompletableFuture<CompletionStage<Done>> begun = new CompletableFuture<>();
+    CompletableFuture<Done> ready = begun.thenCompose(waiting -> waiting);
+    requests.enter(
+        ready, () -> begun.complete(Readiness.await(scheduler(), timeout, this::health)));
+    return ready;
+  }
+
+  private CompletionStage<RaftHealth> health() {
+    return CompletableFuture.completedFuture(
+        node.isRunning()
+            ? RaftHealth.of(node.status())
+            : new RaftHealth(true, false, node.id() + " is down"));
+  }
+
+  /** The virtual time of this member's clients. */
+  public ClientScheduler scheduler() {
+    return new SimulatedClientScheduler(simulation);
   }
 }

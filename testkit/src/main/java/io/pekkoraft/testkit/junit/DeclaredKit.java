@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.junit;
 
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.lang.reflect.Constructor;
@@ -23,6 +24,15 @@ final class DeclaredKit {
    */
   static Function<Object, SeededKit> ofRaftTest(Method method, Class<?> testClass) {
     @Nullable RaftTest test = method.getAnnotation(RaftTest.class);
+    if (test != null && test.replicated() != Replicated.class) {
+      if (test.stateMachine() != StateMachine.class) {
+        throw new ExtensionConfigurationException(
+            "a @RaftTest names either replicated or stateMachine, not both");
+      }
+      Replicated<?> definition = newInstance(test.replicated());
+      RaftTestKit kit = RaftTestKit.replicating(definition).members(test.members());
+      return instance -> new SeededKit.OfRaft(kit);
+    }
     if (test == null || test.stateMachine() == StateMachine.class) {
       return field(
           RaftTestKit.class,
@@ -75,9 +85,9 @@ final class DeclaredKit {
     }
   }
 
-  private static StateMachine newInstance(Class<? extends StateMachine> type) {
+  private static <T> T newInstance(Class<T> type) {
     try {
-      Constructor<? extends StateMachine> constructor = type.getDeclaredConstructor();
+      Constructor<T> constructor = type.getDeclaredConstructor();
       constructor.setAccessible(true);
       return constructor.newInstance();
     } catch (InvocationTargetException e) {

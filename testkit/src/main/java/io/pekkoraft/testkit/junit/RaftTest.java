@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.junit;
 
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.replicated.Replicated;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -44,6 +45,14 @@ public @interface RaftTest {
    * visibility.
    */
   Class<? extends StateMachine> stateMachine() default StateMachine.class;
+
+  /**
+   * The {@link Replicated} state that the members keep, in place of a {@link #stateMachine}. The
+   * class needs a constructor without parameters. The serializers are those of the test's {@code
+   * application.conf}.
+   */
+  @SuppressWarnings("rawtypes") // the default has to be a class literal
+  Class<? extends Replicated> replicated() default Replicated.class;
 
   /** The number of members. It applies only together with {@link #stateMachine}. */
   int members() default 3;

@@ -217,4 +217,9 @@ final class ObservedGroup implements RaftGroup {
   public CompletionStage<RaftStatus> status() {
     return ask(inner::status);
   }
+
+  @Override
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    return ask(() -> inner.whenReady(timeout));
+  }
 }

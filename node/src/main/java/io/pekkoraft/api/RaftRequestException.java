@@ -1,0 +1,70 @@
+package io.pekkoraft.api;
+
+import org.apache.pekko.annotation.DoNotInherit;
+
+/**
+ * A request got no reply. {@link #mayBeDone} tells whether it is safe to send the command again.
+ *
+ * <pre>{@code
+ * bank.ask(deposit).exceptionally(thrown -> {
+ *   if (thrown.getCause() instanceof RaftRequestException failure && !failure.mayBeDone()) {
+ *     // Nothing has changed.
+ *   }
+ *   ...
+ * });
+ * }</pre>
+ */
+@DoNotInherit
+public final class RaftRequestException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final boolean mayBeDone;
+
+  @SuppressWarnings("serial") // Pekko sends only the class and the message of an exception
+  private final Outcome outcome;
+
+  /**
+   * @param request what was asked, as the subject of a sentence
+   * @param outcome how the request ended
+   */
+  public RaftRequestException(String request, Outcome outcome) {
+    super(request + (outcome.mayBeDone() ? " may be done: " : " was not done: ") + why(outcome));
+    this.mayBeDone = outcome.mayBeDone();
+    this.outcome = outcome;
+  }
+
+  private static String why(Outcome outcome) {
+    if (outcome instanceof Outcome.Rejected rejected) {
+      return rejected.reason();
+    } else if (outcome instanceof Outcome.Indeterminate unknown) {
+      return unknown.reason();
+    } else if (outcome instanceof Outcome.NoLeader none) {
+      return "the group has no leader (" + none.reason() + ")";
+    } else if (outcome instanceof Outcome.MemberFailed failed) {
+      return "the member has failed or stopped (" + failed.reason() + ")";
+    } else if (outcome instanceof Outcome.TimedOut late) {
+      return "its timeout passed before a leader took it (" + late.after() + ")";
+    } else if (outcome instanceof Outcome.Overloaded) {
+      return "too many requests are waiting; retry later";
+    } else if (outcome instanceof Outcome.TooLarge large) {
+      return "it is larger than " + large.limitBytes() + " bytes (pekko-raft.max-command-bytes)";
+    }
+    return outcome.toString();
+  }
+
+  /**
+   * False if the command has certainly not taken effect and never will, so that it can be sent
+   * again. True if it has taken effect or may still do so, at most once. Always false for a read.
+   */
+  public boolean mayBeDone() {
+    return mayBeDone;
+  }
+
+  /**
+   * The reason. {@link Outcome.Rejected} and {@link Outcome.TooLarge} mean that the request itself
+   * was refused. All others are about the condition of the group.
+   */
+  public Outcome outcome() {
+    return outcome;
+  }
+}

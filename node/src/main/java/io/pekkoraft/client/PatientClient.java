@@ -1,0 +1,111 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.layout.SessionRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/**
+ * Adds the defaults of the typed API to any {@link RaftClient}: each command goes through a
+ * session, and each request waits for a leader until its timeout. Thread-safe.
+ */
+public final class PatientClient {
+  static final Outcome CLOSED = new Outcome.Rejected("this handle was closed");
+
+  private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+  private final RaftClient client;
+  private final ClientScheduler scheduler;
+  private final SessionPool sessions;
+  private final LeaderWait leaderWait;
+  private final int maxRequests;
+  private final AtomicInteger outstanding = new AtomicInteger();
+  private volatile boolean closed;
+
+  /**
+   * @param maxRequests how many may be outstanding, including those that wait for a leader
+   * @param probe a command that changes nothing
+   */
+  public PatientClient(
+      RaftClient client, ClientScheduler scheduler, int maxRequests, byte[] probe) {
+    this.client = client;
+    this.scheduler = scheduler;
+    this.maxRequests = maxRequests;
+    this.sessions = new SessionPool(client, scheduler::monotonicNanos, probe);
+    this.leaderWait = new LeaderWait(scheduler::monotonicNanos, scheduler::sleep);
+  }
+
+  public RaftClient underlying() {
+    return client;
+  }
+
+  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    return request(ResultType.COMMAND, timeout, left -> sessions.propose(command, left));
+  }
+
+  /**
+   * @throws IllegalArgumentException as {@link RaftClient#proposeOnce}, also before there is a
+   *     group
+   */
+  public CompletionStage<Outcome> proposeOnce(
+      String key, Duration remembered, byte[] command, Duration timeout) {
+    var unused = SessionRequest.Keyed.of(key, RequestQueue.bounded(remembered), command);
+    return request(
+        ResultType.COMMAND, timeout, left -> client.proposeOnce(key, remembered, command, left));
+  }
+
+  public CompletionStage<ReadOutcome> read(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    return request(ResultType.READ, timeout, left -> client.read(query, consistency, left));
+  }
+
+  private <R> CompletionStage<R> request(
+      ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
+    if (closed) {
+      return CompletableFuture.completedFuture(type.failed(CLOSED));
+    }
+    if (outstanding.get() >= maxRequests) {
+      return CompletableFuture.completedFuture(type.failed(new Outcome.Overloaded(RETRY_AFTER)));
+    }
+    Duration bounded = RequestQueue.bounded(timeout);
+    long endNanos = scheduler.monotonicNanos() + bounded.toNanos();
+    CompletionStage<R> first = attempt.apply(bounded);
+    outstanding.incrementAndGet();
+    return first
+        .thenCompose(result -> awaitLeader(type, result, endNanos, attempt))
+        .whenComplete((result, failure) -> outstanding.decrementAndGet());
+  }
+
+  /** Most requests succeed at once, so only the others pay for the bookkeeping of retries. */
+  private <R> CompletionStage<R> awaitLeader(
+      ResultType<R> type, R first, long endNanos, Function<Duration, CompletionStage<R>> attempt) {
+    Outcome refusal = type.failureOf(first);
+    if (!(refusal instanceof Outcome.NoLeader || refusal instanceof Outcome.NotLeader)) {
+      return CompletableFuture.completedFuture(first);
+    }
+    return leaderWait
+        .retry(type, Duration.ofNanos(endNanos - scheduler.monotonicNanos()), attempt)
+        .thenApply(
+            result ->
+                type.mapFailure(result, last -> last instanceof Outcome.TimedOut ? refusal : last));
+  }
+
+  /** Refuses further requests. It closes the sessions, and the client if that can be closed. */
+  public void close() {
+    closed = true;
+    sessions.close();
+    if (client instanceof AutoCloseable remote) {
+      try {
+        remote.close();
+      } catch (Exception e) {
+        throw new IllegalStateException("the client could not be closed", e);
+      }
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.pekkoraft.replicated;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.apache.pekko.annotation.ApiMayChange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The handlers of a {@link Replicated} state, by the class of the command or query. Begin with
+ * {@link Replicated#newHandlers}. Each method returns a new instance.
+ *
+ * <p>A handler also serves the subclasses of its class. If several handlers of one version match,
+ * the one that was added first is used.
+ *
+ * @param <S> the type of the state
+ */
+@ApiMayChange
+public final class Handlers<S> {
+
+  /** One handler. The function returns an {@link Update} for a command, and a reply for a query. */
+  record Entry<S, T>(Class<?> type, int version, BiFunction<S, Object, T> function) {}
+
+  private final List<Entry<S, Update<S, ?>>> commands;
+  private final List<Entry<S, Object>> queries;
+  private final int version;
+
+  Handlers() {
+    this(List.of(), List.of(), 1);
+  }
+
+  private Handlers(
+      List<Entry<S, Update<S, ?>>> commands, List<Entry<S, Object>> queries, int version) {
+    this.commands = commands;
+    this.queries = queries;
+    this.version = version;
+  }
+
+  /**
+   * Adds the handler of a command. Every member runs it for every such command, so its result must
+   * depend only on the state and the command.
+   *
+   * <p>A handler that throws an exception refuses the command: the state stays as it was, and the
+   * caller's stage fails. So a handler that changes the state in place must not throw after its
+   * first change.
+   *
+   * @throws IllegalArgumentException if the class has a handler in this version already
+   */
+  public <R, C extends Command<R>> Handlers<S> onCommand(
+      Class<C> type, BiFunction<S, C, Update<S, R>> handler) {
+    return onAny(type, Objects.requireNonNull(handler, "handler")::apply);
+  }
+
+  /** The same for a class that does not name its reply. */
+  <C> Handlers<S> onAny(Class<C> type, BiFunction<S, C, Update<S, ?>> handler) {
+    Entry<S, Update<S, ?>> entry =
+        new Entry<>(type, version, (state, command) -> handler.apply(state, type.cast(command)));
+    return new Handlers<>(with(commands, entry), queries, version);
+  }
+
+  /**
+   * Adds the handler of a query. Only the member that is asked runs it, between two commands. It
+   * must not change the state. If it throws an exception, that read fails.
+   *
+   * @throws IllegalArgumentException if the class has a handler already
+   */
+  public <R, Q extends Query<R>> Handlers<S> onQuery(Class<Q> type, BiFunction<S, Q, R> handler) {
+    Objects.requireNonNull(handler, "handler");
+    Entry<S, Object> entry =
+        new Entry<>(type, 1, (state, query) -> handler.apply(state, type.cast(query)));
+    return new Handlers<>(commands, with(queries, entry), version);
+  }
+
+  /**
+   * Begins the command handlers of the next version, for a rolling upgrade. The handlers before the
+   * first call of this method are version 1.
+   *
+   * <p>The group changes to a version when all members know it, and all members change at the same
+   * command. Until then, a command that is new in that version is refused, and a command that has
+   * an earlier handler is applied by the earlier handler. Keep the earlier handlers, because a
+   * member applies old commands again when it restarts.
+   *
+   * @param next 2 in the first call, 3 in the second, and so on
+   * @throws IllegalArgumentException if {@code next} is any other number
+   */
+  public Handlers<S> fromVersion(int next) {
+    if (next != version + 1) {
+      throw new IllegalArgumentException(
+          "the version after %d is %d, not %d".formatted(version, version + 1, next));
+    }
+    return new Handlers<>(commands, queries, next);
+  }
+
+  private static <S, T> List<Entry<S, T>> with(List<Entry<S, T>> present, Entry<S, T> added) {
+    Objects.requireNonNull(added.type(), "type");
+    for (Entry<S, T> entry : present) {
+      if (entry.type() == added.type() && entry.version() == added.version()) {
+        throw new IllegalArgumentException(added.type().getName() + " has two handlers");
+      }
+    }
+    List<Entry<S, T>> all = new ArrayList<>(present);
+    all.add(added);
+    return all;
+  }
+
+  int newestVersion() {
+    return version;
+  }
+
+  /** The classes of all commands and queries. */
+  Stream<Class<?>> types() {
+    return Stream.concat(commands.stream(), queries.stream()).map(Entry::type);
+  }
+
+  /** The first version that has a handler for the command; 0 if none has. */
+  int firstVersionOf(Object command) {
+    for (Entry<S, ?> entry : commands) {
+      if (entry.type().isInstance(command)) {
+        return entry.version();
+      }
+    }
+    return 0;
+  }
+
+  /** The handler of the command while the group is in the given version; null if there is none. */
+  @Nullable Entry<S, Update<S, ?>> ofCommand(Object command, int activeVersion) {
+    return newest(commands, command, activeVersion);
+  }
+
+  /** The handler of the query; null if there is none. */
+  @Nullable Entry<S, Object> ofQuery(Object query) {
+    return newest(queries, query, 1);
+  }
+
+  private static <S, T> @Nullable Entry<S, T> newest(
+      List<Entry<S, T>> entries, Object message, int activeVersion) {
+    Entry<S, T> found = null;
+    for (Entry<S, T> entry : entries) {
+      if (entry.version() <= activeVersion
+          && (found == null || entry.version() > found.version())
+          && entry.type().isInstance(message)) {
+        found = entry;
+      }
+    }
+    return found;
+  }
+}

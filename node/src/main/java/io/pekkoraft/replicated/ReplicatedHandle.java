@@ -1,0 +1,184 @@
+package io.pekkoraft.replicated;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftRequestException;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.client.PatientClient;
+import io.pekkoraft.replicated.SerializedValues.UnserializableException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Turns commands and queries into bytes, and outcomes into replies or exceptions. */
+final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
+  private final String name;
+  private final Handlers<S> handlers;
+  private final SerializedValues values;
+  private final PatientClient client;
+  private final Duration timeout;
+
+  ReplicatedHandle(
+      String name,
+      Handlers<S> handlers,
+      SerializedValues values,
+      PatientClient client,
+      Duration timeout) {
+    this.name = name;
+    this.handlers = handlers;
+    this.values = values;
+    this.client = client;
+    this.timeout = timeout;
+  }
+
+  @Override
+  public <R> CompletionStage<R> ask(Command<R> command) {
+    return propose(command, bytes -> client.propose(bytes, timeout));
+  }
+
+  @Override
+  public CompletionStage<S> ask(Object command) {
+    return propose(command, bytes -> client.propose(bytes, timeout));
+  }
+
+  @Override
+  public <R> CompletionStage<R> askOnce(String key, Duration remembered, Command<R> command) {
+    return propose(command, bytes -> client.proposeOnce(key, remembered, bytes, timeout));
+  }
+
+  @Override
+  public CompletionStage<S> askOnce(String key, Duration remembered, Object command) {
+    return propose(command, bytes -> client.proposeOnce(key, remembered, bytes, timeout));
+  }
+
+  /** A command that a member could not apply would stop it, so such a command is never sent. */
+  private <R> CompletionStage<R> propose(
+      Object command, Function<byte[], CompletionStage<Outcome>> send) {
+    Class<?> type = Objects.requireNonNull(command, "command").getClass();
+    int version = handlers.firstVersionOf(command);
+    if (version == 0) {
+      return rejected(type, "it has no handler; add one with onCommand");
+    }
+    byte[] value;
+    try {
+      value = values.writeReadable("the command", command, copy -> hasHandler(copy, version));
+    } catch (UnserializableException e) {
+      return rejected(type, e);
+    }
+    return send.apply(RequestLayout.command(version, value))
+        .thenApply(outcome -> this.<R>replyToCommand(type, outcome));
+  }
+
+  private boolean hasHandler(Object command, int version) {
+    return handlers.ofCommand(command, version) != null;
+  }
+
+  @SuppressWarnings("TypeParameterUnusedInFormals") // the command names the type
+  private <R> R replyToCommand(Class<?> type, Outcome outcome) {
+    if (!(outcome instanceof Outcome.Committed committed)) {
+      throw failure(type, outcome);
+    }
+    return reply(
+        type,
+        committed.result(),
+        why ->
+            new Outcome.Indeterminate(
+                "the command was applied at index " + committed.index() + ", but " + why));
+  }
+
+  @Override
+  public <R> CompletionStage<R> read(Query<R> query, ReadConsistency consistency) {
+    Class<?> type = Objects.requireNonNull(query, "query").getClass();
+    byte[] value;
+    try {
+      value = values.write("the query", query);
+    } catch (UnserializableException e) {
+      return rejected(type, e);
+    }
+    return read(type, RequestLayout.query(value), consistency);
+  }
+
+  @Override
+  public CompletionStage<S> state(ReadConsistency consistency) {
+    return read(Query.class, RequestLayout.wholeState(), consistency);
+  }
+
+  private <R> CompletionStage<R> read(Class<?> type, byte[] query, ReadConsistency consistency) {
+    Objects.requireNonNull(consistency, "consistency");
+    return client
+        .read(query, consistency, timeout)
+        .thenApply(
+            outcome -> {
+              if (outcome instanceof ReadOutcome.Answered answered) {
+                return this.<R>reply(type, answered.answer(), Outcome.Rejected::new);
+              }
+              throw failure(type, ((ReadOutcome.Refused) outcome).why());
+            });
+  }
+
+  /**
+   * @param withoutReply the outcome if the handler has run, but its reply is lost
+   */
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the request names the type
+  private <R> R reply(Class<?> type, byte[] reply, Function<String, Outcome> withoutReply) {
+    if (!ReplyLayout.isReplied(reply)) {
+      String why = ReplyLayout.text(reply);
+      throw failure(
+          type, ReplyLayout.isRefused(reply) ? new Outcome.Rejected(why) : withoutReply.apply(why));
+    }
+    try {
+      return (R) values.read("the reply", ReplyLayout.value(reply));
+    } catch (UnserializableException e) {
+      RaftRequestException failure =
+          failure(type, withoutReply.apply(String.valueOf(e.getMessage())));
+      failure.initCause(e.getCause());
+      throw failure;
+    }
+  }
+
+  private <R> CompletionStage<R> rejected(Class<?> type, UnserializableException e) {
+    RaftRequestException failure =
+        failure(type, new Outcome.Rejected(String.valueOf(e.getMessage())));
+    failure.initCause(e.getCause());
+    return failed(failure);
+  }
+
+  private <R> CompletionStage<R> rejected(Class<?> type, String why) {
+    return failed(failure(type, new Outcome.Rejected(why)));
+  }
+
+  /** Wrapped in a {@code CompletionException}, as all other failures are. */
+  private static <R> CompletionStage<R> failed(RaftRequestException failure) {
+    return CompletableFuture.<R>failedFuture(failure).copy();
+  }
+
+  private RaftRequestException failure(Class<?> type, Outcome why) {
+    return new RaftRequestException(type.getSimpleName() + " to '" + name + "'", why);
+  }
+
+  @Override
+  public ReplicatedValueRef<Object, S> withTimeout(Duration other) {
+    if (other.isNegative() || other.isZero()) {
+      throw new IllegalArgumentException("a timeout must be positive, not " + other);
+    }
+    return new ReplicatedHandle<>(name, handlers, values, client, other);
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public RaftClient client() {
+    return client.underlying();
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,52 @@
+package io.pekkoraft.replicated;
+
+import com.typesafe.config.Config;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.PatientClient;
+import io.pekkoraft.time.RequestTimeout;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
+
+/** Creates the handles and state machines of this package, for production and for the test kit. */
+@InternalApi
+public final class ReplicatedInternals {
+
+  private ReplicatedInternals() {}
+
+  static <S> ReplicatedRef<S> ref(
+      Replicated<S> definition, ActorSystem<?> system, RaftClient client) {
+    return ref(definition, system, client, ClientScheduler.of(system));
+  }
+
+  /** A handle that takes only its serializers and its settings from the actor system. */
+  public static <S> ReplicatedRef<S> ref(
+      Replicated<S> definition,
+      ActorSystem<?> system,
+      RaftClient client,
+      ClientScheduler scheduler) {
+    Config config = system.settings().config();
+    return new ReplicatedHandle<>(
+        definition.name(),
+        definition.handlers(),
+        new SerializedValues(system),
+        new PatientClient(
+            client, scheduler, config.getInt("pekko-raft.max-requests"), RequestLayout.noCommand()),
+        RequestTimeout.of(config));
+  }
+
+  /** The same handle, for a definition that is a {@link ReplicatedValue} with these commands. */
+  @SuppressWarnings("unchecked") // every handle implements both interfaces
+  public static <C, S> ReplicatedValueRef<C, S> valueRef(ReplicatedRef<S> ref) {
+    return (ReplicatedValueRef<C, S>) ref;
+  }
+
+  /**
+   * A state machine for tests. It serializes the state before each command, to find a handler that
+   * changes the state in place and then throws.
+   */
+  public static StateMachine checkedStateMachine(Replicated<?> definition, ActorSystem<?> system) {
+    return new ReplicatedMachine<>(definition, system).checkingRefusals();
+  }
+}

@@ -1,0 +1,232 @@
+package io.pekkoraft.replicated;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.machine.ResultDigest;
+import io.pekkoraft.replicated.SerializedValues.UnserializableException;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the handlers of a {@link Replicated} state on one member.
+ *
+ * <p>The state never leaves this class: replies and snapshots are serialized before the next
+ * command is applied. So the state may be mutable.
+ *
+ * <p>A failure that all members meet alike refuses the command. A failure that may concern only
+ * this process is thrown, so that this member stops applying and does not diverge. An unreadable
+ * command is of the second kind, unlike in {@link io.pekkoraft.api.TypedStateMachine}: its sender
+ * has read it back, so this member has other code than the sender.
+ */
+final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
+  private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
+  private static final String STATE = "the state";
+  private static final int SNAPSHOT_FORMAT = 0xE1;
+
+  private final String name;
+  private final Handlers<S> handlers;
+  private final boolean appliesQuickly;
+  private final SerializedValues values;
+  private boolean checksRefusals;
+  private S state;
+
+  ReplicatedMachine(Replicated<S> definition, ActorSystem<?> system) {
+    name = definition.name();
+    handlers = Objects.requireNonNull(definition.handlers(), "handlers() returned null");
+    appliesQuickly = definition.appliesQuickly();
+    values = new SerializedValues(system);
+    S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
+    String start = "'" + name + "' cannot start: ";
+    state = asState(values.read(STATE, values.writeReadable(start + STATE, empty)));
+    handlers.types().forEach(type -> values.requireSerializer(start + "the class", type));
+  }
+
+  /** See {@link ReplicatedInternals#checkedStateMachine}. */
+  ReplicatedMachine<S> checkingRefusals() {
+    checksRefusals = true;
+    return this;
+  }
+
+  @SuppressWarnings("unchecked") // it was written from a value of this type
+  private S asState(Object value) {
+    return (S) value;
+  }
+
+  @Override
+  public int newestVersion() {
+    return handlers.newestVersion();
+  }
+
+  @Override
+  public boolean appliesQuickly() {
+    return appliesQuickly;
+  }
+
+  @Override
+  public long digestOf(byte[] result) {
+    return ReplyLayout.digest(result);
+  }
+
+  @Override
+  public byte[] apply(long index, byte[] command) {
+    throw new UnsupportedOperationException("a replicated state needs the command's context");
+  }
+
+  @Override
+  public byte[] apply(CommandContext context, byte[] bytes) {
+    int needed = RequestLayout.versionOf(bytes);
+    if (needed < 1) {
+      return ReplyLayout.refused("these bytes are no command of a replicated state");
+    }
+    if (needed > context.version()) {
+      return ReplyLayout.refused(
+          "the command needs version %d, and the group uses version %d until all members are upgraded"
+              .formatted(needed, context.version()));
+    }
+    Object command = readCommand(bytes);
+    var handler = handlers.ofCommand(command, context.version());
+    if (handler == null) {
+      throw differsFromSender("there is no handler for " + command.getClass().getName(), null);
+    }
+    byte[] before = checksRefusals ? values.write(STATE, state) : null;
+    Update<S, ?> update;
+    try {
+      update = Objects.requireNonNull(handler.function().apply(state, command), "it returned null");
+    } catch (Exception e) {
+      rethrowIfOfThisProcess(e);
+      requireUnchanged(before, command, e);
+      return refusal(command, e);
+    }
+    state = update.state();
+    return reply(update.reply());
+  }
+
+  private Object readCommand(byte[] bytes) {
+    try {
+      return values.read("the command", RequestLayout.valueOfCommand(bytes));
+    } catch (UnserializableException e) {
+      throw differsFromSender(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static RuntimeException differsFromSender(String what, @Nullable Throwable cause) {
+    return new IllegalStateException(
+        "This member lacks code or configuration that the sender of a command had. Restart it with"
+            + " them, and add new commands after Handlers.fromVersion. Here "
+            + what,
+        cause);
+  }
+
+  /** Other members may not meet these, even where a library has wrapped them in an exception. */
+  private static void rethrowIfOfThisProcess(Exception thrown) {
+    Set<Throwable> seen = new HashSet<>();
+    for (Throwable cause = thrown; cause != null && seen.add(cause); cause = cause.getCause()) {
+      if (cause instanceof Error error) {
+        throw error;
+      } else if (cause instanceof InterruptedException || cause instanceof ClassNotFoundException) {
+        throw new IllegalStateException("a handler failed in this process: " + cause, thrown);
+      }
+    }
+  }
+
+  private void requireUnchanged(byte @Nullable [] before, Object command, Exception thrown) {
+    if (before != null && !Arrays.equals(before, values.write(STATE, state))) {
+      throw new IllegalStateException(
+          "The handler of "
+              + command.getClass().getName()
+              + " changed the state in place and then threw, so its caller would be told wrongly"
+              + " that nothing was done. Check the command before the first change.",
+          thrown);
+    }
+  }
+
+  private byte[] refusal(Object message, Exception thrown) {
+    String type = message.getClass().getName();
+    if (thrown instanceof IllegalArgumentException || thrown instanceof IllegalStateException) {
+      LOG.debug("'{}': the handler of {} refused it", name, type, thrown);
+    } else {
+      LOG.warn("'{}': the handler of {} threw, so the request is refused", name, type, thrown);
+    }
+    return ReplyLayout.refused("the handler threw " + thrown);
+  }
+
+  private byte[] reply(Object reply) {
+    try {
+      return ReplyLayout.replied(values.write("the reply", reply));
+    } catch (UnserializableException e) {
+      LOG.warn("'{}': {}", name, e.getMessage());
+      return ReplyLayout.replyLost(String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Override
+  public byte[] query(byte[] bytes) {
+    if (RequestLayout.isWholeState(bytes)) {
+      return reply(state);
+    }
+    if (!RequestLayout.isQuery(bytes)) {
+      return ReplyLayout.refused("these bytes are no query of a replicated state");
+    }
+    Object query;
+    try {
+      query = values.read("the query", RequestLayout.valueOfQuery(bytes));
+    } catch (UnserializableException e) {
+      return ReplyLayout.refused(String.valueOf(e.getMessage()));
+    }
+    var handler = handlers.ofQuery(query);
+    if (handler == null) {
+      return ReplyLayout.refused("the member has no handler for it; add one with onQuery");
+    }
+    try {
+      return reply(
+          Objects.requireNonNull(
+              handler.function().apply(state, query), "the reply is null; reply with an Optional"));
+    } catch (Exception e) {
+      return refusal(query, e);
+    }
+  }
+
+  /** The state is read back first, because the log is cut once the snapshot is written. */
+  @Override
+  public void writeSnapshot(OutputStream to) throws IOException {
+    byte[] bytes;
+    try {
+      bytes = values.writeReadable(STATE, state);
+    } catch (UnserializableException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    DataOutputStream out = new DataOutputStream(to);
+    out.writeByte(SNAPSHOT_FORMAT);
+    out.writeInt(bytes.length);
+    out.write(bytes);
+    out.flush();
+  }
+
+  @Override
+  public void restore(InputStream from) throws IOException {
+    DataInputStream in = new DataInputStream(from);
+    int length = in.readUnsignedByte() == SNAPSHOT_FORMAT ? in.readInt() : -1;
+    byte[] bytes = in.readNBytes(Math.max(0, length));
+    if (bytes.length != length) {
+      throw new IOException(
+          "the snapshot of '%s' was written by another kind of state machine, or by a newer library"
+              .formatted(name));
+    }
+    try {
+      state = asState(values.read(STATE, bytes));
+    } catch (UnserializableException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package io.pekkoraft.replicated;
+
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftRequestException;
+import io.pekkoraft.api.ReadConsistency;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.annotation.DoNotInherit;
+
+/**
+ * Sends commands and queries to a {@link Replicated} state. It is safe to use from any thread, so
+ * create one for each process and share it.
+ *
+ * <pre>{@code
+ * ReplicatedRef<Accounts> bank = PekkoRaft.get(system).start(new Bank());
+ * bank.ask(new Deposit("ann", 5))
+ *     .thenCompose(sum -> bank.read(new Balance("ann")))
+ *     .thenAccept(System.out::println);
+ * }</pre>
+ *
+ * <p>A request waits for a leader, and ends by its timeout, which is {@code
+ * pekko-raft.request-timeout} by default. If it gets no reply, its stage fails with a {@link
+ * RaftRequestException}, which says whether the command {@linkplain RaftRequestException#mayBeDone
+ * may be done}. Callbacks of the stages may block, as {@link RaftClient} describes.
+ *
+ * @param <S> the type of the state
+ */
+@DoNotInherit
+public interface ReplicatedRef<S> extends AutoCloseable {
+
+  /**
+   * Has the group apply a command. The command is retried until the timeout, and takes effect at
+   * most once. Commands that are outstanding at the same time may take effect in any order.
+   *
+   * @param command is serialized before this method returns, so the caller may change it afterwards
+   * @return the reply, when the command is on the disks of a majority and has been applied
+   */
+  <R> CompletionStage<R> ask(Command<R> command);
+
+  /**
+   * Like {@link #ask}, but the command takes effect once for each key, even if another process asks
+   * again. Each call gets the first reply. That includes a refusal by the handler.
+   *
+   * @param key 1 to 255 bytes of UTF-8, such as an order number. A different command with the same
+   *     key is refused, and commands are compared by their serialized bytes
+   * @param remembered how long the group remembers the key
+   * @throws IllegalArgumentException if the key is empty or too long, or {@code remembered} is not
+   *     positive
+   */
+  <R> CompletionStage<R> askOnce(String key, Duration remembered, Command<R> command);
+
+  /** Answers a query from a state that includes every command that was confirmed before. */
+  default <R> CompletionStage<R> read(Query<R> query) {
+    return read(query, ReadConsistency.linearizable());
+  }
+
+  /** Answers a query from a state that is as recent as the given consistency demands. */
+  <R> CompletionStage<R> read(Query<R> query, ReadConsistency consistency);
+
+  /** Returns a copy of the whole state, which includes every command that was confirmed before. */
+  default CompletionStage<S> state() {
+    return state(ReadConsistency.linearizable());
+  }
+
+  /** Returns a copy of the whole state, as recent as the given consistency demands. */
+  CompletionStage<S> state(ReadConsistency consistency);
+
+  /** Waits without a limit until the group can serve requests; see {@link RaftClient#whenReady}. */
+  default CompletionStage<Done> whenReady() {
+    return client().whenReady();
+  }
+
+  /** Waits until the group can serve requests; see {@link RaftClient#whenReady(Duration)}. */
+  default CompletionStage<Done> whenReady(Duration timeout) {
+    return client().whenReady(timeout);
+  }
+
+  /**
+   * Returns a view of this handle whose requests have another timeout. The view shares the sessions
+   * of this handle, so it is cheap, and closing either closes both.
+   *
+   * @throws IllegalArgumentException if the timeout is not positive
+   */
+  ReplicatedRef<S> withTimeout(Duration timeout);
+
+  /** The name of the group. */
+  String name();
+
+  /** The client of the byte API that this handle uses. */
+  RaftClient client();
+
+  /**
+   * This process's member of the group, for its status, events, backups and changes of the members.
+   *
+   * @throws IllegalStateException if this handle reaches the group in other processes
+   */
+  default RaftGroup member() {
+    if (client() instanceof RaftGroup member) {
+      return member;
+    }
+    throw new IllegalStateException(
+        "this handle of '" + name() + "' is a remote client, so it has no member");
+  }
+
+  /**
+   * Refuses further requests, and ends this handle's sessions when the outstanding commands have
+   * ended. It does not block. It does not stop the member: {@link RaftGroup#stop} does that.
+   */
+  @Override
+  void close();
+}

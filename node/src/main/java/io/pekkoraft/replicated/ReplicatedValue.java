@@ -1,0 +1,56 @@
+package io.pekkoraft.replicated;
+
+import io.pekkoraft.api.RaftClient;
+import java.lang.invoke.MethodType;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.ApiMayChange;
+
+/**
+ * A state that is defined by one function, and replies to each command with the new state. {@link
+ * Replicated#of} creates it.
+ *
+ * @param <C> the type of the commands
+ * @param <S> the type of the state
+ */
+@ApiMayChange
+public final class ReplicatedValue<C, S> extends Replicated<S> {
+  private final S emptyState;
+  private final Handlers<S> handlers;
+
+  ReplicatedValue(String name, S emptyState, Class<C> commandType, BiFunction<S, C, S> handler) {
+    super(name);
+    Objects.requireNonNull(handler, "handler");
+    this.emptyState = Objects.requireNonNull(emptyState, "emptyState");
+    this.handlers =
+        new Handlers<S>()
+            .onAny(
+                boxed(commandType),
+                (state, command) -> {
+                  S next = handler.apply(state, command);
+                  return Update.of(next, next);
+                });
+  }
+
+  /** Scala's {@code classOf[Long]} is the primitive class, of which no command is an instance. */
+  @SuppressWarnings("unchecked") // long.class is a Class<Long>
+  private static <C> Class<C> boxed(Class<C> type) {
+    return (Class<C>) MethodType.methodType(type).wrap().returnType();
+  }
+
+  @Override
+  protected S emptyState() {
+    return emptyState;
+  }
+
+  @Override
+  protected Handlers<S> handlers() {
+    return handlers;
+  }
+
+  @Override
+  public ReplicatedValueRef<C, S> ref(ActorSystem<?> system, RaftClient client) {
+    return ReplicatedInternals.valueRef(super.ref(system, client));
+  }
+}

@@ -1,0 +1,110 @@
+package io.pekkoraft.replicated;
+
+import io.pekkoraft.api.Codec;
+import io.pekkoraft.callback.UserCode;
+import java.io.NotSerializableException;
+import java.lang.reflect.Modifier;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.serialization.DisabledJavaSerializer;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+
+/** Writes and reads values with Pekko Serialization, and says what to do if that fails. */
+final class SerializedValues {
+
+  /** A value cannot be written or read. The message is complete, and meant for the programmer. */
+  static final class UnserializableException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    UnserializableException(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  private final Serialization serialization;
+  private final Codec<Object> codec;
+
+  SerializedValues(ActorSystem<?> system) {
+    serialization = SerializationExtension.get(system);
+    codec = Codec.serialization(system, Object.class);
+  }
+
+  /**
+   * @param role what the value is, such as "the command"
+   */
+  byte[] write(String role, Object value) {
+    try {
+      return codec.toBytes(value);
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      Class<?> type = value.getClass();
+      throw new UnserializableException(
+          isBound(type)
+              ? "%s %s cannot be serialized: %s".formatted(role, type.getName(), e)
+              : unbound(role, type),
+          e);
+    }
+  }
+
+  Object read(String role, byte[] bytes) {
+    try {
+      return codec.fromBytes(bytes);
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      throw new UnserializableException(role + " cannot be deserialized: " + e, e);
+    }
+  }
+
+  /** For what is stored: Jackson, for one, writes many classes that it cannot read. */
+  byte[] writeReadable(String role, Object value) {
+    return writeReadable(role, value, copy -> true);
+  }
+
+  /**
+   * @param isUsable whether what was read back can take the place of the value
+   */
+  byte[] writeReadable(String role, Object value, Predicate<Object> isUsable) {
+    byte[] bytes = write(role, value);
+    try {
+      Object copy = codec.fromBytes(bytes);
+      if (!isUsable.test(copy)) {
+        throw new ClassCastException("it comes back as a " + copy.getClass().getName());
+      }
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      throw new UnserializableException(
+          ("%s %s can be serialized, but not read back. With Jackson, make it a record or give it a"
+                  + " @JsonCreator, and use strings as the keys of maps. The serializer says: %s")
+              .formatted(role, value.getClass().getName(), e),
+          e);
+    }
+    return bytes;
+  }
+
+  /** Only a final class is checked, because the subclasses of any other may have serializers. */
+  void requireSerializer(String role, Class<?> type) {
+    if (Modifier.isFinal(type.getModifiers()) && !isBound(type)) {
+      throw new IllegalArgumentException(unbound(role, type));
+    }
+  }
+
+  private boolean isBound(Class<?> type) {
+    try {
+      return !(serialization.serializerFor(type) instanceof DisabledJavaSerializer);
+    } catch (NotSerializableException unbound) {
+      return false;
+    }
+  }
+
+  private static String unbound(String role, Class<?> type) {
+    boolean isOfLibrary = type.getName().startsWith("java.") || type.getName().startsWith("scala.");
+    return "%s %s has no serializer. %s in pekko.actor.serialization-bindings."
+        .formatted(
+            role,
+            type.getName(),
+            isOfLibrary
+                ? "Wrap it in a class of your own, and bind that class"
+                : "Bind it, or an interface that it implements,");
+  }
+}

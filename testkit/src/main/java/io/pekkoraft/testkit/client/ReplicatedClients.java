@@ -1,0 +1,54 @@
+package io.pekkoraft.testkit.client;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedInternals;
+import io.pekkoraft.replicated.ReplicatedRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the state machines and handles of a replicated state in a simulation.
+ *
+ * @param system provides the serializers and the default timeout, and runs nothing
+ */
+public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system) {
+
+  private static final Config LOCAL =
+      ConfigFactory.parseString(
+          """
+          pekko.actor.provider = local
+          pekko.daemonic = on
+          pekko.extensions = []
+          pekko.actor.typed.extensions = []
+          pekko.coordinated-shutdown.exit-jvm = off
+          pekko.coordinated-shutdown.run-by-jvm-shutdown-hook = off
+          pekko.jvm-shutdown-hooks = off
+          """);
+
+  /** One for all tests of a JVM. It opens no port, and does not keep the JVM alive. */
+  private static @Nullable ActorSystem<?> shared;
+
+  /** With the serializers of the test's {@code application.conf}. */
+  public static synchronized ReplicatedClients of(Replicated<?> definition) {
+    if (shared == null) {
+      shared =
+          ActorSystem.create(
+              Behaviors.ignore(),
+              "raft-test-serializers",
+              LOCAL.withFallback(ConfigFactory.load()));
+    }
+    return new ReplicatedClients(definition, shared);
+  }
+
+  public StateMachine newStateMachine() {
+    return ReplicatedInternals.checkedStateMachine(definition, system);
+  }
+
+  public ReplicatedRef<?> newRef(SimulatedGroup member) {
+    return ReplicatedInternals.ref(definition, system, member, member.scheduler());
+  }
+}
