@@ -1,6 +1,8 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.cluster.MembershipReport;
+import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.log.Configuration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,8 +37,10 @@ final class RemovalOperation implements Operation {
       removeOnSlowDisks(run, node, asked);
     }
     node.isAway = true;
-    for (Group group : run.mix.groups) {
-      removeForSure(run, group, node, asked);
+    if (run.mix.seed >= Catalog.FIRST_LATER_SEED) {
+      removeFromAllGroups(run, node, asked);
+    } else {
+      run.mix.groups.forEach(group -> removeForSure(run, group, node, asked));
     }
     run.story.reached(Situation.MEMBER_REMOVED);
     run.elapse(1_000);
@@ -127,6 +131,21 @@ final class RemovalOperation implements Operation {
       run.fail(Invariant.SERVICE_RETURNS, "no write is confirmed" + Membership.describe(run));
     }
     end.run();
+  }
+
+  private static void removeFromAllGroups(Run run, Node node, Node asked) {
+    PekkoRaft raft = PekkoRaft.get(asked.process().system);
+    for (int i = 0; i < ATTEMPTS; i++) {
+      Duration timeout = Duration.ofMillis(run.random.nextInt(1, 3_000));
+      MembershipReport report =
+          asked.process().ask(() -> raft.removeMember(node.id.value(), timeout));
+      run.story.tell("removal from all groups: " + report.groups());
+      if (report.isDone()) {
+        return;
+      }
+      run.elapse(500);
+    }
+    run.fail(Invariant.SERVICE_RETURNS, node + " cannot be removed" + Membership.describe(run));
   }
 
   static void removeForSure(Run run, Group group, Node node, Node asked) {

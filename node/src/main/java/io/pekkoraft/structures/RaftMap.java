@@ -428,7 +428,7 @@ public final class RaftMap<V> {
    * @throws IllegalArgumentException if no key can have that prefix
    */
   public Source<MapUpdate<V>, NotUsed> watch(String keyPrefix) {
-    return WatchCursor.entriesAndChanges(structures, keyOf(keyPrefix), this::entry);
+    return UpdateCursor.entriesAndChanges(structures, keyOf(keyPrefix), this::entry);
   }
 
   /**
@@ -440,7 +440,7 @@ public final class RaftMap<V> {
    * @throws IllegalArgumentException if no key can have that prefix, or {@code after} is negative
    */
   public Source<MapUpdate<V>, NotUsed> changes(String keyPrefix, long epoch, long after) {
-    return WatchCursor.changes(structures, keyOf(keyPrefix), this::entry, epoch, after);
+    return UpdateCursor.changes(structures, keyOf(keyPrefix), this::entry, epoch, after);
   }
 
   private RaftEntry<V> entry(Item item) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * After the last page the cursor delivers the changes since the first one, except those that a page
  * already had. The consumer's copy is exact from the revision of the last page on.
  */
-final class WatchCursor<V> {
+final class UpdateCursor<V> {
   private enum Phase {
     LISTING,
     CATCHING_UP,
@@ -60,7 +60,7 @@ final class WatchCursor<V> {
 
   private volatile @Nullable CompletableFuture<Boolean> awaitedChange;
 
-  private WatchCursor(
+  private UpdateCursor(
       RaftStructures structures,
       String watched,
       Function<Item, RaftEntry<V>> decode,
@@ -91,7 +91,7 @@ final class WatchCursor<V> {
   static <V> Source<MapUpdate<V>, NotUsed> entriesAndChanges(
       RaftStructures structures, String watched, Function<Item, RaftEntry<V>> decode) {
     var unused = Layout.query(new Query(Query.Kind.ENTRIES, watched, "", 0));
-    return source(() -> new WatchCursor<>(structures, watched, decode, Phase.LISTING, 0, 0));
+    return source(() -> new UpdateCursor<>(structures, watched, decode, Phase.LISTING, 0, 0));
   }
 
   /** As {@link RaftMap#changes}. */
@@ -103,11 +103,11 @@ final class WatchCursor<V> {
       long after) {
     var unused = Layout.query(new Query(Query.Kind.EVENTS, watched, "", after));
     return source(
-        () -> new WatchCursor<>(structures, watched, decode, Phase.FOLLOWING, epoch, after));
+        () -> new UpdateCursor<>(structures, watched, decode, Phase.FOLLOWING, epoch, after));
   }
 
   /** Each materialization has its own cursor. */
-  private static <V> Source<MapUpdate<V>, NotUsed> source(Supplier<WatchCursor<V>> cursors) {
+  private static <V> Source<MapUpdate<V>, NotUsed> source(Supplier<UpdateCursor<V>> cursors) {
     return Source.lazySource(() -> cursors.get().updates())
         .mapMaterializedValue(started -> NotUsed.getInstance());
   }
