@@ -17,7 +17,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  */
 public final class WaitingRequests {
   private static final Outcome UNKNOWN =
-      new Outcome.Indeterminate("this node stops, and no majority has answered yet");
+      new Outcome.Indeterminate("this node is stopping, and no majority has answered yet");
 
   private static final long TO_LEAVE_MILLIS = 100;
 
@@ -31,7 +31,8 @@ public final class WaitingRequests {
   public CompletionStage<HttpResponse> await(Supplier<CompletionStage<HttpResponse>> request) {
     if (ended) {
       return CompletableFuture.completedFuture(
-          Problem.unavailable("Stopping", "this node stops; ask another one"));
+          Problem.unavailable(
+              "Stopping", "this node is stopping: send the request to another node"));
     }
     CompletionStage<HttpResponse> answer = request.get();
     CompletableFuture<HttpResponse> first = new CompletableFuture<>();
