@@ -12,9 +12,9 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,19 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Reads {
 
-  private record Waiting(long index, long number, ReadRequest read) {}
-
   private final NodePorts ports;
   private final Applying applying;
   private final Freshness handedFreshness;
   private final Freshness appliedFreshness;
-  private final PriorityQueue<Waiting> waiting =
-      new PriorityQueue<>(
-          Comparator.comparingLong(Waiting::index).thenComparingLong(Waiting::number));
-  private long number;
+
+  /** By the index that they wait for, and then in the order of their arrival. No list is empty. */
+  private final NavigableMap<Long, List<ReadRequest>> waiting = new TreeMap<>();
 
   public Reads(NodeContext node, NodePorts ports, Applying applying) {
-
     this.ports = ports;
     this.applying = applying;
     this.handedFreshness = new Freshness(node, applying::handedIndex);
@@ -79,7 +75,7 @@ public final class Reads {
 
   /** The read is answered when the state holds the entry at {@code index}. */
   void await(long index, ReadRequest read) {
-    waiting.add(new Waiting(index, number++, read));
+    waiting.computeIfAbsent(index, absent -> new ArrayList<>()).add(read);
   }
 
   /**
@@ -100,12 +96,13 @@ public final class Reads {
       return;
     }
     List<ReadRequest> ready = new ArrayList<>();
-    while (!waiting.isEmpty() && waiting.element().index() <= handed) {
-      ReadRequest read = waiting.remove().read();
-      if (read.isBarrier()) {
-        read.complete(new ReadOutcome.Answered(handed, new byte[0]));
-      } else {
-        ready.add(read);
+    while (!waiting.isEmpty() && waiting.firstKey() <= handed) {
+      for (ReadRequest read : waiting.pollFirstEntry().getValue()) {
+        if (read.isBarrier()) {
+          read.complete(new ReadOutcome.Answered(handed, new byte[0]));
+        } else {
+          ready.add(read);
+        }
       }
     }
     if (!ready.isEmpty()) {
@@ -115,20 +112,21 @@ public final class Reads {
 
   /** What a read waits for that is held here. */
   public String awaited(ClientRequest read) {
-    return waiting.stream()
-        .filter(one -> RaftRequest.original(one.read()) == read)
-        .map(one -> "entry " + one.index() + " to be committed and applied here")
+    return waiting.entrySet().stream()
+        .filter(at -> at.getValue().stream().anyMatch(one -> RaftRequest.original(one) == read))
+        .map(at -> "entry " + at.getKey() + " to be committed and applied here")
         .findFirst()
         .orElse("");
   }
 
   /** Forgets those whose deadline has answered them. */
   public void forgetDone() {
-    waiting.removeIf(one -> one.read().isDone());
+    waiting.values().forEach(reads -> reads.removeIf(ReadRequest::isDone));
+    waiting.values().removeIf(List::isEmpty);
   }
 
   public void refuseAll(Outcome outcome) {
-    waiting.forEach(one -> one.read().complete(outcome));
+    waiting.values().forEach(reads -> reads.forEach(read -> read.complete(outcome)));
     waiting.clear();
   }
 }
