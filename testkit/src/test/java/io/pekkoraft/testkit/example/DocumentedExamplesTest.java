@@ -28,6 +28,10 @@ class DocumentedExamplesTest {
   private static final Pattern SHOWN =
       Pattern.compile("<!-- (\\S+)#(\\S+) -->\n```java\n(.*?)```\n", Pattern.DOTALL);
 
+  /** A comment that names a file and no region stands before the whole file. */
+  private static final Pattern WHOLE_FILE =
+      Pattern.compile("(<!-- ([^\\s#]+) -->\n```\\w+\n).*?(```\n)", Pattern.DOTALL);
+
   private static Path root() {
     Path here = Path.of("").toAbsolutePath();
     return Files.exists(here.resolve("docs")) ? here : Objects.requireNonNull(here.getParent());
@@ -76,7 +80,7 @@ class DocumentedExamplesTest {
   private static List<String> shownBy(Path file) throws IOException {
     String page = Files.readString(file);
     List<String> shown = new ArrayList<>();
-    Matcher examples = SHOWN.matcher(page);
+    Matcher examples = SHOWN.matcher(withWholeFiles(page));
     String asItShouldBe =
         examples.replaceAll(
             example -> {
@@ -96,17 +100,27 @@ class DocumentedExamplesTest {
     return shown;
   }
 
-  /** What stands between the marks, without the indentation that is common to all of it. */
-  private static String snippet(Path source, String name) {
+  private static String withWholeFiles(String page) {
+    return WHOLE_FILE
+        .matcher(page)
+        .replaceAll(
+            block -> "$1" + Matcher.quoteReplacement(read(root().resolve(block.group(2)))) + "$3");
+  }
+
+  private static String read(Path source) {
     try {
-      String text = Files.readString(source);
-      Matcher marked =
-          Pattern.compile("// docs: begin " + name + "\n(.*?)\\s*// docs: end\n", Pattern.DOTALL)
-              .matcher(text);
-      assertThat(marked.find()).as(source + " has an example " + name).isTrue();
-      return (marked.group(1) + "\n").stripIndent();
+      return Files.readString(source);
     } catch (IOException e) {
       throw new AssertionError("no example", e);
     }
+  }
+
+  /** What stands between the marks, without the indentation that is common to all of it. */
+  private static String snippet(Path source, String name) {
+    Matcher marked =
+        Pattern.compile("// docs: begin " + name + "\n(.*?)\\s*// docs: end\n", Pattern.DOTALL)
+            .matcher(read(source));
+    assertThat(marked.find()).as(source + " has an example " + name).isTrue();
+    return (marked.group(1) + "\n").stripIndent();
   }
 }
