@@ -25,7 +25,8 @@ class DocumentedNamesTest {
 
   /** The user chooses the names in these sections. */
   private static final Pattern OPEN =
-      Pattern.compile("pekko\\.(actor\\.serialization-bindings|management\\.health-checks)\\..*");
+      Pattern.compile(
+          "pekko\\.(actor\\.(serializers|serialization-bindings)|management\\.health-checks)\\..*");
 
   /** For a configuration that says nothing of it. */
   private static final Config NODE =

@@ -1,0 +1,6 @@
+package io.pekkoraft.replicated.example;
+
+/** Marks the classes that Jackson serializes. */
+// docs: begin marker
+public interface CborSerializable {}
+// docs: end
