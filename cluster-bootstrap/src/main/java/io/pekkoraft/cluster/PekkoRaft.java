@@ -25,19 +25,24 @@ import org.apache.pekko.annotation.DoNotInherit;
  * The Pekko extension that runs Raft groups in an application's own actor system. Its settings are
  * under {@code pekko-raft}, and {@code reference.conf} explains each of them. It is thread-safe.
  *
- * <p>Every member process starts the group with the same name and its own instance of the {@link
- * StateMachine}:
+ * <p>Every member process starts the group with the same definition of a {@link Replicated} state.
+ * Requests wait until the group has a leader:
  *
  * <pre>{@code
  * ActorSystem<Void> shop = ActorSystem.create(Behaviors.empty(), "shop");
- * RaftGroup counter = PekkoRaft.get(shop).start("counter", new Counter());
- * // The outcome is NoLeader until the group has formed and elected a leader.
- * counter.propose(new byte[0], Duration.ofSeconds(5)).thenAccept(System.out::println);
+ * var counter = PekkoRaft.get(shop).start(
+ *     Replicated.of("counter", 0L, Long.class, (count, delta) -> count + delta));
+ * counter.ask(1L).thenAccept(System.out::println);
  * }</pre>
  *
+ * <p>To work with bytes instead, pass a {@link StateMachine} to {@link #start(String,
+ * StateMachine)}. Its proposals do not wait for a leader, so first wait for {@link
+ * io.pekkoraft.api.RaftClient#whenReady()}.
+ *
  * <p>A process is a <em>member</em> if its {@code pekko-raft.node.id} is listed in {@code
- * pekko-raft.node.members}. Otherwise it is a <em>client</em>, which hosts no group but can use
- * singletons and leases through its {@link #session}.
+ * pekko-raft.node.members}. Otherwise it is a <em>client</em>, which hosts no group but can
+ * {@linkplain #connect(Replicated) connect} to one, and can use singletons and leases through its
+ * {@link #session}.
  *
  * <p>The class is abstract so that tests can replace it with a stand-in through {@link
  * PekkoRaftSetup}. Do not extend it for any other purpose.

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Until the group has formed and elected a leader, proposals end with {@link Outcome.NoLeader}.
+ * {@link #whenReady()} waits for that leader. The handle of a {@link
+ * io.pekkoraft.replicated.Replicated} state waits by itself, and returns this interface from {@link
+ * io.pekkoraft.replicated.ReplicatedRef#member}.
  */
 @DoNotInherit
 public interface RaftGroup extends RaftClient {

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  * paper). Each member has its own instance and applies the same commands to it in the same order.
  * The member never calls two methods at the same time, so the state needs no locks.
  *
+ * <p>Most applications extend {@link io.pekkoraft.replicated.Replicated} instead, which works with
+ * their own classes. Implement this interface to control the bytes, or to use timers, effects or a
+ * {@link DurableState}.
+ *
  * <pre>{@code
  * final class Counter implements StateMachine {
  *   private long count;

@@ -17,6 +17,10 @@ import org.apache.pekko.annotation.ApiMayChange;
  * TypedRaftClient<String, String, String> names = TypedRaftClient.of(group, codecs);
  * names.propose("Ada", Duration.ofSeconds(5)).thenAccept(System.out::println);
  * }</pre>
+ *
+ * <p>A member's client does not wait for a leader, so first wait for {@link
+ * RaftClient#whenReady()}. For a new state, prefer {@link io.pekkoraft.replicated.Replicated},
+ * whose handle waits and retries by itself.
  */
 @ApiMayChange
 public final class TypedRaftClient<C, Q, A> {

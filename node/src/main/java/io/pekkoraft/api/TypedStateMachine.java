@@ -12,6 +12,10 @@ import org.slf4j.LoggerFactory;
  * A {@link StateMachine} whose commands, queries and answers are objects instead of bytes. All
  * rules of {@code StateMachine} apply. Use {@link TypedRaftClient} to send it requests.
  *
+ * <p>Prefer {@link io.pekkoraft.replicated.Replicated} for a new state, unless you need your own
+ * codecs or other methods of {@code StateMachine}. It has a reply type for each command, and it
+ * retries safely.
+ *
  * <p>A command that cannot be decoded changes nothing, and its client is told so. That includes a
  * command with a class or an enum constant that the member does not know. All members must
  * therefore be able to decode the same commands: upgrade them all before a client sends new ones.

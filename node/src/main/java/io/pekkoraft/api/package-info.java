@@ -1,5 +1,7 @@
 /**
- * The types through which an application uses a Raft group.
+ * The types through which an application uses a Raft group, with commands and results as bytes.
+ * Most applications start with {@link io.pekkoraft.replicated.Replicated}, which is built on these
+ * types and works with the application's own classes.
  *
  * <p>A <em>group</em> is a set of <em>members</em>, each in its own process, that keep the same
  * state. The application implements that state as a {@link io.pekkoraft.api.StateMachine} and
@@ -7,7 +9,8 @@
  * <em>leader</em>, which appends each command to the replicated <em>log</em>. A command is
  * <em>committed</em> when a majority of the voting members has stored it, and then every member
  * <em>applies</em> it to its state machine. Each proposal ends with an {@link
- * io.pekkoraft.api.Outcome} by its deadline.
+ * io.pekkoraft.api.Outcome} by its deadline. A proposal fails while the group has no leader, so
+ * wait for {@link io.pekkoraft.api.RaftClient#whenReady()} before the first one.
  *
  * <p>The position of an entry in the log is its <em>index</em>. A <em>term</em> is a number that
  * grows with each election; a term has at most one leader. References such as "thesis 6.4" name
