@@ -37,6 +37,10 @@
       <artifactId>pekko-persistence_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-stream_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.esotericsoftware.kryo</groupId>
       <artifactId>kryo5</artifactId>
     </dependency>

@@ -2,6 +2,7 @@
 <!--
   The parent of the BOM and of the POMs for Scala. They do not inherit from pekko-raft-parent, because the BOM
   would then manage the versions of all our libraries, and the build would have to download Pekko for Scala 3.
+  The POMs for Scala are not named after the jars, because sbt refuses a build that has both "x" and "x_3".
   PublishedPomsTest keeps them in step with the modules.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
@@ -39,10 +40,10 @@
 
   <modules>
     <module>bom</module>
-    <module>cluster-bootstrap_2.13</module>
-    <module>cluster-bootstrap_3</module>
-    <module>testkit_2.13</module>
-    <module>testkit_3</module>
+    <module>scala_2.13</module>
+    <module>scala_3</module>
+    <module>scala-testkit_2.13</module>
+    <module>scala-testkit_3</module>
   </modules>
 
   <properties>

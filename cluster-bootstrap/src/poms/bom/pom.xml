@@ -45,25 +45,25 @@
       </dependency>
       <dependency>
         <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-cluster-bootstrap_2.13</artifactId>
+        <artifactId>pekko-raft-scala_2.13</artifactId>
         <version>${project.version}</version>
         <type>pom</type>
       </dependency>
       <dependency>
         <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-cluster-bootstrap_3</artifactId>
+        <artifactId>pekko-raft-scala_3</artifactId>
         <version>${project.version}</version>
         <type>pom</type>
       </dependency>
       <dependency>
         <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-testkit_2.13</artifactId>
+        <artifactId>pekko-raft-scala-testkit_2.13</artifactId>
         <version>${project.version}</version>
         <type>pom</type>
       </dependency>
       <dependency>
         <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-testkit_3</artifactId>
+        <artifactId>pekko-raft-scala-testkit_3</artifactId>
         <version>${project.version}</version>
         <type>pom</type>
       </dependency>

@@ -12,6 +12,7 @@ import javax.xml.xpath.XPathFactory;
 import javax.xml.xpath.XPathNodes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
 
@@ -55,10 +56,10 @@ class PublishedPomsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"cluster-bootstrap", "testkit"})
-  void the_pom_for_scala_3_replaces_every_scala_library_of_its_module(String module)
+  @CsvSource({"scala_3, cluster-bootstrap", "scala-testkit_3, testkit"})
+  void the_pom_for_scala_3_replaces_every_scala_library_of_its_module(String name, String module)
       throws Exception {
-    String pom = POMS + "/" + module + "_3";
+    String pom = POMS + "/" + name;
     assertThat(select(pom, PASSED_ON + "[exclusions/exclusion/artifactId='*']/artifactId"))
         .containsExactly("pekko-raft-" + module);
     assertThat(select(pom, PASSED_ON + "[groupId=//exclusion/groupId]/artifactId"))
@@ -72,6 +73,15 @@ class PublishedPomsTest {
     assertThat(select(POMS, "/project/" + element))
         .isNotEmpty()
         .isEqualTo(select(ROOT, "/project/" + element));
+  }
+
+  /** If both "x" and "x_3" are resolved, sbt stops with "Conflicting cross-version suffixes". */
+  @Test
+  void no_pom_for_scala_has_the_name_of_a_jar() throws Exception {
+    assertThat(select(POMS, "/project/modules/module[contains(., '_')]"))
+        .isNotEmpty()
+        .map(name -> name.substring(0, name.indexOf('_')))
+        .doesNotContainAnyElementsOf(select(ROOT, "/project/modules/module"));
   }
 
   @Test

@@ -10,15 +10,15 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
-  <artifactId>pekko-raft-cluster-bootstrap_3</artifactId>
+  <artifactId>pekko-raft-scala-testkit_3</artifactId>
   <packaging>pom</packaging>
-  <name>pekko-raft-cluster-bootstrap_3</name>
-  <description>pekko-raft-cluster-bootstrap with Pekko for Scala 3</description>
+  <name>pekko-raft-scala-testkit_3</name>
+  <description>pekko-raft-testkit with Pekko for Scala 3</description>
 
   <dependencies>
     <dependency>
       <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-cluster-bootstrap</artifactId>
+      <artifactId>pekko-raft-testkit</artifactId>
       <version>${project.version}</version>
       <exclusions>
         <exclusion>
@@ -44,27 +44,12 @@
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-coordination_3</artifactId>
-      <version>${pekko.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-stream_3</artifactId>
       <version>${pekko.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-persistence-typed_3</artifactId>
-      <version>${pekko.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster-typed_3</artifactId>
-      <version>${pekko.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-slf4j_3</artifactId>
+      <artifactId>pekko-coordination_3</artifactId>
       <version>${pekko.version}</version>
     </dependency>
   </dependencies>

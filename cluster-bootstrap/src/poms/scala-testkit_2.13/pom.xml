@@ -10,9 +10,9 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
-  <artifactId>pekko-raft-testkit_2.13</artifactId>
+  <artifactId>pekko-raft-scala-testkit_2.13</artifactId>
   <packaging>pom</packaging>
-  <name>pekko-raft-testkit_2.13</name>
+  <name>pekko-raft-scala-testkit_2.13</name>
   <description>pekko-raft-testkit with Pekko for Scala 2.13</description>
 
   <dependencies>

@@ -10,15 +10,15 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
-  <artifactId>pekko-raft-testkit_3</artifactId>
+  <artifactId>pekko-raft-scala_3</artifactId>
   <packaging>pom</packaging>
-  <name>pekko-raft-testkit_3</name>
-  <description>pekko-raft-testkit with Pekko for Scala 3</description>
+  <name>pekko-raft-scala_3</name>
+  <description>pekko-raft-cluster-bootstrap with Pekko for Scala 3</description>
 
   <dependencies>
     <dependency>
       <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-testkit</artifactId>
+      <artifactId>pekko-raft-cluster-bootstrap</artifactId>
       <version>${project.version}</version>
       <exclusions>
         <exclusion>
@@ -45,6 +45,26 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-coordination_3</artifactId>
+      <version>${pekko.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-stream_3</artifactId>
+      <version>${pekko.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-typed_3</artifactId>
+      <version>${pekko.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster-typed_3</artifactId>
+      <version>${pekko.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-slf4j_3</artifactId>
       <version>${pekko.version}</version>
     </dependency>
   </dependencies>
