@@ -22,7 +22,7 @@ class DocumentedBlocksTest {
   private static final Pattern LAYOUT =
       Pattern.compile("(?<!:)//.*|(?s:/\\*.*?\\*/|<!--.*?-->)|\\s");
 
-  /** Sources and POMs, by their paths. */
+  /** Sources and build files, by their paths. */
   private static final Map<String, String> FILES = new TreeMap<>();
 
   @BeforeAll
@@ -31,7 +31,8 @@ class DocumentedBlocksTest {
     for (String module : List.of("persistence", "node", "testkit", "cluster-bootstrap")) {
       files.add(PROJECT.resolve(module).resolve("pom.xml"));
       try (Stream<Path> all = Files.walk(PROJECT.resolve(module).resolve("src"))) {
-        all.filter(file -> file.toString().matches(".*\\.(java|xml)")).forEach(files::add);
+        all.filter(file -> file.toString().matches(".*\\.(java|scala|xml|sbt|kts)"))
+            .forEach(files::add);
       }
     }
     for (Path file : files) {
@@ -81,6 +82,11 @@ class DocumentedBlocksTest {
   @Test
   void dependencies_are_those_of_projects_that_are_built() throws IOException {
     assertQuoted("(?s)<dependency>.*?</dependency>", "/src/it/");
+  }
+
+  @Test
+  void scala_and_the_lines_for_sbt_and_gradle_are_those_of_example_projects() throws IOException {
+    assertQuoted("(?s)```(?:scala|kotlin)\n(.*?)```", "/src/it/");
   }
 
   @Test

@@ -1,0 +1,17 @@
+// The same application for sbt, as docs/setup.md shows it. The build does not run sbt: use "sbt run" here.
+scalaVersion := "2.13.18"
+
+resolvers += Resolver.mavenLocal
+
+val pekkoVersion = "1.7.0"
+
+libraryDependencies ++= Seq(
+  "io.pekkoraft" %% "pekko-raft-scala" % "0.1.0-SNAPSHOT",
+  "io.pekkoraft" %% "pekko-raft-scala-testkit" % "0.1.0-SNAPSHOT" % Test,
+  "org.apache.pekko" %% "pekko-serialization-jackson" % pekkoVersion)
+
+dependencyOverrides ++=
+  Seq("actor-typed", "remote", "persistence", "coordination", "stream", "persistence-typed", "cluster-typed", "slf4j")
+    .map(name => "org.apache.pekko" %% s"pekko-$name" % pekkoVersion)
+
+run / fork := true

@@ -1,0 +1,25 @@
+// The same project for Gradle, as docs/setup.md shows it. The build does not run Gradle: use "gradle test" here.
+plugins { java }
+
+repositories {
+  mavenLocal()
+  mavenCentral()
+}
+
+dependencies {
+  implementation(platform("org.apache.pekko:pekko-bom_2.13:1.7.0"))
+  implementation(platform("io.pekkoraft:pekko-raft-bom:0.1.0-SNAPSHOT"))
+  implementation("io.pekkoraft:pekko-raft-cluster-bootstrap")
+  testImplementation("io.pekkoraft:pekko-raft-testkit")
+}
+
+dependencies {
+  testImplementation(platform("org.junit:junit-bom:5.13.4"))
+  testImplementation("org.junit.jupiter:junit-jupiter")
+  testImplementation("org.assertj:assertj-core:3.27.7")
+  testRuntimeOnly("org.junit.platform:junit-platform-launcher")
+}
+
+layout.buildDirectory = file("target/gradle")
+
+tasks.test { useJUnitPlatform() }
