@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.cluster.address.Introduction;
 import io.pekkoraft.cluster.address.IntroductionSerializer;
 import io.pekkoraft.cluster.formation.FormationExamples;
@@ -12,6 +13,7 @@ import io.pekkoraft.cluster.remote.AdminMessageSerializer;
 import io.pekkoraft.cluster.remote.QuestionExamples;
 import io.pekkoraft.codec.ClientSerializer;
 import io.pekkoraft.codec.EnvelopeSerializer;
+import io.pekkoraft.codec.RequestFailureSerializer;
 import io.pekkoraft.coordination.actor.CoordinationExamples;
 import io.pekkoraft.coordination.actor.CoordinationSerializer;
 import io.pekkoraft.layout.Frame;
@@ -64,6 +66,7 @@ class WireTest {
       Map.ofEntries(
           entry("member", said -> again(new EnvelopeSerializer(), said)),
           entry("client", said -> again(new ClientSerializer(), said)),
+          entry("failure", said -> again(new RequestFailureSerializer(), said)),
           entry("greeting", GreetingExamples::again),
           entry("place", said -> again(new ListenAddressSerializer(), said)),
           entry("part", said -> again(new PartSerializer(), said)),
@@ -199,6 +202,11 @@ class WireTest {
     all.put(
         "client of another version",
         clients.toBinary(new ClientEnvelope("pekko://s@h:1", -3, false, 2, null)));
+    all.put(
+        "failure of a request",
+        new RequestFailureSerializer()
+            .toBinary(
+                new RaftRequestException("Add to 'shop'", new Outcome.Indeterminate("lost"))));
     all.putAll(GreetingExamples.all());
     IntroductionSerializer introductions = new IntroductionSerializer();
     all.put(

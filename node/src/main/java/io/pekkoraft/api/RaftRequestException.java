@@ -18,9 +18,10 @@ import org.apache.pekko.annotation.DoNotInherit;
 public final class RaftRequestException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  private final String request;
   private final boolean mayBeDone;
 
-  @SuppressWarnings("serial") // Pekko sends only the class and the message of an exception
+  @SuppressWarnings("serial") // it has a Pekko serializer of its own
   private final Outcome outcome;
 
   /**
@@ -29,6 +30,7 @@ public final class RaftRequestException extends RuntimeException {
    */
   public RaftRequestException(String request, Outcome outcome) {
     super(request + (outcome.mayBeDone() ? " may be done: " : " was not done: ") + why(outcome));
+    this.request = request;
     this.mayBeDone = outcome.mayBeDone();
     this.outcome = outcome;
   }
@@ -50,6 +52,11 @@ public final class RaftRequestException extends RuntimeException {
       return "it is larger than " + large.limitBytes() + " bytes (pekko-raft.max-command-bytes)";
     }
     return outcome.toString();
+  }
+
+  /** What was asked, as the message of this exception names it. */
+  public String request() {
+    return request;
   }
 
   /**
