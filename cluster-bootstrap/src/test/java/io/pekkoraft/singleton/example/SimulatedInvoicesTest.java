@@ -22,7 +22,7 @@ class SimulatedInvoicesTest {
   private final InvoiceTable table = new InvoiceTable();
   private final Instances instances = Instances.of(NAME);
 
-  /** What each process does at its start, as in production; only {@code watched} is the test's. */
+  /** The start-up code of each process. It differs from production only in {@code watched}. */
   private void main(ActorSystem<?> system) {
     RaftSingleton.get(system)
         .init(RaftSingletonActor.of(this::watched, NAME).withStopMessage(Stop.STOP));
@@ -37,12 +37,12 @@ class SimulatedInvoicesTest {
           .config("include classpath(\"pekko-raft-application.conf\")");
 
   @ApplicationTest(seeds = 2)
-  void a_cut_off_instance_is_followed_by_one_that_the_table_believes(ApplicationCluster cluster) {
+  void an_isolated_instance_is_replaced_and_its_token_refused(ApplicationCluster cluster) {
     cluster.await("an instance", Duration.ofSeconds(10), () -> instances.alive() == 1);
     long old = instances.newestToken();
 
     cluster.isolate(instances.processes().get(0));
-    cluster.await("the next", Duration.ofSeconds(2), () -> instances.newestToken() > old);
+    cluster.await("a successor", Duration.ofSeconds(2), () -> instances.newestToken() > old);
     table.next(instances.newestToken());
     assertThatThrownBy(() -> table.next(old)).hasMessageContaining("is over");
   }

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.testkit.Cluster;
+import io.pekkoraft.testkit.Determinism;
 import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.TypedClient;
 import io.pekkoraft.testkit.TypedClient.Request;
 import io.pekkoraft.testkit.junit.RaftTest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** An application's state machine in a network that is not kind. */
@@ -46,9 +49,22 @@ class BankTest {
           .commands(random -> ("deposit ann " + random.nextInt(100)).getBytes(UTF_8));
 
   @RaftTest(seeds = 5)
-  void it_survives_whatever_goes_wrong(Cluster cluster) {
+  void the_members_agree_after_random_faults(Cluster cluster) {
     cluster.faults(Duration.ofSeconds(30));
     cluster.checkRecovery();
+  }
+
+  // docs: end
+
+  // docs: begin determinism
+  @Test
+  void the_bank_is_deterministic() {
+    Random random = new Random(1);
+    List<byte[]> commands = new ArrayList<>();
+    for (int i = 0; i < 300; i++) {
+      commands.add(("deposit guest" + random.nextInt(10) + " " + i).getBytes(UTF_8));
+    }
+    Determinism.check(Bank::new, commands);
   }
 
   // docs: end

@@ -52,11 +52,12 @@ class DocumentedExamplesTest {
   }
 
   @Test
-  void the_scenario_plays_as_its_page_says_and_all_steps_are_read(@TempDir Path directory)
+  void the_scenarios_play_as_their_page_says_and_all_steps_are_read(@TempDir Path directory)
       throws IOException {
     String[] parts = Files.readString(root().resolve("docs/scenarios.md")).split("```\n", -1);
     ScenarioRunner.check(Files.writeString(directory.resolve("example.scenario"), parts[1]));
     assertThat(Scenario.parse("all steps", parts[4] + parts[6]).covers()).contains("E02");
+    ScenarioRunner.check(Files.writeString(directory.resolve("stale-grant.scenario"), parts[8]));
   }
 
   @Test

@@ -18,8 +18,9 @@ class TellerTest {
     ACTORS.shutdownTestKit();
   }
 
+  // docs: begin teller
   @RaftTest(stateMachine = Bank.class)
-  void a_teller_promises_nothing_that_it_does_not_know(Cluster cluster) {
+  void a_teller_confirms_only_committed_deposits(Cluster cluster) {
     String leader = cluster.awaitLeader();
     ActorRef<Teller.Command> teller = ACTORS.spawn(Teller.create(cluster.group(leader)));
     TestProbe<String> customer = ACTORS.createTestProbe();
@@ -32,6 +33,7 @@ class TellerTest {
     teller.tell(new Teller.Deposit("ann", 100, customer.ref()));
     String second = cluster.serving(customer::receiveMessage);
     assertThat(second).isEqualTo("ask again");
-    ACTORS.stop(teller); // which would keep this run's cluster in memory
+    ACTORS.stop(teller); // otherwise it keeps this run's cluster in memory
   }
+  // docs: end
 }

@@ -7,10 +7,12 @@ import org.junit.jupiter.api.TestFactory;
 
 /** All scenario files; {@code -Draft.scenarios=write} writes their traces again. */
 class ScenariosTest {
+  // docs: begin scenarios
   static final Path FOLDER = Path.of("src/test/resources/scenarios");
 
   @TestFactory
   Stream<DynamicNode> scenarios() {
     return ScenarioTests.in(FOLDER);
   }
+  // docs: end
 }
