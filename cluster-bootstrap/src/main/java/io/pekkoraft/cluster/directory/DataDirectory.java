@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,7 @@ public final class DataDirectory implements AutoCloseable {
   private final Map<String, Long> incarnations;
 
   private final Map<String, DeletionFile> deletions;
+  private boolean isClosed;
 
   private DataDirectory(
       StorageProvider provider,
@@ -146,6 +148,8 @@ public final class DataDirectory implements AutoCloseable {
    */
   public synchronized GroupDirectory group(String name) {
     try {
+      requireOpen();
+      requireOwnFiles(name);
       for (String deleted : List.copyOf(deletions.keySet())) {
         if (deleted.equalsIgnoreCase(name)) { // on some disks they would share a directory
           removeDeletedFiles(deleted);
@@ -280,6 +284,7 @@ public final class DataDirectory implements AutoCloseable {
    *     of another group
    */
   public synchronized void markDeleted(String name) throws IOException {
+    requireOpen();
     requireExactCase(name);
     DeletionFile before = deletions.get(name);
     if (before == null && deletions.size() >= MOST_DELETED_NAMES) {
@@ -307,6 +312,35 @@ public final class DataDirectory implements AutoCloseable {
    * the record of its deletion.
    */
   private void requireExactCase(String name) throws IOException {
+    String other = inOtherCase(name);
+    if (other != null) {
+      throw refuse(
+          path,
+          ("has no group '%s', and does not delete that name: it differs only in case from '%s',"
+                  + " which some disks take for the same. Check the spelling")
+              .formatted(name, other));
+    }
+  }
+
+  /** Two groups must not share a directory, or the record of a deletion. */
+  private void requireOwnFiles(String name) throws IOException {
+    if (provider instanceof DirectoryStorageProvider && LocalDirectory.ignoresCase(path)) {
+      String other = inOtherCase(name);
+      if (other != null) {
+        throw refuse(
+            path,
+            ("cannot hold the group '%s': the name differs only in case from '%s', and this disk"
+                    + " takes both for the same. Check the spelling, or choose another name")
+                .formatted(name, other));
+      }
+    }
+  }
+
+  /**
+   * The name of a present or deleted group that differs only in case from this one. Null if there
+   * is none, or if this name has a directory of its own.
+   */
+  private @Nullable String inOtherCase(String name) throws IOException {
     List<String> known = new ArrayList<>();
     for (String directory : provider.directories(path)) {
       if (directory.startsWith(GROUP)) {
@@ -314,18 +348,13 @@ public final class DataDirectory implements AutoCloseable {
       }
     }
     if (known.contains(name)) {
-      return;
+      return null;
     }
     known.addAll(deletions.keySet());
-    for (String other : known) {
-      if (other.equalsIgnoreCase(name) && !other.equals(name)) {
-        throw refuse(
-            path,
-            ("has no group '%s', and does not delete that name: it differs only in case from '%s',"
-                    + " which some disks take for the same. Check the spelling")
-                .formatted(name, other));
-      }
-    }
+    return known.stream()
+        .filter(other -> other.equalsIgnoreCase(name) && !other.equals(name))
+        .findFirst()
+        .orElse(null);
   }
 
   private boolean hasFilesLeft(String name) {
@@ -335,6 +364,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Removes what is left of a deleted group's files, if anything. Blocks. */
   public synchronized void removeDeletedFiles(String name) throws IOException {
+    requireOpen();
     DeletionFile deletion = deletions.get(name);
     if (deletion == null || !deletion.filesLeft()) {
       return;
@@ -363,6 +393,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Ends a deletion whose files were removed before. Blocks. */
   public synchronized void logsErased(String name, DeletionFile deletion) throws IOException {
+    requireOpen();
     store(name, new DeletionFile(deletion.successor(), false, List.of()));
   }
 
@@ -374,7 +405,15 @@ public final class DataDirectory implements AutoCloseable {
   /** Lets another process have it. To be called when nothing writes into it any more. */
   @Override
   public synchronized void close() throws IOException {
+    isClosed = true;
     files.close();
+  }
+
+  /** A deletion or a rejoin may outlive its actor system, and the next owner may be running. */
+  private void requireOpen() throws IOException {
+    if (isClosed) {
+      throw new IOException("the data directory was closed, because the actor system has ended");
+    }
   }
 
   static OperatorException refuse(Path directory, String what) {

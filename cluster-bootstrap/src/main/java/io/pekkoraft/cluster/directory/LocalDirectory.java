@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,13 @@ public final class LocalDirectory {
       }
     }
     keepOthersOut(directory);
+  }
+
+  /** Whether the disk takes names that differ only in case for the same, as on macOS. */
+  static boolean ignoresCase(Path directory) throws IOException {
+    Path lower = directory.resolve(DataDirectory.IDENTITY.toLowerCase(Locale.ROOT));
+    return Files.exists(lower)
+        && Files.isSameFile(lower, directory.resolve(DataDirectory.IDENTITY));
   }
 
   private static void create(Path directory) throws IOException {

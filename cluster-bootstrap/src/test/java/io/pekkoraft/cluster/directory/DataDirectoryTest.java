@@ -2,6 +2,7 @@ package io.pekkoraft.cluster.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pekkoraft.cluster.Damage;
@@ -51,7 +52,7 @@ class DataDirectoryTest {
     }
   }
 
-  /** On a disk that ignores case, the new group would find those files, and then lose its own. */
+  /** Another provider may ignore case: the new group would find those files, and lose its own. */
   @Test
   void the_files_of_a_deleted_group_go_before_one_is_opened_whose_name_differs_only_in_case()
       throws IOException {
@@ -60,10 +61,51 @@ class DataDirectoryTest {
       data.group("counter").markStarted();
       data.markDeleted("counter");
     }
+    assumeTrue(!LocalDirectory.ignoresCase(path), "the name is refused there");
     try (DataDirectory data = open(path, "a", 2)) {
       assertThat(data.group("Counter").wasStarted()).isFalse();
       assertThat(path.resolve("group-counter/STARTED")).doesNotExist();
     }
+  }
+
+  /** It would take the other group's snapshots for its own, or replace the record of a deletion. */
+  @Test
+  void a_disk_that_ignores_case_takes_no_group_whose_name_differs_only_in_case()
+      throws IOException {
+    Path path = temporary.resolve("data");
+    try (DataDirectory data = open(path, "a", 1)) {
+      if (!Files.exists(path.resolve("identity"))) { // as such a disk shows it
+        Files.createLink(path.resolve("identity"), path.resolve("IDENTITY"));
+      }
+      data.group("counter").markStarted();
+      refused(() -> data.group("Counter"), "differs only in case from 'counter'");
+      assertThat(data.group("counter").wasStarted()).isTrue();
+
+      data.markDeleted("counter");
+      data.removeDeletedFiles("counter");
+      refused(() -> data.group("Counter"), "differs only in case from 'counter'");
+      assertThat(data.group("counter").followsDeleted()).isTrue();
+    }
+  }
+
+  /** A deletion runs on a thread of its own, which may outlive the actor system. */
+  @Test
+  void a_deletion_does_not_go_on_in_a_directory_that_has_another_owner_by_now() throws IOException {
+    Path path = temporary.resolve("data");
+    DataDirectory ended = open(path, "a", 1);
+    ended.group("counter").markStarted();
+    ended.markDeleted("counter");
+    DeletionFile deletion = ended.unfinishedDeletions().values().iterator().next();
+    ended.close();
+    try (DataDirectory next = open(path, "a", 2)) {
+      next.group("counter").markStarted();
+    }
+
+    Throwable removal = catchThrowable(() -> ended.removeDeletedFiles("counter"));
+    assertThat(path.resolve("group-counter/STARTED")).exists();
+    assertThat(removal).hasMessageContaining("closed");
+    assertThatThrownBy(() -> ended.markDeleted("counter")).hasMessageContaining("closed");
+    assertThatThrownBy(() -> ended.logsErased("counter", deletion)).hasMessageContaining("closed");
   }
 
   @Test
@@ -211,7 +253,7 @@ class DataDirectoryTest {
         data.replaceMember("kv");
       }
       data.group("kv").markStarted();
-      refused(() -> data.replaceMember("kv"), "lost the group 'kv' again and again");
+      refused(() -> data.replaceMember("kv"), "lost the group 'kv' several times");
       assertThat(data.setAside("kv")).hasSize(3);
       assertThat(data.group("kv").wasStarted()).isTrue();
     }
