@@ -63,6 +63,10 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   public long capturedBytesWritten;
   private @Nullable Long hurriedUntil;
   public int carried;
+
+  /** What the other groups of the process leave to the log. */
+  public long logAllowance = Long.MAX_VALUE / 4;
+
   public long now;
 
   public RecordingPorts(long now) {
@@ -93,6 +97,11 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public void readLog(long firstIndex, long maxBytes) {
     logRead.add(firstIndex);
+  }
+
+  @Override
+  public long logAllowance(long logBytes, int multiple) {
+    return multiple * logAllowance;
   }
 
   @Override

@@ -80,7 +80,7 @@ final class SnapshotSender {
     Retention retention = compaction.retention();
     long nowNanos = node.monotonicNanos();
     double entries = Math.max(1, log.lastIndex() - log.base().index());
-    double most = node.settings().retainedLogBytes() / 2.0;
+    long most = compaction.budget().bytesAfterCut();
     boolean catchesUp = false;
     for (Progress progress : replication.followers()) {
       boolean answers =

@@ -49,6 +49,11 @@ public final class LogBudget {
     return heapBytes(MAX_ROOMS);
   }
 
+  /** So much of the log stays in memory when it is cut, for followers that are a little behind. */
+  public long bytesAfterCut() {
+    return heapBytes(1) / 2;
+  }
+
   /** The size of so many rooms in the heap, at present. */
   private long heapBytes(int rooms) {
     return Math.min(rooms * configuredBytes, ports.logAllowance(log().retainedBytes(), rooms));
@@ -131,7 +136,7 @@ public final class LogBudget {
    */
   long firstIndexToKeep(long snapshotIndex) {
     RaftLog log = log();
-    long room = heapBytes(1) / 2 - log.heapBytes(snapshotIndex, log.lastIndex());
+    long room = bytesAfterCut() - log.heapBytes(snapshotIndex, log.lastIndex());
     long first = snapshotIndex + 1;
     while (first - 1 > log.unloadedIndex() && room >= log.heapBytes(first - 1)) {
       first--;
