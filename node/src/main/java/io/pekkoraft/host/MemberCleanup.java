@@ -96,7 +96,7 @@ final class MemberCleanup {
     ActorRef<Command> started =
         system.systemActorOf(
             Behaviors.withTimers(this::waiting),
-            nodeName + "-undertaker-" + STARTED.incrementAndGet(),
+            nodeName + "+cleanup-" + STARTED.incrementAndGet(), // no group's name has a plus
             host.deadlineDispatcher());
     actor = started;
     leaveTimer = host.expiryTimer().add(requestQueue, () -> started.tell(new Expire()));

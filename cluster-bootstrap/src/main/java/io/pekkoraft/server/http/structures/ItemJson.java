@@ -50,7 +50,7 @@ public final class ItemJson {
 
   /** One page of the keys of a map. */
   static HttpEntity.Chunked page(
-      String prefix, List<Item> items, WatchCursor cursor, boolean hasMore) {
+      String prefix, List<Item> items, LineCursor cursor, boolean hasMore) {
     String rest =
         Json.render(
             Map.of("cursor", cursor.toString(), "more", hasMore, "revision", cursor.revision()));

@@ -104,7 +104,7 @@ final class MapRoute {
                     ItemJson.page(
                         prefix,
                         answer.items(),
-                        new WatchCursor(epoch, answer.numbers().get(1), 0),
+                        new LineCursor(epoch, answer.numbers().get(1), 0),
                         answer.numbers().get(0) > 0)));
   }
 

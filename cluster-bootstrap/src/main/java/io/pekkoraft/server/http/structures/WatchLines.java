@@ -29,9 +29,9 @@ final class WatchLines {
   /** So often a watcher to whom nothing happens is told so: proxies end silent connections. */
   private static final Duration SILENCE = Duration.ofSeconds(15);
 
-  private record Position(WatchCursor cursor, long sentNanos, boolean hasEnded) {}
+  private record Position(LineCursor cursor, long sentNanos, boolean hasEnded) {}
 
-  private record Change(Item item, WatchCursor after) {}
+  private record Change(Item item, LineCursor after) {}
 
   private final WatchReader reader;
   private final String map;
@@ -44,7 +44,7 @@ final class WatchLines {
   }
 
   /** Reads more when the client has taken what there was. */
-  Source<ByteString, NotUsed> from(WatchCursor cursor) {
+  Source<ByteString, NotUsed> from(LineCursor cursor) {
     return Source.unfoldAsync(new Position(cursor, time.monotonicNanos(), false), this::next)
         .mapConcat(pieces -> pieces);
   }
@@ -56,14 +56,14 @@ final class WatchLines {
   }
 
   private Pair<Position, Iterable<ByteString>> lines(Position at, WatchReader.Result result) {
-    WatchCursor from = at.cursor();
+    LineCursor from = at.cursor();
     if (!(result instanceof WatchReader.Batch batch)) {
       return Pair.create(new Position(from, at.sentNanos(), true), whole(end(from, result)));
     }
-    WatchCursor until =
+    LineCursor until =
         batch.revision() == from.revision()
             ? from
-            : new WatchCursor(from.epoch(), batch.revision(), 0);
+            : new LineCursor(from.epoch(), batch.revision(), 0);
     List<Change> changes = changes(from, batch.items());
     long now = time.monotonicNanos();
     if (changes.isEmpty()) {
@@ -84,7 +84,7 @@ final class WatchLines {
     return AnswerChunks.between("", ItemJson.object(map + "/", change.item(), cursor), "\n");
   }
 
-  private static List<Change> changes(WatchCursor from, List<Item> items) {
+  private static List<Change> changes(LineCursor from, List<Item> items) {
     List<Change> changes = new ArrayList<>();
     int ofStep = 0;
     for (int i = 0; i < items.size(); i++) {
@@ -94,16 +94,16 @@ final class WatchLines {
         continue;
       }
       boolean endsStep = i + 1 == items.size() || items.get(i + 1).revision() != revision;
-      WatchCursor after =
+      LineCursor after =
           endsStep
-              ? new WatchCursor(from.epoch(), revision, 0)
-              : new WatchCursor(from.epoch(), revision - 1, ofStep);
+              ? new LineCursor(from.epoch(), revision, 0)
+              : new LineCursor(from.epoch(), revision - 1, ofStep);
       changes.add(new Change(items.get(i), after));
     }
     return changes;
   }
 
-  private String end(WatchCursor at, WatchReader.Result result) {
+  private String end(LineCursor at, WatchReader.Result result) {
     Map<String, @Nullable Object> fields = revision(at);
     if (result instanceof WatchReader.Failed failed) {
       fields.put("outcome", "Unavailable");
@@ -121,13 +121,13 @@ final class WatchLines {
         + ", and watch from its cursor";
   }
 
-  private static Map<String, @Nullable Object> revision(WatchCursor cursor) {
+  private static Map<String, @Nullable Object> revision(LineCursor cursor) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("revision", cursor.revision());
     return fields;
   }
 
-  private static String line(Map<String, @Nullable Object> fields, WatchCursor after) {
+  private static String line(Map<String, @Nullable Object> fields, LineCursor after) {
     fields.put("cursor", after.toString());
     return Json.render(fields) + '\n';
   }

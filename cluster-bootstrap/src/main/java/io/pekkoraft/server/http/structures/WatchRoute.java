@@ -56,13 +56,12 @@ final class WatchRoute {
           asked,
           new Query(Query.Kind.CHANGED, "", "", 0),
           reader.consistency(),
-          (answer, index) ->
-              lines(reader, map, new WatchCursor(epoch, answer.numbers().get(0), 0)));
+          (answer, index) -> lines(reader, map, new LineCursor(epoch, answer.numbers().get(0), 0)));
     }
-    WatchCursor from =
+    LineCursor from =
         asked.has("cursor")
-            ? WatchCursor.parse(asked.parameter("cursor", ""))
-            : new WatchCursor(0, asked.number("after"), 0);
+            ? LineCursor.parse(asked.parameter("cursor", ""))
+            : new LineCursor(0, asked.number("after"), 0);
     return calls.read(
         asked,
         new Query(Query.Kind.EVENTS, watched, "", from.revision()),
@@ -75,12 +74,12 @@ final class WatchRoute {
           }
           return answer.status() == Status.FORGOTTEN || index < from.revision()
               ? Problem.gone(WatchLines.forgotten(map))
-              : lines(reader, map, new WatchCursor(epoch, from.revision(), from.lines()));
+              : lines(reader, map, new LineCursor(epoch, from.revision(), from.lines()));
         });
   }
 
   /** The header lets a client resume a watch that breaks before its first line. */
-  private HttpResponse lines(WatchReader reader, String map, WatchCursor from) {
+  private HttpResponse lines(WatchReader reader, String map, LineCursor from) {
     WatchLines lines = new WatchLines(reader, map, TimeAndChance.of(system));
     return HttpResponse.create()
         .addHeader(RawHeader.create("Raft-Cursor", from.toString()))

@@ -11,20 +11,20 @@ import java.util.regex.Pattern;
  * @param revision all changes up to it have been sent
  * @param lines how many changes of the next revision have been sent too
  */
-record WatchCursor(long epoch, long revision, int lines) {
+record LineCursor(long epoch, long revision, int lines) {
   private static final Pattern TEXT =
       Pattern.compile("([0-9a-f]{1,16})-([0-9]{1,18})(?:-([0-9]{1,9}))?");
 
   /**
    * @throws IllegalArgumentException if {@link #toString} has not written it
    */
-  static WatchCursor parse(String text) {
+  static LineCursor parse(String text) {
     Matcher parts = TEXT.matcher(text);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
           "?cursor= takes the \"cursor\" of a watch's line or of /map/MAP, not '" + text + "'");
     }
-    return new WatchCursor(
+    return new LineCursor(
         Long.parseUnsignedLong(parts.group(1), 16),
         Long.parseLong(parts.group(2)),
         parts.group(3) == null ? 0 : Integer.parseInt(parts.group(3)));
