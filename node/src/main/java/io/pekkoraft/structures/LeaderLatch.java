@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
  * });
  * }</pre>
  *
- * <p>Candidates become the leader in the order in which they arrived. A latch remains a candidate
- * until it is closed: after it has lost or released the leadership, it joins the queue again.
+ * <p>Candidates wait in a queue. A latch remains a candidate until it is closed: it joins the end
+ * of the queue again after it has lost or released the leadership, and after every ten minutes of
+ * waiting. So do not rely on which candidate is next. This class is thread-safe.
  */
 @DoNotInherit
 public final class LeaderLatch implements AutoCloseable {

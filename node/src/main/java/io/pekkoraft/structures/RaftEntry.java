@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A key of a {@link RaftMap} with the value that it had when it was read or written.
  *
+ * @param key the key, without the name of the map
  * @param value null if the key is absent
  * @param revision the position in the group's log of the key's last change. It is 0 for an absent
  *     key, except in a watch, where it is the position of the removal

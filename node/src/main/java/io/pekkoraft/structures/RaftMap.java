@@ -390,9 +390,11 @@ public final class RaftMap<V> {
   }
 
   /**
-   * Delivers every change of the keys with a prefix, or ends with an error. The revision is taken
-   * to be of the epoch that this process knows now. For a revision that was stored or comes from
-   * another process, use {@link #watch(String, long, long, Watcher)}.
+   * Delivers every change of the keys with a prefix to a callback, or ends with an error. Most
+   * programs are simpler with the stream {@link #watch(String)}, which lists the entries first.
+   *
+   * <p>The revision is taken to be of the epoch that this process knows now. For a revision that
+   * was stored or comes from another process, use {@link #watch(String, long, long, Watcher)}.
    *
    * @param keyPrefix empty for all
    * @param after the revision after which to begin, usually {@link Entries#revision}

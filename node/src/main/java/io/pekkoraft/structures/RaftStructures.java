@@ -115,6 +115,7 @@ public final class RaftStructures implements AutoCloseable {
    *
    * @param name not empty, and without a slash
    * @param values converts values to bytes and back. All processes need compatible codecs
+   * @throws IllegalArgumentException if the name is not valid
    */
   public <V> RaftMap<V> map(String name, Codec<V> values) {
     return new RaftMap<>(this, name, values, defaultTimeout);
@@ -130,7 +131,11 @@ public final class RaftStructures implements AutoCloseable {
     return new RaftCounter(this, map("counters", Codec.text()), name);
   }
 
-  /** Returns the lock of this name. Locks, semaphores and latches share one set of names. */
+  /**
+   * Returns the lock of this name. Locks, semaphores and latches share one set of names.
+   *
+   * @throws IllegalArgumentException if the name is empty, or has more than 1,024 bytes in UTF-8
+   */
   public RaftLock lock(String name) {
     return new RaftLock(this, name, 1, defaultTimeout);
   }
@@ -141,6 +146,8 @@ public final class RaftStructures implements AutoCloseable {
    * @param permits the number of permits. Use the same number everywhere: while the semaphore has
    *     holders, a request with another number is {@code Rejected}. In {@linkplain
    *     Structures#useVersion version} 1 of the state machine, the latest number counts instead
+   * @throws IllegalArgumentException if {@code permits} is not positive, or no {@link #lock} can
+   *     have this name
    */
   public RaftLock semaphore(String name, int permits) {
     if (permits < 1) {
@@ -162,7 +169,8 @@ public final class RaftStructures implements AutoCloseable {
 
   /**
    * Ends the session, which frees all its locks and registered keys, and refuses further writes.
-   * This method does not block.
+   * Their holders are told that they are {@linkplain RaftHolding#lost lost}, and watches end. The
+   * member or client that this instance uses keeps running. This method does not block.
    */
   @Override
   public void close() {

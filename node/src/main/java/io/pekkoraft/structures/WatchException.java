@@ -43,6 +43,7 @@ public final class WatchException extends RuntimeException {
     this.reason = reason;
   }
 
+  /** Returns why the stream has failed. */
   public Reason reason() {
     return reason;
   }

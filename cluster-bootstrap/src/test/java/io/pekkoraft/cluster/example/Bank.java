@@ -36,11 +36,11 @@ final class Bank extends TypedStateMachine<Bank.Transfer, String, Long> {
   }
 
   // docs: begin bank
-  /** For the members, and for all clients. */
+  /** The members and all clients use these codecs. */
   static Codecs<Transfer, String, Long> codecs(ActorSystem<?> system) {
     return new Codecs<>(
         Codec.of(Transfer::toBytes, Transfer::ofBytes),
-        Codec.serialization(system, String.class), // as Pekko writes messages between actors
+        Codec.serialization(system, String.class), // Pekko Serialization
         Codec.serialization(system, Long.class));
   }
 

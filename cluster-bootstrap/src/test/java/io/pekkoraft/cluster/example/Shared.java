@@ -5,7 +5,6 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.structures.LeaderLatch;
-import io.pekkoraft.structures.RaftCounter;
 import io.pekkoraft.structures.RaftEntry;
 import io.pekkoraft.structures.RaftHolding;
 import io.pekkoraft.structures.RaftLock;
@@ -16,56 +15,117 @@ import io.pekkoraft.structures.Structures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.RestartSettings;
+import org.apache.pekko.stream.javadsl.RestartSource;
 
-/** What docs/structures.md shows. */
+/** The examples of docs/structures.md, docs/maps.md and docs/locks.md. */
+@SuppressWarnings("FutureReturnValueIgnored") // as an application would write them
 final class Shared {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
   private Shared() {}
 
   // docs: begin start
+  /** Call this once in each member's process, and share the result. */
   static RaftStructures start(ActorSystem<?> system) {
-    Structures here = new Structures();
-    RaftGroup group = PekkoRaft.get(system).start("shared", here);
-    return RaftStructures.of(system, group, here, Duration.ofSeconds(10));
+    Structures state = new Structures();
+    RaftGroup group = PekkoRaft.get(system).start("shared", state);
+    return RaftStructures.of(system, group, state, Duration.ofSeconds(10));
+  }
+
+  static CompletionStage<String> nextInvoice(RaftStructures shared) {
+    return shared
+        .counter("invoices")
+        .add(1)
+        .thenApply(
+            outcome -> {
+              if (outcome.isAnswered()) {
+                return "Invoice " + outcome.answer();
+              }
+              return outcome.mayBeDone() ? "A number may have been used up" : "Nothing happened";
+            });
   }
 
   // docs: end
 
-  static CompletionStage<TypedOutcome<Boolean>> map(RaftStructures shared) {
+  static CompletionStage<TypedOutcome<RaftEntry<String>>> reference(RaftStructures shared) {
+    // docs: begin reference
+    RaftReference<String> banner = shared.reference("banner", Codec.text());
+    return banner.set("Closed on Monday").thenCompose(written -> banner.get());
+    // docs: end
+  }
+
+  static CompletionStage<String> map(RaftStructures shared) {
     // docs: begin map
     RaftMap<String> prices = shared.map("prices", Codec.text());
     return prices
         .put("tea", "2.50")
-        .thenCompose(put -> prices.get("tea", TIMEOUT))
-        .thenCompose(
-            read -> // only if nobody has changed it since, and there is no coffee
-            prices
-                    .step()
-                    .ifUnchanged(read.answer())
-                    .ifAbsent("coffee")
-                    .put("tea", "2.70")
-                    .put("coffee", "3.20")
-                    .commit(TIMEOUT));
+        .thenApply(TypedOutcome::answer) // fails the stage if the write was not confirmed
+        .thenCompose(written -> prices.get("tea"))
+        .thenApply(read -> "Tea costs " + read.answer().value());
     // docs: end
   }
 
-  /** Keeps {@code hosts} as the group has it; returns what ends that. */
-  static CompletionStage<Runnable> follow(RaftMap<String> services, Map<String, String> hosts) {
-    // docs: begin watch
+  static CompletionStage<TypedOutcome<RaftEntry<Integer>>> update(
+      ActorSystem<?> system, RaftStructures shared) {
+    // docs: begin update
+    RaftMap<Integer> stock = shared.map("stock", Codec.serialization(system, Integer.class));
+    return stock.update("tea", packs -> packs == null ? 20 : packs + 20);
+    // docs: end
+  }
+
+  // docs: begin step
+  /** Answers false, and changes nothing, if the key has changed or the new name is taken. */
+  static CompletionStage<TypedOutcome<Boolean>> rename(
+      RaftMap<String> prices, RaftEntry<String> read, String newName) {
+    return prices
+        .step()
+        .ifUnchanged(read)
+        .ifAbsent(newName)
+        .remove(read.key())
+        .put(newName, Objects.requireNonNull(read.value()))
+        .commit();
+  }
+
+  // docs: end
+
+  static CompletionStage<TypedOutcome<RaftHolding>> register(RaftStructures shared, String id) {
+    // docs: begin register
+    RaftMap<String> services = shared.map("services", Codec.text());
     return services
-        .entries("mail/", "", TIMEOUT)
+        .withTimeout(Duration.ofSeconds(15)) // longer than the session's time to live
+        .register("mail/" + id, "10.0.0.1:2525");
+    // docs: end
+  }
+
+  static Map<String, String> mailHosts(ActorSystem<?> system, RaftStructures shared) {
+    // docs: begin discover
+    RaftMap<String> services = shared.map("services", Codec.text());
+    Map<String, String> mailHosts = new ConcurrentHashMap<>();
+    RestartSettings backoff =
+        RestartSettings.create(Duration.ofSeconds(1), Duration.ofSeconds(10), 0.2);
+    RestartSource.onFailuresWithBackoff(backoff, () -> services.watch("mail/"))
+        .runForeach(update -> update.applyTo(mailHosts), system);
+    // docs: end
+    return mailHosts;
+  }
+
+  /** Keeps {@code hosts} equal to the registered keys, and returns the action that ends that. */
+  static CompletionStage<Runnable> follow(RaftMap<String> services, Map<String, String> hosts) {
+    return services
+        .entries("mail/")
         .thenApply(
             read -> {
               RaftMap.Entries<String> found = read.answer();
               found.entries().forEach(entry -> hosts.put(entry.key(), entry.value()));
               return services.watch("mail/", found.epoch(), found.revision(), new Hosts(hosts));
             });
-    // docs: end
   }
 
   record Hosts(Map<String, String> hosts) implements RaftMap.Watcher<String> {
@@ -82,46 +142,31 @@ final class Shared {
     }
   }
 
-  static CompletionStage<TypedOutcome<RaftHolding>> register(RaftStructures shared, String id) {
-    RaftMap<String> services = shared.map("services", Codec.text());
-    Duration timeout = Duration.ofSeconds(15); // after a restart, the old key lasts for 10 s
-    return services.register("mail/" + id, "10.0.0.1:2525", timeout);
-  }
-
-  static CompletionStage<TypedOutcome<Long>> counter(RaftStructures shared) {
-    RaftCounter invoices = shared.counter("invoices");
-    return invoices.add(1, TIMEOUT);
-  }
-
-  static CompletionStage<TypedOutcome<RaftEntry<String>>> reference(RaftStructures shared) {
-    RaftReference<String> motd = shared.reference("motd", Codec.text());
-    return motd.compareAndSet(null, "hello", TIMEOUT)
-        .thenCompose(set -> motd.update(text -> text + " world", TIMEOUT));
-  }
-
-  @SuppressWarnings("FutureReturnValueIgnored") // what becomes of it is told below
-  static CompletionStage<Void> lock(RaftStructures shared, LongConsumer write) {
-    // docs: begin lock
-    RaftLock lock = shared.lock("invoices");
-    return lock.acquire(TIMEOUT)
-        .thenAccept(
-            result -> {
-              if (!(result instanceof TypedOutcome.Answered<RaftHolding> mine)) {
-                System.out.println("no lock: " + result); // others had it, or there is no leader
-                return;
+  static CompletionStage<String> cleanUpUnlessBusy(RaftStructures shared, LongConsumer cleanUp) {
+    // docs: begin try
+    return shared
+        .lock("cleanup")
+        .tryAcquire()
+        .thenApply(
+            outcome -> {
+              if (!outcome.isAnswered()) {
+                return "The request failed: " + outcome;
               }
-              RaftHolding held = mine.answer();
-              held.lost().thenRun(() -> System.out.println("cut off: stop the work"));
+              Optional<RaftHolding> holding = outcome.answer();
+              if (holding.isEmpty()) {
+                return "Somebody else is cleaning up";
+              }
               try {
-                write.accept(held.token()); // may block, unless direct-completion is on
+                cleanUp.accept(holding.get().token());
+                return "Cleaned up";
               } finally {
-                held.release(TIMEOUT);
+                holding.get().release();
               }
             });
     // docs: end
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // a lock that is not released ends with the session
+  /** Uses the lock from code that blocks. */
   static boolean migrated(RaftStructures shared, LongConsumer write) {
     RaftLock lock = shared.lock("invoices");
     var acquired = lock.acquire(Duration.ofSeconds(5)).toCompletableFuture().join();
@@ -135,24 +180,29 @@ final class Shared {
     return acquired instanceof TypedOutcome.Answered;
   }
 
-  static CompletionStage<TypedOutcome<RaftHolding>> semaphore(RaftStructures shared) {
+  static CompletionStage<TypedOutcome<String>> semaphore(
+      RaftStructures shared, Supplier<CompletionStage<String>> download) {
+    // docs: begin semaphore
     RaftLock downloads = shared.semaphore("downloads", 3);
-    return downloads.acquire(TIMEOUT);
+    return downloads.withLock(permit -> download.get());
+    // docs: end
   }
 
-  static LeaderLatch latch(RaftStructures shared, Runnable start, Runnable stop) {
+  static LeaderLatch latch(RaftStructures shared, LongConsumer startReports, Runnable stopReports) {
+    // docs: begin latch
     return shared.latch(
         "reports",
         new LeaderLatch.Listener() {
           @Override
           public void elected(RaftHolding leadership) {
-            start.run();
+            startReports.accept(leadership.token()); // starts the work in the background
           }
 
           @Override
           public void lost() {
-            stop.run();
+            stopReports.run();
           }
         });
+    // docs: end
   }
 }

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
@@ -75,19 +76,62 @@ class SharedTest {
 
   @Test
   void maps_counters_and_references_are_shared() {
-    assertThat(done(a, Shared::map)).isTrue();
-    assertThat(done(b, Shared::map)).isFalse();
-    assertThat(done(a, Shared::counter)).isEqualTo(1);
-    assertThat(done(b, Shared::counter)).isEqualTo(2);
-    assertThat(done(c, Shared::reference).value()).isEqualTo("hello world");
+    assertThat(answer(a, Shared::nextInvoice)).isEqualTo("Invoice 1");
+    assertThat(answer(b, Shared::nextInvoice)).isEqualTo("Invoice 2");
+    assertThat(done(c, Shared::reference).value()).isEqualTo("Closed on Monday");
+    assertThat(done(a, one -> Shared.update(cluster.system(a), one)).value()).isEqualTo(20);
+    assertThat(done(b, one -> Shared.update(cluster.system(b), one)).value()).isEqualTo(40);
+
+    assertThat(answer(a, Shared::map)).isEqualTo("Tea costs 2.50");
+    RaftMap<String> prices = of(b).map("prices", Codec.text());
+    RaftEntry<String> tea = done(b, any -> prices.get("tea"));
+    assertThat(done(b, any -> Shared.rename(prices, tea, "green tea")).booleanValue()).isTrue();
+    assertThat(done(b, any -> Shared.rename(prices, tea, "black tea")).booleanValue()).isFalse();
+    assertThat(done(b, any -> prices.entries("")).entries())
+        .extracting(RaftEntry::key)
+        .containsExactly("green tea");
+  }
+
+  @Test
+  void the_billing_job_runs_when_it_has_the_lock_and_an_earlier_holder_cannot_write() {
+    OrderTable orders = new OrderTable();
+    orders.add("first");
+    orders.add("second");
+    RaftHolding paused = done(a, one -> one.lock("billing").acquire());
+    orders.fence(paused.token());
+    BillingJob job = new BillingJob(of(b), orders);
+    CompletionStage<String> waiting = cluster.on(b, system -> job.run());
+    cluster.elapse(TIME_TO_LIVE);
+    assertThat(orders.open()).hasSize(2);
+
+    cluster.isolate(a);
+    assertThat(cluster.await("the job", LIMIT, waiting)).isEqualTo("Billed 2 orders");
+    cluster.heal();
+    orders.add("third");
+    assertThatThrownBy(() -> orders.bill("third", paused.token()))
+        .isInstanceOf(IllegalStateException.class);
+    String again = answer(a, one -> new BillingJob(one, orders).run());
+    assertThat(again).isEqualTo("Billed 1 orders");
+  }
+
+  @Test
+  void the_cleanup_is_skipped_while_another_process_has_its_lock() {
+    List<Long> tokens = new ArrayList<>();
+    RaftHolding other = done(a, one -> one.lock("cleanup").acquire());
+    String skipped = answer(b, one -> Shared.cleanUpUnlessBusy(one, tokens::add));
+    assertThat(skipped).isEqualTo("Somebody else is cleaning up");
+    done(a, any -> other.release());
+    String cleaned = answer(b, one -> Shared.cleanUpUnlessBusy(one, tokens::add));
+    assertThat(cleaned).isEqualTo("Cleaned up");
+    assertThat(tokens).hasSize(1);
+    assertThat(done(a, one -> one.lock("cleanup").acquire()).isHeld()).isTrue();
   }
 
   @Test
   void a_service_is_known_everywhere_as_long_as_its_process_is_there() {
     RaftHolding mail = done(a, one -> Shared.register(one, "a"));
-    Map<String, String> hosts = new TreeMap<>();
-    RaftMap<String> services = of(b).map("services", Codec.text());
-    answer(b, any -> Shared.follow(services, hosts));
+    Map<String, String> hosts = cluster.on(b, system -> Shared.mailHosts(system, of(b)));
+    cluster.await("the entries", LIMIT, () -> !hosts.isEmpty());
     assertThat(hosts).containsOnlyKeys("mail/a");
     done(c, one -> Shared.register(one, "c"));
     cluster.await("c is known", LIMIT, () -> hosts.size() == 2);
@@ -128,7 +172,7 @@ class SharedTest {
   /** Else it would stay taken as long as the process lives that had it. */
   @Test
   void what_is_released_while_the_group_cannot_be_reached_is_free_later() {
-    done(a, Shared::counter);
+    done(a, one -> one.counter("a leader is known").add(1));
     String follower = cluster.names().stream().filter(name -> !leads(name)).findFirst().get();
     String other = cluster.others(follower).get(0);
     RaftHolding held = done(follower, one -> one.lock("r").acquire(LIMIT));
@@ -146,15 +190,22 @@ class SharedTest {
 
   @Test
   void three_may_download_and_the_fourth_waits() {
-    done(a, Shared::semaphore);
-    done(b, Shared::semaphore);
-    RaftHolding third = done(c, Shared::semaphore);
-    CompletionStage<TypedOutcome<RaftHolding>> fourth =
-        cluster.on(c, system -> Shared.semaphore(of(c)));
+    List<CompletableFuture<String>> started = new ArrayList<>();
+    Supplier<CompletionStage<String>> download =
+        () -> {
+          CompletableFuture<String> file = new CompletableFuture<>();
+          started.add(file);
+          return file;
+        };
+    for (String name : List.of(a, b, c, c)) {
+      var unused = cluster.on(name, system -> Shared.semaphore(of(name), download));
+      cluster.elapse(Duration.ofMillis(100));
+    }
+    cluster.await("three downloads", LIMIT, () -> started.size() >= 3);
     cluster.elapse(Duration.ofSeconds(1));
-    assertThat(fourth.toCompletableFuture()).isNotDone();
-    cluster.on(c, system -> third.release(LIMIT));
-    assertThat(cluster.await("a permit", LIMIT, fourth).answer().isHeld()).isTrue();
+    assertThat(started).hasSize(3);
+    cluster.on(a, system -> started.get(0).complete("the file"));
+    cluster.await("the fourth download", LIMIT, () -> started.size() == 4);
   }
 
   @Test
@@ -168,7 +219,7 @@ class SharedTest {
               system ->
                   Shared.latch(
                       of(name),
-                      () -> events.add(name + " leads"),
+                      token -> events.add(name + " leads"),
                       () -> events.add(name + " not")));
       latches.put(name, latch);
     }

@@ -57,7 +57,7 @@ class TillTest {
   }
 
   // docs: begin client
-  /** In a process without a member: any addresses of members will do. */
+  /** Runs in a process without a member. One of the two addresses has to answer. */
   private static TypedRaftClient<Transfer, String, Long> till(ActorSystem<?> system) {
     DistantGroup bank =
         DistantGroup.at(system, "bank", "pekko://application@a:2551", "pekko://application@b:2551");

@@ -30,7 +30,7 @@ class DocumentedRequestsTest {
 
   @Test
   void structures_answer_as_their_page_says() throws IOException {
-    List<String> lines = Page.of("docs/structures.md").find(LINE);
+    List<String> lines = Page.of("docs/structures-http.md").find(LINE);
     assertThat(lines).hasSizeGreaterThan(12);
     lines.forEach(curl::type);
   }
