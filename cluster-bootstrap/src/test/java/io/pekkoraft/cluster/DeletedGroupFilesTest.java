@@ -56,14 +56,12 @@ class DeletedGroupFilesTest {
 
       RaftMember counter = startAndWrite(raft, "counter");
       Duration timeout = TIMEOUT;
-      // docs: begin delete
       CompletionStage<Done> deleted =
           counter
               .stop(timeout)
               .thenApply(stopped -> raft.start("counter", new Counter())) // the data stays
               .thenCompose(again -> again.stop(timeout))
               .thenCompose(stopped -> raft.delete("counter", timeout)); // this process's data goes
-      // docs: end
       await(deleted);
       assertThat(data.resolve("group-counter")).doesNotExist();
     }
