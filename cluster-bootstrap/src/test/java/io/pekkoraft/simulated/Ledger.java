@@ -8,6 +8,7 @@ import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.Update;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A mutable list of amounts, with a command for each mistake that an application can make. */
@@ -36,6 +37,21 @@ class Ledger extends Replicated<Ledger.Amounts> {
 
   /** The same set, in another order on each member. */
   record Shuffled() implements Command<Amounts>, Json {}
+
+  record Text(@JsonProperty("text") String text) implements Json {}
+
+  /** Adds 1, and has a reply that is large enough for Jackson to compress it. */
+  record AddAndReport() implements Command<Text>, Json {}
+
+  /** A family of commands with one handler. */
+  interface Batch extends Command<Long>, Json {
+    Set<Long> amounts();
+  }
+
+  record AddEach(@JsonProperty("amounts") Set<Long> amounts) implements Batch {}
+
+  /** Only the second version knows it. */
+  record RemoveEach(@JsonProperty("amounts") Set<Long> amounts) implements Batch {}
 
   record Unhandled() implements Command<Long>, Json {}
 
@@ -71,6 +87,15 @@ class Ledger extends Replicated<Ledger.Amounts> {
         .onCommand(Unreadable.class, (state, add) -> added(state, add.amount))
         .onCommand(Misbehave.class, Ledger::misbehave)
         .onCommand(
+            AddAndReport.class,
+            (state, add) -> Update.of(added(state, 1).state(), new Text("x".repeat(200_000))))
+        .onCommand(
+            Batch.class,
+            (state, batch) -> {
+              batch.amounts().stream().sorted().forEach(state.all()::add);
+              return Update.of(state, state.sum());
+            })
+        .onCommand(
             Shuffled.class,
             (state, command) ->
                 Update.of(
@@ -93,7 +118,8 @@ class Ledger extends Replicated<Ledger.Amounts> {
   private static Update<Amounts, Object> misbehave(Amounts state, Misbehave command) {
     return switch (command.how()) {
       case "null" -> null;
-      case "null reply" -> Update.of(state, null);
+      case "null reply" -> Update.of(added(state, 1).state(), null);
+      case "bug" -> Update.of(added(state, 1).state(), state.all().get(-1));
       case "unbound reply" -> Update.of(added(state, 1).state(), List.of(1));
       case "unreadable reply" -> Update.of(added(state, 1).state(), new Unreadable(1, 2));
       case "own message" -> throw new IllegalStateException("x".repeat(CALLS.incrementAndGet()));
@@ -113,6 +139,12 @@ class Ledger extends Replicated<Ledger.Amounts> {
       return super.handlers()
           .fromVersion(2)
           .onCommand(Add.class, (state, add) -> added(state, 2 * add.amount()))
+          .onCommand(
+              RemoveEach.class,
+              (state, remove) -> {
+                state.all().removeAll(remove.amounts());
+                return Update.of(state, state.sum());
+              })
           .onCommand(Clear.class, (state, clear) -> Update.of(emptyState(), 0L));
     }
   }

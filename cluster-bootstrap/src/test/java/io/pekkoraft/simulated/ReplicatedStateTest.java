@@ -1,8 +1,10 @@
 package io.pekkoraft.simulated;
 
+import static java.util.stream.Collectors.partitioningBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.api.RaftStatus;
@@ -10,14 +12,17 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.replicated.Command;
+import io.pekkoraft.replicated.Handlers;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedRef;
+import io.pekkoraft.replicated.Update;
 import io.pekkoraft.simulated.Ledger.Add;
 import io.pekkoraft.simulated.Ledger.Amounts;
 import io.pekkoraft.simulated.Ledger.Clear;
 import io.pekkoraft.simulated.Ledger.Misbehave;
 import io.pekkoraft.simulated.Ledger.Sum;
 import io.pekkoraft.testkit.Cluster;
+import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
@@ -25,15 +30,20 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -50,9 +60,14 @@ final class ReplicatedStateTest {
   private static final class Processes implements AutoCloseable {
     final IdentityHashMap<ActorSystem<?>, ReplicatedRef<Amounts>> refs = new IdentityHashMap<>();
     final ApplicationCluster cluster;
-    Ledger definition = new Ledger();
+    Ledger definition;
 
     Processes() {
+      this(new Ledger());
+    }
+
+    Processes(Ledger first) {
+      definition = first;
       cluster =
           ApplicationTestKit.of(system -> refs.put(system, PekkoRaft.get(system).start(definition)))
               .config(Ledger.BINDING)
@@ -196,13 +211,11 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void mistakes_in_a_command_or_its_handler_refuse_only_that_command() {
-    long before = shared.sum();
+  void mistakes_in_a_command_refuse_only_that_command() {
+    long before = shared.ask("a", new Add(1));
     Map<Command<?>, String> mistakes =
         Map.of(
             new Add(-1), "IllegalArgumentException: not positive: -1",
-            new Misbehave("null"), "returned null",
-            new Misbehave("null reply"), "Done.done()",
             new Ledger.Unhandled(), "add one with onCommand",
             new Ledger.Unreadable(1, 2), "@JsonCreator");
     mistakes.forEach(
@@ -216,6 +229,221 @@ final class ReplicatedStateTest {
     assertThat(shared.<Outcome>call("b", ref -> ref.client().propose(new byte[] {1, 2}, LIMIT)))
         .isInstanceOf(Outcome.Committed.class);
     assertThat(shared.sum()).isEqualTo(before);
+  }
+
+  @Test
+  void a_command_whose_handler_has_a_bug_may_be_done() {
+    long before = shared.sum();
+    Map.of("null", "returned null", "null reply", "Done.done()", "bug", "IndexOutOfBounds")
+        .forEach(
+            (how, text) -> {
+              RaftRequestException failure = shared.failure("a", new Misbehave(how));
+              assertThat(failure).hasMessageContaining(text);
+              assertThat(failure.mayBeDone()).as(how).isTrue();
+            });
+    assertThat(shared.sum()).isEqualTo(before + 2);
+  }
+
+  @Test
+  void members_apply_the_same_commands_although_their_replies_differ_in_size() {
+    try (Processes group = new Processes()) {
+      group.ask("a", new Add(1));
+      group.cluster.configure(
+          "c", "pekko.serialization.jackson.jackson-json.compression.algorithm = off");
+      group.restart("c");
+      if (group.leader().equals("c")) {
+        group.call("c", ref -> ref.member().transferLeadership(null, LIMIT));
+      }
+      group.ask("a", new Add(1));
+      List<CompletableFuture<?>> replies = new ArrayList<>();
+      for (int i = 0; i < 30; i++) {
+        replies.add(group.begin("a", ref -> ref.ask(new Ledger.AddAndReport())));
+      }
+      replies.forEach(reply -> group.cluster.await("a reply", LIMIT, reply));
+      assertThat(group.sum()).isEqualTo(32);
+      group.cluster.elapse(Duration.ofSeconds(2));
+      assertThat(group.cluster.names()).allMatch(at -> group.status(at).reason().isEmpty());
+    }
+  }
+
+  @Test
+  void a_known_key_never_says_that_nothing_was_done() {
+    var here = new Ledger.AddEach(new LinkedHashSet<>(List.of(1L, 2L)));
+    var there = new Ledger.AddEach(new LinkedHashSet<>(List.of(2L, 1L)));
+    long sum = shared.call("a", ref -> ref.askOnce("order-2", LIMIT, here));
+    var failure =
+        (RaftRequestException) shared.thrown("b", ref -> ref.askOnce("order-2", LIMIT, there));
+    assertThat(failure.mayBeDone()).isTrue();
+    assertThat(shared.sum()).isEqualTo(sum);
+  }
+
+  @Test
+  void a_process_without_a_member_goes_on_after_a_failover_and_in_a_new_epoch() {
+    List<String> members = List.of("a", "b", "c");
+    String listed =
+        """
+        pekko-raft.node.members = [
+          {id = a, host = a, port = 2551},
+          {id = b, host = b, port = 2551},
+          {id = c, host = c, port = 2551}]
+        """;
+    Map<String, ReplicatedRef<Amounts>> refs = new HashMap<>();
+    ApplicationTestKit kit =
+        ApplicationTestKit.of(
+                system -> {
+                  String id = system.settings().config().getString("pekko-raft.node.id");
+                  PekkoRaft raft = PekkoRaft.get(system);
+                  refs.put(
+                      id, id.equals("d") ? raft.connect(new Ledger()) : raft.start(new Ledger()));
+                })
+            .processes(4)
+            .config(Ledger.BINDING);
+    for (String name : members) {
+      kit = kit.config(name, listed);
+    }
+    kit = kit.config("d", listed + "pekko-raft.node.data-dir = \"\"");
+    try (ApplicationCluster cluster = kit.start()) {
+      Function<String, ReplicatedRef<Amounts>> at = name -> Objects.requireNonNull(refs.get(name));
+      LongSupplier add =
+          () -> {
+            var sum = cluster.on("d", system -> at.apply("d").ask(new Add(1)));
+            return cluster.await("a sum", LIMIT, sum);
+          };
+      assertThat(add.getAsLong()).isEqualTo(1);
+
+      Map<Boolean, List<String>> byLeading =
+          members.stream().collect(partitioningBy(n -> at.apply(n).member().leadership() != null));
+      cluster.crash(Objects.requireNonNull(byLeading.get(true)).get(0));
+      String follower = Objects.requireNonNull(byLeading.get(false)).get(0);
+      var read = cluster.on(follower, system -> at.apply(follower).read(new Sum()));
+      assertThat(cluster.await("a read", LIMIT, read)).isEqualTo(1);
+      assertThat(add.getAsLong()).isEqualTo(2);
+
+      Objects.requireNonNull(byLeading.get(false)).forEach(cluster::crash);
+      members.forEach(name -> cluster.machine(name).disk().wipe());
+      members.forEach(cluster::start);
+      var ready = cluster.on("a", system -> at.apply("a").whenReady());
+      cluster.await("the group", LIMIT, ready);
+      cluster.elapse(Duration.ofSeconds(3));
+      assertThat(add.getAsLong()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void a_read_that_gets_no_answer_is_not_done() {
+    String leader = shared.leader();
+    shared.cluster.isolate(leader);
+    Duration soon = Duration.ofMillis(20);
+    var failure =
+        (RaftRequestException) shared.thrown(leader, ref -> ref.withTimeout(soon).read(new Sum()));
+    shared.cluster.heal();
+    assertThat(failure.mayBeDone()).isFalse();
+  }
+
+  @Test
+  void the_first_command_of_a_new_group_waits_for_its_version() {
+    try (Processes group = new Processes(new Ledger.Upgraded())) {
+      assertThat(group.ask("a", new Clear())).isZero();
+    }
+  }
+
+  @Test
+  void a_command_that_comes_before_its_version_is_not_sent_and_does_not_use_up_its_key() {
+    try (Processes group = new Processes()) {
+      group.ask("a", new Add(1));
+      group.definition = new Ledger.Upgraded();
+      group.restart("a");
+      Function<ReplicatedRef<Amounts>, CompletionStage<Long>> clear =
+          ref -> ref.askOnce("clear", LIMIT, new Clear());
+      assertThat(group.thrown("a", clear)).hasMessageContainingAll("not done", "needs version 2");
+      assertThat(group.thrown("a", ref -> ref.ask(new Ledger.RemoveEach(Set.of(1L)))))
+          .as("version 1 has a handler for its interface, but lacks its class")
+          .hasMessageContaining("needs version 2");
+      group.restart("b");
+      group.restart("c");
+      assertThat(group.call("a", clear)).isZero();
+    }
+  }
+
+  @Test
+  void a_log_of_the_byte_api_is_not_taken_for_an_empty_state() {
+    try (Processes group = new Processes()) {
+      String leader = group.leader();
+      group.call(leader, ref -> ref.client().propose(new byte[0], LIMIT));
+      assertThat(group.thrown(leader, ref -> ref.state(ReadConsistency.local())))
+          .hasMessageContaining("byte API");
+    }
+  }
+
+  /** A set that was large keeps its capacity, so a restored one has another order. */
+  record Tags(@JsonProperty("all") Set<Long> all) implements Ledger.Json {
+    Tags toggle(long tag) {
+      if (tag == 0) {
+        LongStream.range(1_000, 2_000).forEach(all::add);
+        all.removeIf(one -> one >= 1_000);
+      } else if (!all.remove(tag)) {
+        all.add(tag);
+      }
+      return this;
+    }
+  }
+
+  record Toggle(@JsonProperty("tag") long tag) implements Command<Done>, Ledger.Json {}
+
+  private static final class Tagging extends Replicated<Tags> {
+    Tagging() {
+      super("tags");
+    }
+
+    @Override
+    protected Tags emptyState() {
+      return new Tags(Set.of());
+    }
+
+    @Override
+    protected Handlers<Tags> handlers() {
+      return newHandlers()
+          .onCommand(Toggle.class, (tags, one) -> Update.of(tags.toggle(one.tag()), Done.done()));
+    }
+  }
+
+  @Test
+  void the_test_kit_sends_random_commands_and_compares_states_by_their_values() {
+    RaftTestKit kit =
+        RaftTestKit.replicating(new Tagging(), shared.cluster.system("a"))
+            .randomCommands(random -> new Toggle(13L * random.nextInt(8)));
+    Function<RaftTestKit, Tags> run =
+        one -> {
+          Cluster cluster = one.start();
+          cluster.faults(Duration.ofSeconds(10));
+          cluster.checkRecovery();
+          return cluster.await(cluster.ref("a", new Tagging()).state());
+        };
+    assertThatThrownBy(() -> run.apply(kit)).isInstanceOf(InvariantViolation.class);
+    assertThat(run.apply(kit.stateComparedBy(Tags.class, tags -> tags)).all()).isNotEmpty();
+  }
+
+  @Test
+  void a_state_of_one_function_can_be_upgraded() {
+    var text =
+        Replicated.of("text", "", Object.class, (state, command) -> state + command)
+            .fromVersion(2, Long.class, (state, length) -> state.substring(0, length.intValue()))
+            .fromVersion(2, Boolean.class, (state, clear) -> clear ? "" : state);
+    Cluster cluster = RaftTestKit.replicating(text).start();
+    var ref = cluster.ref("a", text);
+    assertThat(cluster.await(ref.ask(true))).isEmpty();
+    assertThat(cluster.await(ref.ask("abc"))).isEqualTo("abc");
+    assertThat(cluster.await(ref.ask(2L))).isEqualTo("ab");
+    assertThatThrownBy(() -> text.fromVersion(4, String.class, String::concat))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void the_test_kit_remembers_a_key_for_ever() {
+    Cluster cluster = RaftTestKit.replicating(new Ledger(), shared.cluster.system("a")).start();
+    Duration forEver = ChronoUnit.FOREVER.getDuration();
+    assertThat(cluster.await(cluster.ref("a", new Ledger()).askOnce("key", forEver, new Add(1))))
+        .isEqualTo(1);
   }
 
   @Test

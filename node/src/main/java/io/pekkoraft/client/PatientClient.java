@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Adds the defaults of the typed API to any {@link RaftClient}: each command goes through a
@@ -50,19 +53,83 @@ public final class PatientClient {
   }
 
   /**
+   * Returns a function that proposes a command with a key, within a timeout.
+   *
    * @throws IllegalArgumentException as {@link RaftClient#proposeOnce}, also before there is a
    *     group
    */
-  public CompletionStage<Outcome> proposeOnce(
-      String key, Duration remembered, byte[] command, Duration timeout) {
-    var unused = SessionRequest.Keyed.of(key, RequestQueue.bounded(remembered), command);
-    return request(
-        ResultType.COMMAND, timeout, left -> client.proposeOnce(key, remembered, command, left));
+  public BiFunction<byte[], Duration, CompletionStage<Outcome>> withKey(
+      String key, Duration remembered) {
+    Duration bounded = RequestQueue.bounded(remembered);
+    var unused = SessionRequest.Keyed.of(key, bounded, new byte[0]);
+    return (command, timeout) ->
+        request(
+            ResultType.COMMAND,
+            timeout,
+            left ->
+                client.proposeOnce(key, bounded, command, left).thenApply(PatientClient::doubted));
+  }
+
+  /**
+   * The group rejects a known key if the command has other bytes. That may still be the same
+   * command, serialized by another process.
+   */
+  private static Outcome doubted(Outcome ofKey) {
+    return ofKey instanceof Outcome.Rejected rejected
+        ? new Outcome.Indeterminate(
+            "an earlier call with this key may have applied it, and this call was rejected: "
+                + rejected.reason())
+        : ofKey;
   }
 
   public CompletionStage<ReadOutcome> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
     return request(ResultType.READ, timeout, left -> client.read(query, consistency, left));
+  }
+
+  /**
+   * Repeats a linearizable read until its answer is the wanted one. If the timeout ends before, the
+   * result is the last answer.
+   */
+  public CompletionStage<ReadOutcome> readUntil(
+      byte[] query, Predicate<byte[]> isWanted, Duration timeout) {
+    return request(
+        ResultType.READ,
+        timeout,
+        left -> {
+          CompletableFuture<ReadOutcome> last = new CompletableFuture<>();
+          poll(query, isWanted, scheduler.monotonicNanos() + left.toNanos(), last);
+          return last;
+        });
+  }
+
+  private void poll(
+      byte[] query,
+      Predicate<byte[]> isWanted,
+      long endNanos,
+      CompletableFuture<ReadOutcome> last) {
+    Consumer<ReadOutcome> next =
+        outcome -> {
+          if (outcome instanceof ReadOutcome.Answered answered
+              && !isWanted.test(answered.answer())
+              && endNanos - scheduler.monotonicNanos() > 2 * RETRY_AFTER.toNanos()) {
+            var unused =
+                scheduler
+                    .sleep(RETRY_AFTER)
+                    .thenAccept(
+                        hasSlept -> {
+                          if (hasSlept && !closed) {
+                            poll(query, isWanted, endNanos, last);
+                          } else {
+                            last.complete(outcome);
+                          }
+                        });
+          } else {
+            last.complete(outcome);
+          }
+        };
+    Duration left = Duration.ofNanos(endNanos - scheduler.monotonicNanos());
+    var unused = client.read(query, ReadConsistency.linearizable(), left).thenAccept(next);
   }
 
   private <R> CompletionStage<R> request(

@@ -11,9 +11,9 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.MachineAdapter;
-import io.pekkoraft.machine.ResultDigest;
 import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.machine.SnapshotFileAccess;
+import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
@@ -326,10 +326,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
 
     @Override
-    public long resultHash(byte[] result) {
-      return stateMachine instanceof ResultDigest own
-          ? own.digestOf(result)
-          : MachineAdapter.super.resultHash(result);
+    public @Nullable VaryingResults varyingResults() {
+      return stateMachine instanceof VaryingResults varying ? varying : null;
     }
 
     @Override

@@ -173,7 +173,9 @@ public final class Applier {
   }
 
   private int hash(byte[] result) {
-    long hash = machine.resultHash(result);
+    VaryingResults varying = machine.varyingResults();
+    long hash =
+        varying == null ? ChainHash.xxh64(result, 0, result.length, 0) : varying.digestOf(result);
     if (appliedIndex % ResultHashes.BLOCK == 0) {
       hash ^= machine.stateHash();
     }

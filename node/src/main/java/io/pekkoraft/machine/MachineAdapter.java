@@ -4,7 +4,6 @@ import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Effect;
-import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,9 +26,9 @@ public interface MachineAdapter {
     return 0;
   }
 
-  /** What members compare of a command's result; see {@link ResultDigest}. */
-  default long resultHash(byte[] result) {
-    return ChainHash.xxh64(result, 0, result.length, 0);
+  /** Null if equal results have equal bytes on all members. */
+  default @Nullable VaryingResults varyingResults() {
+    return null;
   }
 
   /** This one is in force from here on. */

@@ -146,12 +146,12 @@ public final class ProtocolState {
       timers.begin(logTimeNanos);
       endWhatIsDue(call);
     }
-    Outcome outcome = apply(asked.request(), call);
+    Outcome outcome = apply(asked.request(), call, machine.varyingResults());
     call.isOver = true;
     return outcome;
   }
 
-  private Outcome apply(SessionRequest request, Call call) {
+  private Outcome apply(SessionRequest request, Call call, @Nullable VaryingResults varying) {
     if (request instanceof SessionRequest.Timed timed) {
       return applyTimed(timed, call);
     }
@@ -171,7 +171,7 @@ public final class ProtocolState {
       effects.name(name.fromIndex(), named.origin(call.term()));
       return new Outcome.Committed(call.index(), new byte[0]);
     }
-    return sessions.apply(call.index(), request, logTimeNanos, named.exists(), call);
+    return sessions.apply(call.index(), request, logTimeNanos, named.exists(), varying, call);
   }
 
   private static Outcome applyTimed(SessionRequest.Timed timed, Call call) {

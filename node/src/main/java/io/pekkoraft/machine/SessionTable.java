@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Records which commands of sessions have taken effect, and their answers, so that none takes
  * effect twice (thesis 6.3). The limits are constants, because members with different limits would
  * refuse different commands.
+ *
+ * <p>For the same reason, {@link VaryingResults} do not count towards those limits. Each member
+ * bounds them by itself: it keeps a placeholder for a result that does not fit.
  */
 public final class SessionTable {
   /** Log time at which nothing happens. */
@@ -52,7 +55,11 @@ public final class SessionTable {
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   private record Answer(long index, byte @Nullable [] result) {
     long bytes() {
-      return ANSWER_BYTES + (result == null ? 0 : result.length);
+      return ANSWER_BYTES + resultBytes();
+    }
+
+    long resultBytes() {
+      return result == null ? 0 : result.length;
     }
 
     Outcome outcome() {
@@ -96,6 +103,10 @@ public final class SessionTable {
       this.endNanos = endNanos;
       this.bytes = SESSION_BYTES + key.length();
     }
+
+    long resultBytes() {
+      return answers.values().stream().mapToLong(Answer::resultBytes).sum();
+    }
   }
 
   private final NavigableMap<Long, Session> sessions = new TreeMap<>();
@@ -105,6 +116,9 @@ public final class SessionTable {
           Comparator.<Session>comparingLong(one -> one.endNanos).thenComparingLong(one -> one.id));
 
   private long bytes;
+
+  /** The part of {@link #bytes} that the results take. */
+  private long resultBytes;
 
   /** Not replicated: only a reason for a leader to have the reserves opened. */
   private boolean hasRefused;
@@ -149,18 +163,24 @@ public final class SessionTable {
    *
    * @param hasReserves false for entries before the log has named an epoch, which all versions have
    *     to apply alike
+   * @param varying null if equal results have equal sizes on all members
    * @return the answer to the caller
    */
   Outcome apply(
-      long index, SessionRequest request, long logTimeNanos, boolean hasReserves, Calls calls) {
+      long index,
+      SessionRequest request,
+      long logTimeNanos,
+      boolean hasReserves,
+      @Nullable VaryingResults varying,
+      Calls calls) {
     long reserve = hasReserves ? RESERVED_BYTES : 0;
     if (request instanceof SessionRequest.Open open) {
-      return bytes < MAX_BYTES + reserve
+      return counted(varying) < MAX_BYTES + reserve
           ? open(index, open.timeToLiveNanos(), logTimeNanos)
           : refuse();
     }
     if (request instanceof SessionRequest.Keyed command) {
-      return answer(index, command, logTimeNanos, calls);
+      return answer(index, command, logTimeNanos, varying, calls);
     }
     if (request instanceof SessionRequest.Tick) {
       return done(index);
@@ -187,7 +207,7 @@ public final class SessionTable {
     byEnd.add(session);
     if (request instanceof SessionRequest.Command command) {
       confirm(session, command.unanswered());
-      return answer(index, session, command, reserve, calls);
+      return answer(index, session, command, reserve, varying, calls);
     }
     confirm(session, ((SessionRequest.KeepAlive) request).unanswered());
     return done(index);
@@ -209,6 +229,7 @@ public final class SessionTable {
       keyed.put(session.key, session);
     }
     bytes += session.bytes;
+    resultBytes += session.resultBytes();
   }
 
   private void remove(Session session) {
@@ -216,22 +237,45 @@ public final class SessionTable {
     byEnd.remove(session);
     keyed.remove(session.key);
     bytes -= session.bytes;
+    resultBytes -= session.resultBytes();
   }
 
-  private void count(Session session, long more) {
-    session.bytes += more;
-    bytes += more;
+  /**
+   * @param sign 1 for an answer that is added, -1 for one that is removed
+   */
+  private void count(Session session, Answer answer, int sign) {
+    session.bytes += sign * answer.bytes();
+    bytes += sign * answer.bytes();
+    resultBytes += sign * answer.resultBytes();
+  }
+
+  /** The size that decides whether a request is admitted. It is the same on all members. */
+  private long counted(@Nullable VaryingResults varying) {
+    return varying == null ? bytes : bytes - resultBytes;
+  }
+
+  /** What this member keeps of an answer, if all results together may take {@code limit} bytes. */
+  private Answer kept(Answer answer, long limit, @Nullable VaryingResults varying) {
+    byte[] result = answer.result();
+    return varying == null || result == null || resultBytes + result.length <= limit
+        ? answer
+        : new Answer(answer.index(), varying.placeholderFor(result));
   }
 
   private void confirm(Session session, long unanswered) {
     session.unanswered = Math.max(session.unanswered, unanswered);
     NavigableMap<Long, Answer> confirmed = session.answers.headMap(session.unanswered, false);
-    confirmed.values().forEach(answer -> count(session, -answer.bytes()));
+    confirmed.values().forEach(answer -> count(session, answer, -1));
     confirmed.clear();
   }
 
   private Outcome answer(
-      long index, Session session, SessionRequest.Command command, long reserve, Calls calls) {
+      long index,
+      Session session,
+      SessionRequest.Command command,
+      long reserve,
+      @Nullable VaryingResults varying,
+      Calls calls) {
     Answer known = session.answers.get(command.number());
     if (known != null) {
       return known.outcome();
@@ -239,26 +283,28 @@ public final class SessionTable {
     if (command.number() < session.unanswered) {
       return new Outcome.Rejected("the client has had the answer to this command");
     }
-    if (!hasRoom(session, command.number(), reserve)) {
+    if (!hasRoom(session, command.number(), reserve, varying)) {
       return refuse();
     }
-    Answer first = act(index, command.command(), session.id, calls);
+    Answer whole = act(index, command.command(), session.id, calls);
+    Answer first = kept(whole, MAX_BYTES + RESERVED_BYTES, varying);
     session.answers.put(command.number(), first);
-    count(session, first.bytes());
-    return first.outcome();
+    count(session, first, 1);
+    return whole.outcome();
   }
 
   /**
    * The client can confirm no later answer before it has that of its lowest command. So that one is
    * admitted however full its session is, or the room would never be freed.
    */
-  private boolean hasRoom(Session session, long number, long reserve) {
+  private boolean hasRoom(
+      Session session, long number, long reserve, @Nullable VaryingResults varying) {
     if (reserve > 0 && number == session.unanswered) {
-      return bytes < MAX_BYTES + 2 * reserve;
+      return counted(varying) < MAX_BYTES + 2 * reserve;
     }
     return session.answers.size() < MAX_ANSWERS
-        && session.bytes < MAX_SESSION_BYTES
-        && bytes < MAX_BYTES + reserve;
+        && (varying != null || session.bytes < MAX_SESSION_BYTES)
+        && counted(varying) < MAX_BYTES + reserve;
   }
 
   private Outcome refuse() {
@@ -266,7 +312,12 @@ public final class SessionTable {
     return new Outcome.Overloaded(RETRY_AFTER);
   }
 
-  private Outcome answer(long index, SessionRequest.Keyed command, long logTimeNanos, Calls calls) {
+  private Outcome answer(
+      long index,
+      SessionRequest.Keyed command,
+      long logTimeNanos,
+      @Nullable VaryingResults varying,
+      Calls calls) {
     long hash = ChainHash.xxh64(command.command(), 0, command.command().length, 0);
     Session known = keyed.get(command.key());
     if (known != null) {
@@ -274,16 +325,17 @@ public final class SessionTable {
           ? known.answers.firstEntry().getValue().outcome()
           : new Outcome.Rejected("the key was used for another command, at index " + known.id);
     }
-    if (bytes >= MAX_BYTES) {
+    if (counted(varying) >= MAX_BYTES) {
       return refuse();
     }
-    Answer first = act(index, command.command(), 0, calls);
+    Answer whole = act(index, command.command(), 0, calls);
+    Answer first = kept(whole, MAX_BYTES, varying);
     long end = logTimeNanos + command.timeToLiveNanos();
     Session session = new Session(index, command.key(), hash, command.timeToLiveNanos(), end);
     session.answers.put(1L, first);
     session.bytes += first.bytes();
     add(session);
-    return first.outcome();
+    return whole.outcome();
   }
 
   /** A state machine may use the array of its result again: so a copy is kept. */

@@ -42,9 +42,10 @@ public final class Handlers<S> {
    * Adds the handler of a command. Every member runs it for every such command, so its result must
    * depend only on the state and the command.
    *
-   * <p>A handler that throws an exception refuses the command: the state stays as it was, and the
-   * caller's stage fails. So a handler that changes the state in place must not throw after its
-   * first change.
+   * <p>To refuse a command, throw an {@link IllegalArgumentException} or an {@link
+   * IllegalStateException}. The caller is told that nothing was done, so a handler that changes the
+   * state in place must refuse before its first change. Any other exception counts as a bug: it is
+   * logged, changes in place remain, and the caller is told that the command may be done.
    *
    * @throws IllegalArgumentException if the class has a handler in this version already
    */
@@ -78,9 +79,12 @@ public final class Handlers<S> {
    * first call of this method are version 1.
    *
    * <p>The group changes to a version when all members know it, and all members change at the same
-   * command. Until then, a command that is new in that version is refused, and a command that has
-   * an earlier handler is applied by the earlier handler. Keep the earlier handlers, because a
-   * member applies old commands again when it restarts.
+   * command. Until then, a command that has an earlier handler is applied by the earlier handler,
+   * and a command that is new in that version waits, and fails when its timeout ends. A class that
+   * gets its first handler here is new, even if an earlier handler serves its interface.
+   *
+   * <p>Keep the earlier handlers, because a member applies old commands again when it restarts. A
+   * new group also begins with version 1, and takes a few heartbeats to reach the newest one.
    *
    * @param next 2 in the first call, 3 in the second, and so on
    * @throws IllegalArgumentException if {@code next} is any other number
@@ -114,14 +118,22 @@ public final class Handlers<S> {
     return Stream.concat(commands.stream(), queries.stream()).map(Entry::type);
   }
 
-  /** The first version that has a handler for the command; 0 if none has. */
-  int firstVersionOf(Object command) {
+  /**
+   * The first version that names the most specific type of a command; 0 if it has no handler.
+   * Members of earlier versions may lack its class, even if they have a handler for its interface.
+   */
+  int versionNeededBy(Object command) {
+    Entry<S, ?> found = null;
     for (Entry<S, ?> entry : commands) {
-      if (entry.type().isInstance(command)) {
-        return entry.version();
+      if (entry.type().isInstance(command) && (found == null || isNarrower(entry, found))) {
+        found = entry;
       }
     }
-    return 0;
+    return found == null ? 0 : found.version();
+  }
+
+  private static boolean isNarrower(Entry<?, ?> entry, Entry<?, ?> than) {
+    return entry.type() != than.type() && than.type().isAssignableFrom(entry.type());
   }
 
   /** The handler of the command while the group is in the given version; null if there is none. */

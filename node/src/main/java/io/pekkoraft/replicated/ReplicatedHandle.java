@@ -11,69 +11,65 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Turns commands and queries into bytes, and outcomes into replies or exceptions. */
 final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   private final String name;
-  private final Handlers<S> handlers;
+  private final CommandWriter commands;
   private final SerializedValues values;
   private final PatientClient client;
+  private final VersionWait versions;
   private final Duration timeout;
 
   ReplicatedHandle(
       String name,
-      Handlers<S> handlers,
+      CommandWriter commands,
       SerializedValues values,
       PatientClient client,
+      VersionWait versions,
       Duration timeout) {
     this.name = name;
-    this.handlers = handlers;
+    this.commands = commands;
     this.values = values;
     this.client = client;
+    this.versions = versions;
     this.timeout = timeout;
   }
 
   @Override
   public <R> CompletionStage<R> ask(Command<R> command) {
-    return propose(command, bytes -> client.propose(bytes, timeout));
+    return propose(command, client::propose);
   }
 
   @Override
   public CompletionStage<S> ask(Object command) {
-    return propose(command, bytes -> client.propose(bytes, timeout));
+    return propose(command, client::propose);
   }
 
   @Override
   public <R> CompletionStage<R> askOnce(String key, Duration remembered, Command<R> command) {
-    return propose(command, bytes -> client.proposeOnce(key, remembered, bytes, timeout));
+    return propose(command, client.withKey(key, remembered));
   }
 
   @Override
   public CompletionStage<S> askOnce(String key, Duration remembered, Object command) {
-    return propose(command, bytes -> client.proposeOnce(key, remembered, bytes, timeout));
+    return propose(command, client.withKey(key, remembered));
   }
 
-  /** A command that a member could not apply would stop it, so such a command is never sent. */
   private <R> CompletionStage<R> propose(
-      Object command, Function<byte[], CompletionStage<Outcome>> send) {
+      Object command, BiFunction<byte[], Duration, CompletionStage<Outcome>> send) {
     Class<?> type = Objects.requireNonNull(command, "command").getClass();
-    int version = handlers.firstVersionOf(command);
-    if (version == 0) {
-      return rejected(type, "it has no handler; add one with onCommand");
-    }
-    byte[] value;
+    byte[] bytes;
     try {
-      value = values.writeReadable("the command", command, copy -> hasHandler(copy, version));
-    } catch (UnserializableException e) {
+      bytes = commands.write(command);
+    } catch (IllegalArgumentException e) {
       return rejected(type, e);
     }
-    return send.apply(RequestLayout.command(version, value))
+    return versions
+        .thenSend(RequestLayout.versionOf(bytes), timeout, left -> send.apply(bytes, left))
         .thenApply(outcome -> this.<R>replyToCommand(type, outcome));
-  }
-
-  private boolean hasHandler(Object command, int version) {
-    return handlers.ofCommand(command, version) != null;
   }
 
   @SuppressWarnings("TypeParameterUnusedInFormals") // the command names the type
@@ -139,19 +135,11 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     }
   }
 
-  private <R> CompletionStage<R> rejected(Class<?> type, UnserializableException e) {
+  private <R> CompletionStage<R> rejected(Class<?> type, IllegalArgumentException e) {
     RaftRequestException failure =
         failure(type, new Outcome.Rejected(String.valueOf(e.getMessage())));
     failure.initCause(e.getCause());
-    return failed(failure);
-  }
-
-  private <R> CompletionStage<R> rejected(Class<?> type, String why) {
-    return failed(failure(type, new Outcome.Rejected(why)));
-  }
-
-  /** Wrapped in a {@code CompletionException}, as all other failures are. */
-  private static <R> CompletionStage<R> failed(RaftRequestException failure) {
+    // The copy wraps it in a CompletionException, as all other failures are.
     return CompletableFuture.<R>failedFuture(failure).copy();
   }
 
@@ -164,7 +152,12 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     if (other.isNegative() || other.isZero()) {
       throw new IllegalArgumentException("a timeout must be positive, not " + other);
     }
-    return new ReplicatedHandle<>(name, handlers, values, client, other);
+    return new ReplicatedHandle<>(name, commands, values, client, versions, other);
+  }
+
+  @Override
+  public Duration timeout() {
+    return timeout;
   }
 
   @Override

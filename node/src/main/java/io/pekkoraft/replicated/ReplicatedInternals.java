@@ -6,6 +6,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.PatientClient;
 import io.pekkoraft.time.RequestTimeout;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -27,12 +28,16 @@ public final class ReplicatedInternals {
       RaftClient client,
       ClientScheduler scheduler) {
     Config config = system.settings().config();
+    SerializedValues values = new SerializedValues(system);
+    PatientClient patient =
+        new PatientClient(
+            client, scheduler, config.getInt("pekko-raft.max-requests"), RequestLayout.probe());
     return new ReplicatedHandle<>(
         definition.name(),
-        definition.handlers(),
-        new SerializedValues(system),
-        new PatientClient(
-            client, scheduler, config.getInt("pekko-raft.max-requests"), RequestLayout.noCommand()),
+        new CommandWriter(definition.handlers(), values),
+        values,
+        patient,
+        new VersionWait(patient, scheduler::monotonicNanos),
         RequestTimeout.of(config));
   }
 
@@ -48,5 +53,16 @@ public final class ReplicatedInternals {
    */
   public static StateMachine checkedStateMachine(Replicated<?> definition, ActorSystem<?> system) {
     return new ReplicatedMachine<>(definition, system).checkingRefusals();
+  }
+
+  /** A copy of the state of a state machine that a definition has created. */
+  public static Object copyOfState(StateMachine machine) {
+    return ((ReplicatedMachine<?>) machine).copyOfState();
+  }
+
+  /** Turns commands into the bytes that a handle would propose. */
+  public static Function<Object, byte[]> commandWriter(
+      Replicated<?> definition, ActorSystem<?> system) {
+    return new CommandWriter(definition.handlers(), new SerializedValues(system))::write;
   }
 }

@@ -2,7 +2,7 @@ package io.pekkoraft.replicated;
 
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
-import io.pekkoraft.machine.ResultDigest;
+import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -24,12 +24,12 @@ import org.slf4j.LoggerFactory;
  * <p>The state never leaves this class: replies and snapshots are serialized before the next
  * command is applied. So the state may be mutable.
  *
- * <p>A failure that all members meet alike refuses the command. A failure that may concern only
+ * <p>A failure that all members meet alike ends only that command. A failure that may concern only
  * this process is thrown, so that this member stops applying and does not diverge. An unreadable
  * command is of the second kind, unlike in {@link io.pekkoraft.api.TypedStateMachine}: its sender
  * has read it back, so this member has other code than the sender.
  */
-final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
+final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
   private static final String STATE = "the state";
   private static final int SNAPSHOT_FORMAT = 0xE1;
@@ -40,6 +40,10 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
   private final SerializedValues values;
   private boolean checksRefusals;
   private S state;
+  private int version = 1;
+
+  /** Whether the log has had a request of this API. It is a part of the replicated state. */
+  private boolean isInUse;
 
   ReplicatedMachine(Replicated<S> definition, ActorSystem<?> system) {
     name = definition.name();
@@ -58,6 +62,11 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
     return this;
   }
 
+  /** A copy, which later commands do not change. */
+  S copyOfState() {
+    return asState(values.read(STATE, values.write(STATE, state)));
+  }
+
   @SuppressWarnings("unchecked") // it was written from a value of this type
   private S asState(Object value) {
     return (S) value;
@@ -66,6 +75,11 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
   @Override
   public int newestVersion() {
     return handlers.newestVersion();
+  }
+
+  @Override
+  public void useVersion(int inUse) {
+    version = inUse;
   }
 
   @Override
@@ -79,6 +93,11 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
   }
 
   @Override
+  public byte[] placeholderFor(byte[] result) {
+    return ReplyLayout.notKept(result);
+  }
+
+  @Override
   public byte[] apply(long index, byte[] command) {
     throw new UnsupportedOperationException("a replicated state needs the command's context");
   }
@@ -86,16 +105,22 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
   @Override
   public byte[] apply(CommandContext context, byte[] bytes) {
     int needed = RequestLayout.versionOf(bytes);
+    if (!isInUse && needed < 1 && !RequestLayout.isProbe(bytes)) {
+      throw new IllegalStateException(
+          ("The log of '%s' begins with a command of the byte API, so the state that it holds would"
+                  + " be lost. Restart with the former state machine, and give the replicated state"
+                  + " another name. If that command was sent by mistake, skip it.")
+              .formatted(name));
+    }
+    isInUse = true;
     if (needed < 1) {
       return ReplyLayout.refused("these bytes are no command of a replicated state");
     }
-    if (needed > context.version()) {
-      return ReplyLayout.refused(
-          "the command needs version %d, and the group uses version %d until all members are upgraded"
-              .formatted(needed, context.version()));
+    if (needed > version) {
+      return tooEarly(needed);
     }
     Object command = readCommand(bytes);
-    var handler = handlers.ofCommand(command, context.version());
+    var handler = handlers.ofCommand(command, version);
     if (handler == null) {
       throw differsFromSender("there is no handler for " + command.getClass().getName(), null);
     }
@@ -105,11 +130,24 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
       update = Objects.requireNonNull(handler.function().apply(state, command), "it returned null");
     } catch (Exception e) {
       rethrowIfOfThisProcess(e);
+      log(command, e);
+      if (!isRefusal(e)) {
+        return ReplyLayout.noReply(
+            "its handler failed, and only its changes in place remain. To refuse a command, throw"
+                + " an IllegalArgumentException. The handler threw "
+                + e);
+      }
       requireUnchanged(before, command, e);
-      return refusal(command, e);
+      return ReplyLayout.refused("the handler threw " + e);
     }
     state = update.state();
     return reply(update.reply());
+  }
+
+  private byte[] tooEarly(int needed) {
+    return ReplyLayout.refused(
+        "the command needs version %d, and the group uses version %d until all members are upgraded"
+            .formatted(needed, version));
   }
 
   private Object readCommand(byte[] bytes) {
@@ -151,14 +189,18 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
     }
   }
 
-  private byte[] refusal(Object message, Exception thrown) {
+  /** A handler throws these on purpose. Any other exception may come in the middle of a change. */
+  private static boolean isRefusal(Exception thrown) {
+    return thrown instanceof IllegalArgumentException || thrown instanceof IllegalStateException;
+  }
+
+  private void log(Object message, Exception thrown) {
     String type = message.getClass().getName();
-    if (thrown instanceof IllegalArgumentException || thrown instanceof IllegalStateException) {
+    if (isRefusal(thrown)) {
       LOG.debug("'{}': the handler of {} refused it", name, type, thrown);
     } else {
-      LOG.warn("'{}': the handler of {} threw, so the request is refused", name, type, thrown);
+      LOG.warn("'{}': the handler of {} failed", name, type, thrown);
     }
-    return ReplyLayout.refused("the handler threw " + thrown);
   }
 
   private byte[] reply(Object reply) {
@@ -166,7 +208,7 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
       return ReplyLayout.replied(values.write("the reply", reply));
     } catch (UnserializableException e) {
       LOG.warn("'{}': {}", name, e.getMessage());
-      return ReplyLayout.replyLost(String.valueOf(e.getMessage()));
+      return ReplyLayout.noReply(String.valueOf(e.getMessage()));
     }
   }
 
@@ -174,6 +216,10 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
   public byte[] query(byte[] bytes) {
     if (RequestLayout.isWholeState(bytes)) {
       return reply(state);
+    }
+    int needed = RequestLayout.checkedVersion(bytes);
+    if (needed > 0) {
+      return needed > version ? tooEarly(needed) : reply(version);
     }
     if (!RequestLayout.isQuery(bytes)) {
       return ReplyLayout.refused("these bytes are no query of a replicated state");
@@ -193,7 +239,8 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
           Objects.requireNonNull(
               handler.function().apply(state, query), "the reply is null; reply with an Optional"));
     } catch (Exception e) {
-      return refusal(query, e);
+      log(query, e);
+      return ReplyLayout.refused("the handler threw " + e);
     }
   }
 
@@ -208,6 +255,7 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
     }
     DataOutputStream out = new DataOutputStream(to);
     out.writeByte(SNAPSHOT_FORMAT);
+    out.writeBoolean(isInUse);
     out.writeInt(bytes.length);
     out.write(bytes);
     out.flush();
@@ -216,7 +264,9 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
   @Override
   public void restore(InputStream from) throws IOException {
     DataInputStream in = new DataInputStream(from);
-    int length = in.readUnsignedByte() == SNAPSHOT_FORMAT ? in.readInt() : -1;
+    boolean isKnown = in.read() == SNAPSHOT_FORMAT;
+    boolean wasInUse = isKnown && in.readBoolean();
+    int length = isKnown ? in.readInt() : -1;
     byte[] bytes = in.readNBytes(Math.max(0, length));
     if (bytes.length != length) {
       throw new IOException(
@@ -225,6 +275,7 @@ final class ReplicatedMachine<S> implements StateMachine, ResultDigest {
     }
     try {
       state = asState(values.read(STATE, bytes));
+      isInUse = wasInUse;
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -41,10 +41,15 @@ public interface ReplicatedRef<S> extends AutoCloseable {
 
   /**
    * Like {@link #ask}, but the command takes effect once for each key, even if another process asks
-   * again. Each call gets the first reply. That includes a refusal by the handler.
+   * again. Each call gets the first reply. That includes a refusal by the handler. A call that
+   * fails says nothing about earlier calls, so repeat it with the same key.
    *
-   * @param key 1 to 255 bytes of UTF-8, such as an order number. A different command with the same
-   *     key is refused, and commands are compared by their serialized bytes
+   * <p>A call with a known key and other serialized bytes is not applied, and fails as one that may
+   * be done. So keep the sets and maps of the command sorted: {@code Set.of} and {@code Map.of}
+   * have another order in each JVM. A repeated call also fails in that way if the member had no
+   * room for the first reply. It keeps 64 MiB of replies.
+   *
+   * @param key 1 to 255 bytes of UTF-8, such as an order number
    * @param remembered how long the group remembers the key
    * @throws IllegalArgumentException if the key is empty or too long, or {@code remembered} is not
    *     positive
@@ -84,6 +89,9 @@ public interface ReplicatedRef<S> extends AutoCloseable {
    * @throws IllegalArgumentException if the timeout is not positive
    */
   ReplicatedRef<S> withTimeout(Duration timeout);
+
+  /** The timeout of the requests of this handle. */
+  Duration timeout();
 
   /** The name of the group. */
   String name();

@@ -20,17 +20,39 @@ public final class ReplicatedValue<C, S> extends Replicated<S> {
   private final Handlers<S> handlers;
 
   ReplicatedValue(String name, S emptyState, Class<C> commandType, BiFunction<S, C, S> handler) {
+    this(name, emptyState, with(new Handlers<>(), commandType, handler));
+  }
+
+  private ReplicatedValue(String name, S emptyState, Handlers<S> handlers) {
     super(name);
-    Objects.requireNonNull(handler, "handler");
     this.emptyState = Objects.requireNonNull(emptyState, "emptyState");
-    this.handlers =
-        new Handlers<S>()
-            .onAny(
-                boxed(commandType),
-                (state, command) -> {
-                  S next = handler.apply(state, command);
-                  return Update.of(next, next);
-                });
+    this.handlers = handlers;
+  }
+
+  /**
+   * Returns this definition with another function from the given version on, for a rolling upgrade;
+   * see {@link Handlers#fromVersion}.
+   *
+   * @param version 2 in the first call. In each further call, the same number or the next one
+   * @param commandType the type of all commands, or the class of a new or changed command
+   * @throws IllegalArgumentException if the version is any other number
+   */
+  public <D extends C> ReplicatedValue<C, S> fromVersion(
+      int version, Class<D> commandType, BiFunction<S, D, S> handler) {
+    boolean isBegun = version > 1 && version == handlers.newestVersion();
+    Handlers<S> earlier = isBegun ? handlers : handlers.fromVersion(version);
+    return new ReplicatedValue<>(name(), emptyState, with(earlier, commandType, handler));
+  }
+
+  private static <C, S> Handlers<S> with(
+      Handlers<S> earlier, Class<C> commandType, BiFunction<S, C, S> handler) {
+    Objects.requireNonNull(handler, "handler");
+    return earlier.onAny(
+        boxed(commandType),
+        (state, command) -> {
+          S next = handler.apply(state, command);
+          return Update.of(next, next);
+        });
   }
 
   /** Scala's {@code classOf[Long]} is the primitive class, of which no command is an instance. */

@@ -5,18 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/**
- * The bytes of replies; see "Replicated state" in {@code docs/format.md}.
- *
- * <p>The text of a failure may differ between members, because it comes from an exception. Sessions
- * count the bytes of the replies that they keep, and all members have to count alike. So that text
- * always has the same length.
- */
+/** The bytes of replies; see "Replicated state" in {@code docs/format.md}. */
 final class ReplyLayout {
   private static final byte REPLIED = (byte) 0xD0;
   private static final byte REFUSED = (byte) 0xD1;
-  private static final byte REPLY_LOST = (byte) 0xD2;
-  private static final int TEXT_BYTES = 512;
+  private static final byte NO_REPLY = (byte) 0xD2;
+  private static final byte NOT_KEPT = (byte) 0xD3;
+  private static final int MAX_TEXT_BYTES = 1024;
 
   private ReplyLayout() {}
 
@@ -29,26 +24,32 @@ final class ReplyLayout {
     return failure(REFUSED, why);
   }
 
-  /** The handler has run, but its reply cannot be serialized. */
-  static byte[] replyLost(String why) {
-    return failure(REPLY_LOST, why);
+  /** The handler has run, but it failed or its reply cannot be serialized. */
+  static byte[] noReply(String why) {
+    return failure(NO_REPLY, why);
+  }
+
+  /** Takes the place of a reply that a member has no room to keep. */
+  static byte[] notKept(byte[] reply) {
+    return ByteBuffer.allocate(1 + Long.BYTES).put(NOT_KEPT).putLong(digest(reply)).array();
   }
 
   private static byte[] failure(byte kind, String why) {
-    byte[] reply = new byte[1 + TEXT_BYTES];
-    Arrays.fill(reply, (byte) ' ');
-    reply[0] = kind;
     byte[] text = why.getBytes(UTF_8);
-    System.arraycopy(text, 0, reply, 1, Math.min(text.length, TEXT_BYTES));
-    return reply;
+    int length = Math.min(text.length, MAX_TEXT_BYTES);
+    return ByteBuffer.allocate(1 + length).put(kind).put(text, 0, length).array();
   }
 
   static boolean isReplied(byte[] reply) {
-    return reply.length > 0 && reply[0] == REPLIED;
+    return is(REPLIED, reply);
   }
 
   static boolean isRefused(byte[] reply) {
-    return reply.length == 1 + TEXT_BYTES && reply[0] == REFUSED;
+    return is(REFUSED, reply);
+  }
+
+  private static boolean is(byte kind, byte[] reply) {
+    return reply.length > 0 && reply[0] == kind;
   }
 
   static byte[] value(byte[] reply) {
@@ -57,17 +58,25 @@ final class ReplyLayout {
 
   /** Why the reply has no value. */
   static String text(byte[] reply) {
-    return reply.length == 1 + TEXT_BYTES && (reply[0] == REFUSED || reply[0] == REPLY_LOST)
-        ? new String(reply, 1, TEXT_BYTES, UTF_8).stripTrailing()
+    if (is(REFUSED, reply) || is(NO_REPLY, reply)) {
+      return new String(reply, 1, reply.length - 1, UTF_8);
+    }
+    return is(NOT_KEPT, reply)
+        ? "the member had no room to keep its reply for a repeated request; use smaller replies,"
+            + " or remember keys for a shorter time"
         : "the group runs a state machine of the byte API, and not this definition";
   }
 
   /**
    * What members compare of a reply. It ignores the order of the bytes, because serializers write
-   * equal sets and maps in different orders. It also ignores the text of a failure.
+   * equal sets and maps in different orders. It also ignores the text of a failure, which comes
+   * from an exception, and a value that may be compressed on some member.
    */
   static long digest(byte[] reply) {
-    if (!isReplied(reply)) {
+    if (is(NOT_KEPT, reply)) {
+      return ByteBuffer.wrap(reply).getLong(1);
+    }
+    if (!isReplied(reply) || SerializedValues.mayBeCompressed(reply, 1)) {
       return reply.length == 0 ? 0 : reply[0];
     }
     long sum = 0;

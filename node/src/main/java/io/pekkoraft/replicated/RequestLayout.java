@@ -5,20 +5,26 @@ import java.util.Arrays;
 
 /** The bytes of commands and queries; see "Replicated state" in {@code docs/format.md}. */
 final class RequestLayout {
+  private static final byte PROBE = (byte) 0xC0;
   private static final byte COMMAND = (byte) 0xC1;
   private static final byte QUERY = (byte) 0xC2;
   private static final byte WHOLE_STATE = (byte) 0xC3;
+  private static final byte VERSION_CHECK = (byte) 0xC4;
   private static final int COMMAND_HEADER = 1 + Integer.BYTES;
 
   private RequestLayout() {}
 
   /** Bytes that change nothing when they are proposed. */
-  static byte[] noCommand() {
-    return new byte[0];
+  static byte[] probe() {
+    return new byte[] {PROBE};
+  }
+
+  static boolean isProbe(byte[] command) {
+    return command.length == 1 && command[0] == PROBE;
   }
 
   /**
-   * @param version the first one that has a handler for the command
+   * @param version the one that the command needs
    */
   static byte[] command(int version, byte[] value) {
     return ByteBuffer.allocate(COMMAND_HEADER + value.length)
@@ -49,6 +55,18 @@ final class RequestLayout {
 
   static byte[] valueOfQuery(byte[] query) {
     return Arrays.copyOfRange(query, 1, query.length);
+  }
+
+  /** A query that is refused until the group uses this version. */
+  static byte[] versionCheck(int version) {
+    return ByteBuffer.allocate(1 + Integer.BYTES).put(VERSION_CHECK).putInt(version).array();
+  }
+
+  /** The version that a query checks; less than 1 if it is no such check. */
+  static int checkedVersion(byte[] query) {
+    return query.length == 1 + Integer.BYTES && query[0] == VERSION_CHECK
+        ? ByteBuffer.wrap(query).getInt(1)
+        : 0;
   }
 
   static byte[] wholeState() {

@@ -1,9 +1,11 @@
 package io.pekkoraft.replicated;
 
+import com.esotericsoftware.kryo.kryo5.io.Input;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.callback.UserCode;
 import java.io.NotSerializableException;
 import java.lang.reflect.Modifier;
+import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.DisabledJavaSerializer;
@@ -21,6 +23,12 @@ final class SerializedValues {
       super(message, cause);
     }
   }
+
+  /** By default, Pekko's JSON serializer compresses what is larger. */
+  private static final int COMPRESSED_ABOVE = 32 * 1024;
+
+  private static final int GZIP_MAGIC = 0x1F8B08;
+  private static final int LZ4_MAGIC = 0x87D96DF6;
 
   private final Serialization serialization;
   private final Codec<Object> codec;
@@ -80,6 +88,22 @@ final class SerializedValues {
           e);
     }
     return bytes;
+  }
+
+  /**
+   * Whether Pekko's Jackson serializers have compressed a value, or do so with their default
+   * settings. Equal values may then have quite different bytes on different members.
+   *
+   * @param offset where the bytes begin that {@link #write} has returned
+   */
+  static boolean mayBeCompressed(byte[] bytes, int offset) {
+    Input input = new Input(bytes);
+    input.setPosition(offset + Integer.BYTES);
+    int manifestBytes = input.readVarInt(true);
+    int start = input.position() + manifestBytes;
+    int length = bytes.length - start;
+    int magic = length < Integer.BYTES ? 0 : ByteBuffer.wrap(bytes).getInt(start);
+    return length > COMPRESSED_ABOVE || magic >>> 8 == GZIP_MAGIC || magic == LZ4_MAGIC;
   }
 
   /** Only a final class is checked, because the subclasses of any other may have serializers. */

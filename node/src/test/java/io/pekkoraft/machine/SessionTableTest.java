@@ -251,6 +251,70 @@ class SessionTableTest {
         .hasSize((int) ((2 * SessionTable.RESERVED_BYTES) >> 20));
   }
 
+  /** Answers every command with so many bytes. Another member's answers have another size. */
+  private static final class Varying extends Witness implements VaryingResults {
+    private static final byte[] PLACEHOLDER = {7};
+    private final byte[] result;
+
+    Varying(int resultBytes) {
+      result = new byte[resultBytes];
+    }
+
+    @Override
+    public byte[] apply(CommandContext context, LogEntry command) {
+      return result;
+    }
+
+    @Override
+    public VaryingResults varyingResults() {
+      return this;
+    }
+
+    @Override
+    public long digestOf(byte[] any) {
+      return 0;
+    }
+
+    @Override
+    public byte[] placeholderFor(byte[] any) {
+      return PLACEHOLDER;
+    }
+  }
+
+  private byte[] result(Varying machine, SessionRequest request) {
+    byte[] payload = SessionEntry.toPayload(request.toBytes(), second * SECOND);
+    LogEntry entry = LogEntry.following(0, ++index, 1, LogEntry.Kind.SESSION, payload);
+    return committed(table.apply(entry, false, machine)).result();
+  }
+
+  @Test
+  void results_of_varying_size_refuse_no_command_and_take_bounded_room() {
+    Varying machine = new Varying(4 << 20);
+    Function<Integer, SessionRequest> key =
+        number -> new SessionRequest.Keyed("k" + number, SECOND, new byte[0]);
+    for (int number = 1; number <= 20; number++) {
+      assertThat(result(machine, key.apply(number))).hasSize(4 << 20);
+    }
+    assertThat(result(machine, key.apply(16))).hasSize(4 << 20);
+    assertThat(result(machine, key.apply(17))).isEqualTo(Varying.PLACEHOLDER);
+
+    result(machine, new SessionRequest.Open(10 * SECOND));
+    long session = index;
+    Function<Integer, SessionRequest> command =
+        number -> new SessionRequest.Command(session, number, 1, new byte[0]);
+    for (int number = 1; number <= 3; number++) {
+      assertThat(result(machine, command.apply(number))).hasSize(4 << 20);
+    }
+    assertThat(result(machine, command.apply(1))).hasSize(4 << 20);
+    assertThat(result(machine, command.apply(3))).isEqualTo(Varying.PLACEHOLDER);
+    assertThat(table.sessions().bytes())
+        .isLessThan(SessionTable.MAX_BYTES + SessionTable.RESERVED_BYTES);
+
+    second = 2; // the keys expire, and their room is free again
+    result(machine, key.apply(21));
+    assertThat(result(machine, key.apply(21))).hasSize(4 << 20);
+  }
+
   // --- snapshots
 
   private static byte[] snapshot(ProtocolState table, byte[] state) {

@@ -425,12 +425,7 @@ public final class Cluster extends MessagesInHand {
   }
 
   private ReplicatedClients replicated() {
-    if (replicated == null) {
-      throw new IllegalStateException(
-          "this cluster runs no replicated state; use @RaftTest(replicated = ...) or"
-              + " RaftTestKit.replicating");
-    }
-    return replicated;
+    return ReplicatedClients.required(replicated);
   }
 
   /**

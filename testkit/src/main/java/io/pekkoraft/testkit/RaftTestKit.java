@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigValue;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.host.SettingsReader;
 import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedInternals;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.client.ReplicatedClients;
 import io.pekkoraft.testkit.engine.SimulatedMember;
@@ -281,6 +282,33 @@ public final class RaftTestKit {
     RaftTestKit copy = copy();
     copy.view = machine -> ofState.apply(type.cast(machine));
     return copy;
+  }
+
+  /**
+   * Like {@link #comparedBy}, for a {@link Replicated} state. For a record that holds a {@code
+   * HashSet}, pass {@code state -> state}.
+   *
+   * @param type the class of the state
+   * @throws IllegalStateException if this kit runs no replicated state
+   */
+  public <S> RaftTestKit stateComparedBy(Class<S> type, Function<S, ?> ofState) {
+    var unused = ReplicatedClients.required(replicated);
+    return comparedBy(
+        StateMachine.class,
+        machine -> ofState.apply(type.cast(ReplicatedInternals.copyOfState(machine))));
+  }
+
+  /**
+   * Like {@link #commands}, for a {@link Replicated} state: the function returns commands of the
+   * definition.
+   *
+   * @throws IllegalStateException if this kit runs no replicated state
+   */
+  public RaftTestKit randomCommands(Function<RandomGenerator, ?> newCommand) {
+    ReplicatedClients clients = ReplicatedClients.required(replicated);
+    return commands(
+        newCommand.andThen(
+            ReplicatedInternals.commandWriter(clients.definition(), clients.system())));
   }
 
   /**

@@ -44,6 +44,18 @@ public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system)
     return new ReplicatedClients(definition, shared);
   }
 
+  /**
+   * @param clients of a kit or a cluster; null if it runs a state machine of the byte API
+   */
+  public static ReplicatedClients required(@Nullable ReplicatedClients clients) {
+    if (clients == null) {
+      throw new IllegalStateException(
+          "this test runs no replicated state; use @RaftTest(replicated = ...) or"
+              + " RaftTestKit.replicating");
+    }
+    return clients;
+  }
+
   public StateMachine newStateMachine() {
     return ReplicatedInternals.checkedStateMachine(definition, system);
   }

@@ -9,6 +9,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.MachineAdapter;
 import io.pekkoraft.machine.SnapshotFileAccess;
+import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
@@ -292,6 +293,14 @@ final class SimulatedStateMachine {
     @Override
     public long stateHash() {
       return state.stateHash();
+    }
+
+    @Override
+    public @Nullable VaryingResults varyingResults() {
+      return state instanceof ApplicationState application
+              && application.machine() instanceof VaryingResults varying
+          ? varying
+          : null;
     }
 
     @Override

@@ -54,7 +54,10 @@ public @interface RaftTest {
   @SuppressWarnings("rawtypes") // the default has to be a class literal
   Class<? extends Replicated> replicated() default Replicated.class;
 
-  /** The number of members. It applies only together with {@link #stateMachine}. */
+  /**
+   * The number of members. It applies only together with {@link #stateMachine} or {@link
+   * #replicated}.
+   */
   int members() default 3;
 
   /** The number of seeds for which the test runs. */
