@@ -8,6 +8,8 @@ import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftGroupSetup;
 import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.replicated.ReplicatedValue;
+import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.Machine;
@@ -49,6 +51,7 @@ final class AppProcess {
   private final Run run;
   private final Machine machine;
   private final @Nullable RaftStructures structures;
+  private final @Nullable ReplicatedValueRef<Long, Long> replicated;
   private final List<Pending> pending = new ArrayList<>();
 
   /** When the newest successful request of each kind began. */
@@ -76,6 +79,7 @@ final class AppProcess {
     }
     client = connect(Group.LEDGER, ledger);
     structures = run.mix.groups.contains(Group.STRUCTURES) ? startStructures() : null;
+    replicated = run.mix.groups.contains(Group.REPLICATED) ? startReplicated() : null;
     every(TICK_MILLIS, this::tick, false);
   }
 
@@ -124,6 +128,16 @@ final class AppProcess {
 
   RaftStructures structures() {
     return Objects.requireNonNull(structures, "this mix has no structures");
+  }
+
+  private ReplicatedValueRef<Long, Long> startReplicated() {
+    ReplicatedValue<Long, Long> definition = ReplicatedWorkload.definition(run.replicatedHistory);
+    PekkoRaft raft = PekkoRaft.get(system);
+    return node.kind == Node.Kind.CLIENT ? raft.connect(definition) : raft.start(definition);
+  }
+
+  ReplicatedValueRef<Long, Long> replicated() {
+    return Objects.requireNonNull(replicated, "this mix has no replicated state");
   }
 
   /** The application keeps its handle of the ledger, even after a deletion. */

@@ -31,6 +31,7 @@ final class Catalog {
   /** Lower seeds never draw these, so the seeds that are recorded for mutants stay valid. */
   static final List<Workload.Kind> LATER_WORKLOADS =
       List.of(
+          new Workload.Kind("replicated state", 0.7, Group.REPLICATED, ReplicatedWorkload::new),
           new Workload.Kind("streams", 0.7, Group.STRUCTURES, StreamWorkload::new),
           new Workload.Kind("withLock", 0.7, Group.STRUCTURES, WithLockWorkload::new),
           new Workload.Kind("map calls", 0.7, Group.STRUCTURES, MapCallsWorkload::new));

@@ -5,7 +5,9 @@ enum Group {
   /** Runs the application's own state machine, {@link Ledger}. */
   LEDGER("ledger"),
   STRUCTURES("structures"),
-  COORDINATION("coordination");
+  COORDINATION("coordination"),
+  /** Runs the definition of {@link ReplicatedWorkload}. */
+  REPLICATED("replicated");
 
   final String id;
 

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** All that the members have applied to the ledger, and what clients were told about it. */
+/** All that the members have applied in one group, and what clients were told about it. */
 final class History {
   private final Run run;
   private final Map<Long, State> states = new HashMap<>(Map.of(0L, State.EMPTY));
@@ -52,6 +52,12 @@ final class History {
     return states.computeIfAbsent(hash, absent -> new State(before, command, hash));
   }
 
+  /** A client was told that this command is certainly not done. */
+  void refuse(long command, Outcome outcome) {
+    refused.put(command, outcome);
+    requireNotBoth(command);
+  }
+
   private void requireNotBoth(long command) {
     run.require(
         !(refused.containsKey(command) && applied.contains(command)),
@@ -77,8 +83,7 @@ final class History {
           } else if (outcome.mayBeDone()) {
             run.story.reached(Situation.INDETERMINATE_ANSWER);
           } else {
-            refused.put(command.id(), outcome);
-            requireNotBoth(command.id());
+            refuse(command.id(), outcome);
           }
           then.accept(outcome);
         });

@@ -22,6 +22,7 @@ final class Run {
   final SplittableRandom random;
   final Story story;
   final History history;
+  final History replicatedHistory;
   final EffectReceiver effects;
   final RealFiles files;
   final Deployment deployment;
@@ -56,6 +57,7 @@ final class Run {
     random = mix.stream("run");
     story = new Story(world);
     history = new History(this);
+    replicatedHistory = new History(this);
     effects = new EffectReceiver(this);
     deployment = new Deployment(this);
     service = new Service(this);

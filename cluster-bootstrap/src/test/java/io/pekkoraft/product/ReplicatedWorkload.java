@@ -1,0 +1,168 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.api.RaftRequestException;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedValue;
+import io.pekkoraft.replicated.ReplicatedValueRef;
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Commands and reads of the typed API, through one handle for the whole life of each process.
+ *
+ * <p>The state is a hash of all commands so far, so each reply shows the whole sequence that led to
+ * it. No command may be in that sequence twice, all replies must lie on one sequence, and each must
+ * include what any process had seen when its request began.
+ */
+final class ReplicatedWorkload implements Workload {
+  private static final String COMMAND = "a typed command";
+  private static final String KEYED = "a typed command with a key";
+  private static final String READ = "a typed read";
+  private static final int ATTEMPTS = 4;
+
+  private final Run run;
+  private final History history;
+
+  /** This group's sequence in each era of the ledger. Only what clients have seen is in it. */
+  private final IdentityHashMap<Era, Era> eras = new IdentityHashMap<>();
+
+  ReplicatedWorkload(Run run) {
+    this.run = run;
+    this.history = run.replicatedHistory;
+  }
+
+  /** A command is its id. */
+  static ReplicatedValue<Long, Long> definition(History history) {
+    return Replicated.of(
+        Group.REPLICATED.id,
+        State.EMPTY.hash,
+        Long.class,
+        (hash, command) -> history.apply(history.state(hash), command, 1).hash);
+  }
+
+  @Override
+  public void start(AppProcess process) {
+    List.of(COMMAND, KEYED, READ).forEach(kind -> process.expect(Group.REPLICATED, kind));
+    process.every(250, () -> ask(process));
+    process.every(600, () -> askOnce(process, begin(), newCommand(), 1));
+    process.every(250, () -> read(process));
+  }
+
+  /** What was known when a request began. */
+  private record Start(long nanos, Era era, State seen) {}
+
+  private Start begin() {
+    return new Start(run.now(), era(), era().confirmed);
+  }
+
+  private Era era() {
+    return eras.computeIfAbsent(run.history.era(), ofLedger -> new Era(run, State.EMPTY));
+  }
+
+  private long newCommand() {
+    return history.newCommand(LedgerCommand.Kind.PLAIN, 0).id();
+  }
+
+  private void ask(AppProcess process) {
+    Start start = begin();
+    long command = newCommand();
+    request(
+        process,
+        COMMAND,
+        ref -> ref.ask(command),
+        state -> replied(process, COMMAND, start, command, state),
+        failure -> {
+          if (!failure.mayBeDone()) {
+            history.refuse(command, failure.outcome());
+          }
+        });
+  }
+
+  /**
+   * @param start of the first attempt, because every attempt gets the first reply
+   */
+  private void askOnce(AppProcess process, Start start, long command, int attempt) {
+    Runnable retry =
+        () -> {
+          if (attempt < ATTEMPTS) {
+            AppProcess other = run.any(run.deployment.users()).process();
+            other.after(run.random.nextInt(500), () -> askOnce(other, start, command, attempt + 1));
+          }
+        };
+    request(
+        process,
+        KEYED,
+        ref -> ref.askOnce("key " + command, Duration.ofHours(1), command),
+        state -> {
+          replied(process, KEYED, start, command, state);
+          if (run.chance(0.3)) {
+            retry.run();
+          }
+        },
+        failure -> retry.run());
+  }
+
+  private void read(AppProcess process) {
+    Start start = begin();
+    ReadConsistency consistency =
+        run.chance(0.7) ? ReadConsistency.linearizable() : ReadConsistency.lease();
+    request(
+        process,
+        READ,
+        ref -> ref.state(consistency),
+        state -> seen(process, READ, start, state, start.seen().position),
+        failure ->
+            run.require(
+                !failure.mayBeDone(),
+                Invariant.TRUE_ANSWERS,
+                () -> "a read ended with " + failure));
+  }
+
+  private void replied(AppProcess process, String kind, Start start, long command, State state) {
+    run.require(
+        state.command == command,
+        Invariant.TRUE_ANSWERS,
+        () -> process.node + " was told that typed command " + command + " has led to " + state);
+    seen(process, kind, start, state, start.seen().position + 1);
+  }
+
+  private void seen(AppProcess process, String kind, Start start, State state, int leastPosition) {
+    if (start.era() == era()) {
+      start.era().add(state, "the group that answered " + kind + " at " + process.node);
+      run.require(
+          state.position >= leastPosition,
+          Invariant.CONFIRMED_IS_KEPT,
+          () -> "%s at %s got %s after %s".formatted(kind, process.node, state, start.seen()));
+      start.era().confirm(state);
+      process.served(kind, start.nanos());
+    }
+  }
+
+  /** Any failure other than a {@link RaftRequestException} ends the run. */
+  private void request(
+      AppProcess process,
+      String kind,
+      Function<ReplicatedValueRef<Long, Long>, CompletionStage<Long>> call,
+      Consumer<State> onReply,
+      Consumer<RaftRequestException> onFailure) {
+    Duration timeout = Duration.ofMillis(run.random.nextInt(1, 6_000));
+    CompletionStage<Runnable> next =
+        call.apply(process.replicated().withTimeout(timeout))
+            .handle(
+                (hash, thrown) -> {
+                  if (thrown == null) {
+                    return () -> onReply.accept(history.state(hash));
+                  } else if (thrown.getCause() instanceof RaftRequestException failure) {
+                    return () -> onFailure.accept(failure);
+                  }
+                  throw new CompletionException(thrown);
+                });
+    process.request(kind, timeout, next, Runnable::run);
+  }
+}
