@@ -4,6 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.replicated.ReplicatedRef;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts a {@link Load} on a member: one thread of its own proposes, as many as may be unanswered,
@@ -21,6 +23,7 @@ final class ClosedLoop {
   private static final long PAUSE_AFTER_FAILURE_NANOS = 1_000_000;
 
   private final RaftGroup member;
+  private final @Nullable ReplicatedRef<Long> typed;
   private final RoundTrips roundTrips;
   private final Load load;
   private final byte[] command;
@@ -29,8 +32,10 @@ final class ClosedLoop {
   private final AtomicLong writes = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
 
-  private ClosedLoop(RaftGroup member, RoundTrips roundTrips, Load load) {
+  private ClosedLoop(
+      RaftGroup member, @Nullable ReplicatedRef<Long> typed, RoundTrips roundTrips, Load load) {
     this.member = member;
+    this.typed = typed;
     this.roundTrips = roundTrips;
     this.load = load;
     this.command = new byte[load.payloadBytes()];
@@ -38,10 +43,15 @@ final class ClosedLoop {
     new Random(1).nextBytes(command);
   }
 
-  /** Returns when the time is over, or the writes are done, and everything is answered. */
-  static LoadResult run(RaftGroup member, RoundTrips roundTrips, Load load)
+  /**
+   * Returns when the time is over, or the writes are done, and everything is answered.
+   *
+   * @param typed takes the writes, if the member runs the {@link TypedCounter}
+   */
+  static LoadResult run(
+      RaftGroup member, @Nullable ReplicatedRef<Long> typed, RoundTrips roundTrips, Load load)
       throws InterruptedException {
-    return new ClosedLoop(member, roundTrips, load).run();
+    return new ClosedLoop(member, typed, roundTrips, load).run();
   }
 
   private LoadResult run() throws InterruptedException {
@@ -82,7 +92,7 @@ final class ClosedLoop {
                 ended(startNanos, outcome instanceof ReadOutcome.Answered, outcome));
   }
 
-  private void ended(long startNanos, boolean done, Object outcome) {
+  private void ended(long startNanos, boolean done, @Nullable Object outcome) {
     if (done) {
       latency.record(System.nanoTime() - startNanos);
       writes.incrementAndGet();
@@ -93,6 +103,13 @@ final class ClosedLoop {
   }
 
   private void propose(long startNanos) {
+    if (typed != null) {
+      var unused =
+          typed
+              .ask(new TypedCounter.Count(command))
+              .whenComplete((count, failure) -> ended(startNanos, failure == null, failure));
+      return;
+    }
     var unused =
         member
             .propose(command, REQUEST_TIMEOUT)

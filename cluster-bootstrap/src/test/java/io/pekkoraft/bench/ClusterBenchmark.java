@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -104,6 +105,19 @@ public final class ClusterBenchmark {
         "flushes/write",
         "other work");
     OUT.println("|---|---:|---:|---:|---:|---:|---:|---:|---:|");
+    if (options.typedRounds() > 0) {
+      compareWithTyped();
+    } else {
+      measureRows();
+    }
+    if (!spoilt.isEmpty()) {
+      OUT.printf(
+          "%nOther work took more than %.0f %% of the machine's CPU: these rows mean little: %s.%n",
+          100 * MUCH_OTHER_WORK, String.join("; ", spoilt));
+    }
+  }
+
+  private void measureRows() throws Exception {
     if (options.seconds() > 0) {
       measureWrites();
     }
@@ -113,17 +127,16 @@ public final class ClusterBenchmark {
     if (options.restarts() > 0) {
       measureRestarts();
     }
-    if (!spoilt.isEmpty()) {
-      OUT.printf(
-          "%nOther work took more than %.0f %% of the machine's CPU: these rows mean little: %s.%n",
-          100 * MUCH_OTHER_WORK, String.join("; ", spoilt));
-    }
   }
 
   private Group open(String name) throws IOException {
+    return open(name, "");
+  }
+
+  private Group open(String name, String settings) throws IOException {
     return options.processes() == 3
-        ? openProcesses(name, "")
-        : new OneProcess(directory(name), options.settings());
+        ? openProcesses(name, settings)
+        : new OneProcess(directory(name), settings + "\n" + options.settings());
   }
 
   private ThreeProcesses openProcesses(String name, String settings) throws IOException {
@@ -181,16 +194,36 @@ public final class ClusterBenchmark {
     try (Group group = open("writes")) {
       warmUp(group);
       for (Load row : options.rows()) {
-        measureWrites(group, row);
+        measureWrites(group, row, "");
       }
       for (Load row : options.reads()) {
-        measureWrites(group, row);
+        measureWrites(group, row, "");
       }
     }
     delete(directory("writes"));
   }
 
-  private void measureWrites(Group group, Load row)
+  /** The two groups take turns, because the speed of a machine changes from minute to minute. */
+  private void compareWithTyped() throws Exception {
+    Load row = load(options.outstandingWrites(), options.payloadBytes(), options.seconds());
+    double[] ratios = new double[options.typedRounds()];
+    try (Group bytes = open("bytes");
+        Group typed = open("typed", TypedCounter.SETTINGS)) {
+      warmUp(bytes);
+      warmUp(typed);
+      for (int round = 0; round < ratios.length; round++) {
+        double ofBytes = measureWrites(bytes, row, "byte API, ").writesPerSecond();
+        ratios[round] = measureWrites(typed, row, "typed API, ").writesPerSecond() / ofBytes;
+      }
+    }
+    Arrays.sort(ratios);
+    int last = ratios.length - 1;
+    OUT.printf(
+        "%nThe typed API reaches %.2f of the byte API's writes (median; from %.2f to %.2f).%n",
+        (ratios[last / 2] + ratios[(last + 1) / 2]) / 2, ratios[0], ratios[last]);
+  }
+
+  private LoadResult measureWrites(Group group, Load row, String prefix)
       throws InterruptedException, ExecutionException {
     int outstanding = row.outstanding();
     int payloadBytes = row.payloadBytes();
@@ -204,8 +237,9 @@ public final class ClusterBenchmark {
       throw new IllegalStateException("no write of " + payloadBytes + " bytes was committed");
     }
     String name =
-        "%s%,d bytes, %,d outstanding%s%s"
+        "%s%s%,d bytes, %,d outstanding%s%s"
             .formatted(
+                prefix,
                 switch (row.what()) {
                   case WRITES -> "";
                   case READS -> "reads, ";
@@ -228,6 +262,7 @@ public final class ClusterBenchmark {
         "%.1f".formatted((after.cpuNanos() - before.cpuNanos()) / 1e3 / result.writes()),
         "%.3f".formatted((after.flushes() - before.flushes()) / 3.0 / result.writes()),
         judge(name, others));
+    return result;
   }
 
   private void measureKills() throws Exception {

@@ -40,6 +40,12 @@ final class Counter implements StateMachine {
     return next.reached();
   }
 
+  /** For a count that is kept elsewhere. */
+  void set(long now) {
+    count.set(now);
+    look(now);
+  }
+
   private void look(long now) {
     Awaited next = awaited;
     if (next != null && now >= next.count()) {
@@ -76,7 +82,6 @@ final class Counter implements StateMachine {
 
   @Override
   public void restore(InputStream in) throws IOException {
-    count.set(new DataInputStream(in).readLong());
-    look(count.get());
+    set(new DataInputStream(in).readLong());
   }
 }

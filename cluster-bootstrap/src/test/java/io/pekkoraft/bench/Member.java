@@ -7,6 +7,7 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.persistence.wal.WalStores;
+import io.pekkoraft.replicated.ReplicatedRef;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 
 /** One of three members, embedded and configured as README.md shows it to applications. */
 final class Member implements AutoCloseable {
@@ -35,6 +37,7 @@ final class Member implements AutoCloseable {
   private final Path directory;
   private final ActorSystem<Void> system;
   private final RaftGroup group;
+  private final @Nullable ReplicatedRef<Long> typed;
   private final RoundTrips roundTrips;
 
   /**
@@ -60,7 +63,9 @@ final class Member implements AutoCloseable {
             .withFallback(ConfigFactory.load());
     this.system = ActorSystem.create(Behaviors.empty(), "benchmark", config);
     this.counter = new Counter(config.hasPath(USES_TIME) && config.getBoolean(USES_TIME));
-    this.group = PekkoRaft.get(system).start("counter", counter);
+    PekkoRaft raft = PekkoRaft.get(system);
+    this.typed = config.hasPath(TypedCounter.SWITCH) ? raft.start(new TypedCounter(counter)) : null;
+    this.group = typed == null ? raft.start("counter", counter) : typed.member();
     int next = ports.get((index + 1) % ports.size());
     this.roundTrips = new RoundTrips(system, "pekko://benchmark@127.0.0.1:" + next);
   }
@@ -98,7 +103,7 @@ final class Member implements AutoCloseable {
   }
 
   LoadResult run(Load load) throws InterruptedException {
-    return ClosedLoop.run(group, roundTrips, load);
+    return ClosedLoop.run(group, typed, roundTrips, load);
   }
 
   /**

@@ -24,6 +24,7 @@ final class Options {
   private int processes = 3;
   private String heap = "512m";
   private int writes;
+  private int typedRounds;
   private Path directory = Path.of("target", "cluster-benchmark");
   private final List<String> settings = new ArrayList<>();
 
@@ -68,6 +69,7 @@ final class Options {
       case "--processes" -> processes = processes(value);
       case "--heap" -> heap = given(name, value);
       case "--writes" -> writes = number(name, value, 0, Integer.MAX_VALUE);
+      case "--typed" -> typedRounds = number(name, value, 0, 1000);
       case "--directory" -> directory = Path.of(given(name, value));
       case "--set" -> settings.add(given(name, value));
       default -> throw new IllegalArgumentException("unknown: " + name);
@@ -152,6 +154,11 @@ final class Options {
   /** 0 if there are rows; otherwise how many writes there are instead, and with what. */
   int writes() {
     return writes;
+  }
+
+  /** How often the byte API and the typed API take turns; 0 if they are not compared. */
+  int typedRounds() {
+    return typedRounds;
   }
 
   int outstandingWrites() {
