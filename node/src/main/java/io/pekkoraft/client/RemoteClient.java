@@ -71,6 +71,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
     queue =
         new RequestQueue(
             maxRequests + SPARE_REQUESTS,
+            RequestCredits.unlimited(),
             scheduler::monotonicNanos,
             system.settings().config().getDuration("pekko-raft.heartbeat-interval"),
             true);

@@ -66,18 +66,28 @@ public final class RequestQueue implements RequestChannel {
   private volatile @Nullable Outcome draining;
 
   /**
-   * The queue of a member in this process.
+   * The queue of a member that shares no limit with others.
    *
    * @param maxRequests how many may be unanswered
    * @param retryAfter how long a refused client is told to wait
    */
   public RequestQueue(int maxRequests, LongSupplier monotonicNanos, Duration retryAfter) {
-    this(maxRequests, monotonicNanos, retryAfter, false);
+    this(maxRequests, RequestCredits.unlimited(), monotonicNanos, retryAfter);
+  }
+
+  /** The queue of a member that shares credits with the other members of its process. */
+  public RequestQueue(
+      int maxRequests, RequestCredits credits, LongSupplier monotonicNanos, Duration retryAfter) {
+    this(maxRequests, credits, monotonicNanos, retryAfter, false);
   }
 
   RequestQueue(
-      int maxRequests, LongSupplier monotonicNanos, Duration retryAfter, boolean isRemote) {
-    this.slots = new RequestSlots(maxRequests);
+      int maxRequests,
+      RequestCredits credits,
+      LongSupplier monotonicNanos,
+      Duration retryAfter,
+      boolean isRemote) {
+    this.slots = new RequestSlots(maxRequests, credits.newAccount());
     this.monotonicNanos = monotonicNanos;
     this.createdNanos = monotonicNanos.getAsLong();
     this.retryAfter = retryAfter;
@@ -369,9 +379,9 @@ public final class RequestQueue implements RequestChannel {
     return closed != null || draining != null;
   }
 
-  /** How many requests may be unanswered. */
+  /** How many requests may be unanswered at present. */
   public int limit() {
-    return slots.capacity();
+    return slots.limit();
   }
 
   /** Whether all requests are answered. */

@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The unanswered requests of a {@link RequestQueue}, and their deadlines. Each request occupies one
- * of a fixed number of slots. Thread-safe, and without locks.
+ * of a fixed number of slots, and holds one of the process's credits. Thread-safe, and without
+ * locks.
  */
 final class RequestSlots {
-  /** Returned by {@link #reserve} if all slots are occupied. */
+  /** Returned by {@link #reserve} if all slots are occupied, or no credit is left. */
   static final int NONE = -1;
 
   private final AtomicReferenceArray<@Nullable QueuedRequest<?>> slots;
+
+  private final RequestCredits.Account credits;
 
   /** The slots from this one on were never used, and need no entry in {@link #released}. */
   private final AtomicInteger firstUnused = new AtomicInteger();
@@ -27,16 +30,29 @@ final class RequestSlots {
   /** No unanswered request has an earlier deadline. */
   private final AtomicLong earliestDeadline = new AtomicLong(Long.MAX_VALUE);
 
-  RequestSlots(int capacity) {
+  RequestSlots(int capacity, RequestCredits.Account credits) {
     this.slots = new AtomicReferenceArray<>(capacity);
+    this.credits = credits;
   }
 
-  int capacity() {
-    return slots.length();
+  /** How many slots may be occupied at present. */
+  int limit() {
+    return (int) Math.min(slots.length(), credits.allowance());
   }
 
   /** Takes a free slot, to be filled by {@link #put}; or returns {@link #NONE}. */
   int reserve() {
+    if (!credits.take()) {
+      return NONE;
+    }
+    int slot = freeSlot();
+    if (slot == NONE) {
+      credits.giveBack();
+    }
+    return slot;
+  }
+
+  private int freeSlot() {
     for (int unused = firstUnused.get(); unused < slots.length(); unused = firstUnused.get()) {
       if (firstUnused.compareAndSet(unused, unused + 1)) {
         return unused;
@@ -54,6 +70,7 @@ final class RequestSlots {
   void release(int slot) {
     slots.set(slot, null);
     released.add(slot);
+    credits.giveBack();
   }
 
   private void noteDeadline(long deadline) {

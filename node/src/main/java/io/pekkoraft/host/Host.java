@@ -1,5 +1,6 @@
 package io.pekkoraft.host;
 
+import io.pekkoraft.client.RequestCredits;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.time.Deadlines;
@@ -22,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the members of all groups in one process share: the transport, the event loop that runs it
- * and them, the timer for the deadlines of requests, the heap for logs, and the bandwidth for
- * snapshots. It also hands out each member's request queue. {@link RaftNode} builds a member from
- * these parts. There is one for each actor system, and it is safe to use from any thread.
+ * and them, the timer for the deadlines of requests, the credits for requests, the heap for logs,
+ * and the bandwidth for snapshots. {@link RaftNode} builds a member from these parts. There is one
+ * for each actor system, and it is safe to use from any thread.
  */
 public final class Host implements Extension {
   private static final Id ID = new Id();
@@ -46,6 +47,7 @@ public final class Host implements Extension {
   private final ExpiryTimer expiryTimer = new ExpiryTimer(this::scheduleExpiry);
   private @Nullable SnapshotBudget snapshotBudget;
   private @Nullable LogMemory logMemory;
+  private @Nullable RequestCredits requestCredits;
 
   private Host(ActorSystem<?> system) {
     this.system = system;
@@ -99,11 +101,21 @@ public final class Host implements Extension {
     return logMemory;
   }
 
-  /** The queue of one member, with the credits that {@code pekko-raft.max-requests} gives it. */
-  RequestQueue newRequestQueue(RaftNodeSettings member) {
+  /**
+   * Creates the queue of one member, which takes its credits from those of the process.
+   *
+   * @throws com.typesafe.config.ConfigException naming the key that is out of range
+   */
+  synchronized RequestQueue newRequestQueue(RaftNodeSettings member) {
+    if (requestCredits == null) {
+      requestCredits = RequestCredits.from(system.settings().config());
+    }
     RequestQueue queue =
         new RequestQueue(
-            member.maxRequests(), time::monotonicNanos, member.protocol().heartbeatInterval());
+            member.maxRequests(),
+            requestCredits,
+            time::monotonicNanos,
+            member.protocol().heartbeatInterval());
     queue.enterEpoch(member.group().incarnation());
     return queue;
   }

@@ -1,0 +1,94 @@
+package io.pekkoraft.client;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits the unanswered requests of all members in a process: {@code
+ * pekko-raft.total-max-requests}. A member may use the credits that the others leave, and always
+ * gets an equal share among the members that have requests. So a group that is stuck cannot make
+ * another one refuse all requests. Thread-safe, and without locks.
+ */
+public final class RequestCredits {
+  private static final String TOTAL = "pekko-raft.total-max-requests";
+  private static final String OF_MEMBER = "pekko-raft.max-requests";
+
+  /** By default, this many members can reach their own limits at the same time. */
+  private static final long AUTO_MEMBERS = 8;
+
+  private final long total;
+  private final AtomicInteger used = new AtomicInteger();
+  private final AtomicInteger busyMembers = new AtomicInteger();
+
+  RequestCredits(long total) {
+    this.total = total;
+  }
+
+  /**
+   * @throws ConfigException naming the key that is out of range
+   */
+  public static RequestCredits from(Config config) {
+    if (config.getString(TOTAL).equals("auto")) {
+      return new RequestCredits(AUTO_MEMBERS * config.getInt(OF_MEMBER));
+    }
+    String advice = "give a number above 0, such as 65536, or auto";
+    long total;
+    try {
+      total = config.getLong(TOTAL);
+    } catch (ConfigException.WrongType noNumber) {
+      throw new ConfigException.BadValue(config.getValue(TOTAL).origin(), TOTAL, advice, noNumber);
+    }
+    if (total <= 0) {
+      throw new ConfigException.BadValue(config.getValue(TOTAL).origin(), TOTAL, advice);
+    }
+    return new RequestCredits(total);
+  }
+
+  /** For a queue that shares no limit with others. */
+  static RequestCredits unlimited() {
+    return new RequestCredits(Long.MAX_VALUE);
+  }
+
+  /** An account that holds no credit does not count, so it needs no closing. */
+  Account newAccount() {
+    return new Account();
+  }
+
+  private long equalShare() {
+    return Math.max(1, total / Math.max(1, busyMembers.get()));
+  }
+
+  /** The credits that one member holds. */
+  final class Account {
+    private final AtomicInteger held = new AtomicInteger();
+
+    private Account() {}
+
+    /** Takes a credit, or returns false if this member may have no more. */
+    boolean take() {
+      int own = held.incrementAndGet();
+      if (own == 1) {
+        busyMembers.incrementAndGet();
+      }
+      if (used.incrementAndGet() <= total || own <= equalShare()) {
+        return true;
+      }
+      giveBack();
+      return false;
+    }
+
+    void giveBack() {
+      used.decrementAndGet();
+      if (held.decrementAndGet() == 0) {
+        busyMembers.decrementAndGet();
+      }
+    }
+
+    /** How many credits this member may hold at present. */
+    long allowance() {
+      int ofOthers = Math.max(0, used.get() - held.get());
+      return Math.max(equalShare(), total - ofOthers);
+    }
+  }
+}
