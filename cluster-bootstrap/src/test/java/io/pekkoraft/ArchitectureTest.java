@@ -79,7 +79,14 @@ final class ArchitectureTest {
           "tracing",
           "singleton",
           "lease",
+          "journal",
+          "journal.query",
+          "journal.plugin",
           "cluster",
+          "journal.client",
+          "journal.machine",
+          "journal.protocol",
+          "journal.store",
           "coordination.actor",
           "session",
           "coordination",
@@ -413,6 +420,15 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.opentelemetry..");
+
+  @ArchTest
+  static final ArchRule only_the_store_of_the_journal_needs_rocksdb =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.pekkoraft.journal.store")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("org.rocksdb..");
 
   // Safety.
 

@@ -1,0 +1,65 @@
+package io.pekkoraft.journal.store;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sorted key-value store in which all writes between two commits form one transaction. A store
+ * opens at its last commit, and {@link #close} discards the writes since then.
+ *
+ * <p>One thread at a time reads and writes, and its reads see all earlier writes. Any thread may
+ * call {@link #purge} and {@link #close}.
+ */
+public interface OrderedStore extends StoreView {
+
+  /** The source of {@link #replaceAll}. */
+  @FunctionalInterface
+  interface Entries {
+    /** Returns the next key with its value, or null at the end. */
+    Map.@Nullable Entry<byte[], byte[]> next() throws IOException;
+  }
+
+  void put(byte[] key, byte[] value);
+
+  void delete(byte[] key);
+
+  /** Deletes the entries with {@code from <= key < to}. */
+  void deleteRange(byte[] from, byte[] to);
+
+  /**
+   * Returns an unchanging view of the present contents, which another thread may read and must
+   * close. After {@link #rollback}, {@link #replaceAll} or {@link #close}, reading the view may
+   * throw {@link StoreException}; it never returns other contents.
+   */
+  StoreView capture();
+
+  /**
+   * Makes all writes durable, atomically with {@code place}.
+   *
+   * @throws IOException if the commit is not known to be durable. The store keeps the writes, and
+   *     the call may be repeated. A rollback returns to either this commit or the one before
+   */
+  void commit(byte[] place) throws IOException;
+
+  /**
+   * Returns the store to its last commit.
+   *
+   * @return the place of that commit; null if there is none, in which case the store is empty
+   */
+  byte @Nullable [] rollback() throws IOException;
+
+  /**
+   * Discards the contents and the last commit, and writes the given entries, which come in
+   * ascending order. Until the next commit, a rollback or a crash leaves an empty store.
+   */
+  void replaceAll(Entries sorted) throws IOException;
+
+  /**
+   * Removes from the disk, in the background, the values that were deleted or overwritten before
+   * the last commit. The stage may wait for captured views to be closed, and fails if the store is
+   * closed first.
+   */
+  CompletionStage<Void> purge();
+}
