@@ -68,6 +68,14 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- Brought by pekko-raft-journal. Other applications and the runnable node do not need it. -->
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>${rocksdb.version}</version>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-slf4j_${scala.binary.version}</artifactId>
     </dependency>
