@@ -78,6 +78,7 @@
     <!-- 1.28.0 is the newest google-java-format that runs on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
     <pekko.persistence.jdbc.version>1.1.1</pekko.persistence.jdbc.version>
+    <pekko.projection.version>1.0.0</pekko.projection.version>
     <h2.version>2.4.240</h2.version>
     <postgresql.version>42.7.8</postgresql.version>
     <jmh.version>1.37</jmh.version>

@@ -134,6 +134,32 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Brought by applications that use RaftProjection. -->
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-core_${scala.binary.version}</artifactId>
+      <version>${pekko.projection.version}</version>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-eventsourced_${scala.binary.version}</artifactId>
+      <version>${pekko.projection.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-jdbc_${scala.binary.version}</artifactId>
+      <version>${pekko.projection.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>${h2.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>

@@ -80,6 +80,7 @@ final class ArchitectureTest {
           "singleton",
           "lease",
           "journal",
+          "journal.projection",
           "journal.query",
           "journal.plugin",
           "cluster",
@@ -429,6 +430,17 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.rocksdb..");
+
+  @ArchTest
+  static final ArchRule only_a_projection_needs_pekko_projections =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.pekkoraft.journal.projection")
+          .and()
+          .doNotHaveFullyQualifiedName("io.pekkoraft.journal.RaftProjection")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("org.apache.pekko.projection..");
 
   // Safety.
 
