@@ -359,6 +359,8 @@ final class ArchitectureTest {
               "io.pekkoraft.codec..",
               "io.pekkoraft.cluster..",
               "io.pekkoraft.coordination..",
+              "io.pekkoraft.journal.client..",
+              "io.pekkoraft.journal.machine..",
               "io.pekkoraft.session..",
               "io.pekkoraft.singleton..",
               "io.pekkoraft.lease..")

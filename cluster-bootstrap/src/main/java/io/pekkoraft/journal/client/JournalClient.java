@@ -1,0 +1,114 @@
+package io.pekkoraft.journal.client;
+
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.EntitySnapshot;
+import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.journal.protocol.SnapshotCriteria;
+import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.StampedEvent;
+import io.pekkoraft.journal.protocol.StampedId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Reads and writes the replicated journal. An actor system has one client, which is thread-safe.
+ *
+ * <p>Every request is retried through elections until its deadline, and takes effect at most once.
+ * A stage fails with a {@link JournalRequestException}, also for an invalid argument. Callbacks
+ * must not block, because one thread completes all requests of a command.
+ *
+ * <p>For one persistence id, the calls of {@link #open} and {@link #write} take effect in the order
+ * in which they were made, each in a round trip of its own. The same holds among the deletions of
+ * events, among the changes of snapshots, and among the changes of durable state.
+ */
+public interface JournalClient extends AutoCloseable {
+
+  /**
+   * Makes this process the only writer of an id, and returns its highest sequence number, or 0. An
+   * earlier write is either included in that number or never stored.
+   */
+  CompletionStage<Long> open(String persistenceId);
+
+  /**
+   * Stores all of the events or none. Their sequence numbers have to grow, and may have gaps.
+   *
+   * @param follows the highest sequence number that is stored. It is not checked for an id that
+   *     never had events
+   */
+  CompletionStage<Void> write(String persistenceId, long follows, List<EntityEvent> events);
+
+  /** A write fits into a command if its {@link EntityEvent#sizeBound}s add up to at most this. */
+  int maxWriteBytes();
+
+  /** Deletes the events up to and including a number. The highest sequence number is kept. */
+  CompletionStage<Void> deleteTo(String persistenceId, long sequenceNr);
+
+  /** Reads at most {@code max} events with {@code from <= sequenceNr <= to}. */
+  CompletionStage<JournalPage<StampedEvent>> eventsOf(
+      String persistenceId, long from, long to, int max, ReadConsistency consistency);
+
+  /** Stores a snapshot of any size. It replaces one with the same sequence number. */
+  CompletionStage<Void> saveSnapshot(String persistenceId, EntitySnapshot snapshot);
+
+  /** Reads the selected snapshot with the highest sequence number. The read is linearizable. */
+  CompletionStage<Optional<EntitySnapshot>> loadSnapshot(
+      String persistenceId, SnapshotCriteria criteria);
+
+  CompletionStage<Void> deleteSnapshots(String persistenceId, SnapshotCriteria criteria);
+
+  /** Reads a durable state, which has no value if it was deleted. The read is linearizable. */
+  CompletionStage<Optional<EntityState>> getState(String persistenceId);
+
+  /**
+   * Stores a durable state.
+   *
+   * @param revision the stored revision plus one. An id without a state takes any positive one
+   * @param tag the empty text for none
+   */
+  CompletionStage<Void> upsertState(
+      String persistenceId, long revision, SerializedValue value, String tag);
+
+  /**
+   * Replaces a durable state with a tombstone.
+   *
+   * @param revision the revision of the tombstone, as for {@link #upsertState}, or 0 to delete
+   *     whatever revision is stored
+   */
+  CompletionStage<Void> deleteState(String persistenceId, long revision);
+
+  /** Reads at most {@code max} events with {@code after < stamp <= upTo}. */
+  CompletionStage<JournalPage<StampedEvent>> events(
+      StampSelection selection, long after, long upTo, int max, ReadConsistency consistency);
+
+  /** Reads the ids whose first event has {@code after < stamp <= upTo}. */
+  CompletionStage<JournalPage<StampedId>> persistenceIds(
+      long after, long upTo, int max, ReadConsistency consistency);
+
+  /** Reads the durable states whose latest change has {@code after < stamp <= upTo}. */
+  CompletionStage<JournalPage<EntityState>> stateChanges(
+      StampSelection selection, long after, long upTo, int max, ReadConsistency consistency);
+
+  /**
+   * Returns a consistency that includes everything which this client has written, opened or read so
+   * far. It needs no leader. Ask for it again before each read.
+   */
+  ReadConsistency seenSoFar();
+
+  /**
+   * Waits until the log has an entry after {@code index}, or the group is in another epoch. A read
+   * with {@link #seenSoFar} then includes that entry. All waits share one request to the group.
+   *
+   * @return a future without a deadline, which fails only when the client is closed. Cancel it when
+   *     you no longer wait
+   */
+  CompletableFuture<Void> awaitNews(long index, long epoch);
+
+  /** Fails the unanswered writes and waits, and all later requests. The group is not closed. */
+  @Override
+  void close();
+}

@@ -1,0 +1,35 @@
+package io.pekkoraft.journal.protocol;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest revision of a durable state.
+ *
+ * @param value null if the state was deleted
+ * @param tag the empty text for none. A deleted state keeps the tag that it had
+ * @param timestamp the writer's time of day, in milliseconds since 1970
+ */
+public record EntityState(
+    String persistenceId,
+    long stamp,
+    long revision,
+    @Nullable SerializedValue value,
+    String tag,
+    long timestamp) {
+
+  public void write(FieldOutput out) {
+    out.putText(persistenceId).putLong(stamp).putLong(revision);
+    SerializedValue.writeOptional(value, out);
+    out.putText(tag).putLong(timestamp);
+  }
+
+  public static EntityState read(FieldInput in) {
+    return new EntityState(
+        in.getText(),
+        in.getLong(),
+        in.getLong(),
+        SerializedValue.readOptional(in),
+        in.getText(),
+        in.getLong());
+  }
+}

@@ -1,0 +1,60 @@
+package io.pekkoraft.journal.protocol;
+
+import java.util.List;
+
+/**
+ * The only command of the journal's group: operations of one process, which succeed or fail one by
+ * one.
+ *
+ * @param bootId identifies this start of the sending process. It is never 0
+ * @param micros the sender's time of day, in microseconds since 1970
+ * @param epochCount the sender's count when it last saw the epoch change, or 0 if it never did
+ */
+public record JournalBatch(
+    long bootId, long micros, long epochCount, List<JournalOperation> operations) {
+
+  /** The most bytes that a command has besides its operations. */
+  public static final int HEADER_BYTES = 27;
+
+  public JournalBatch {
+    JournalLimits.require(bootId != 0, "the boot id is 0");
+    JournalLimits.require(
+        operations.size() <= JournalLimits.OPERATIONS, "there are too many operations");
+    long keyBytes = 0;
+    for (JournalOperation operation : operations) {
+      keyBytes += operation.keyBytes();
+    }
+    JournalLimits.require(keyBytes <= JournalLimits.KEY_BYTES, "there are too many keys");
+  }
+
+  public byte[] encode() {
+    return encode(
+        bootId, micros, epochCount, operations.stream().map(JournalOperation::encode).toList());
+  }
+
+  /** Joins operations that are encoded already. */
+  public static byte[] encode(long bootId, long micros, long epochCount, List<byte[]> operations) {
+    int bytes = HEADER_BYTES - (operations.size() < 0x80 ? 1 : 0);
+    for (byte[] operation : operations) {
+      bytes += operation.length;
+    }
+    FieldOutput out = new FieldOutput(bytes).putByte(JournalLimits.VERSION);
+    out.putLong(bootId).putLong(micros).putLong(epochCount).putVarint(operations.size());
+    operations.forEach(out::putRaw);
+    return out.toBytes();
+  }
+
+  /**
+   * Reads and checks a whole command.
+   *
+   * @throws IllegalArgumentException if it is malformed
+   */
+  public static JournalBatch decode(byte[] command) {
+    FieldInput in = new FieldInput(command).expectVersion();
+    JournalBatch batch =
+        new JournalBatch(
+            in.getLong(), in.getLong(), in.getLong(), in.getList(JournalOperation::read));
+    in.expectEnd();
+    return batch;
+  }
+}

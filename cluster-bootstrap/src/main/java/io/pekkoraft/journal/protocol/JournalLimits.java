@@ -1,0 +1,48 @@
+package io.pekkoraft.journal.protocol;
+
+/** The limits of the format. They decide what a command does, so they are not settings. */
+public final class JournalLimits {
+  /** The first byte of every command, query, result and answer. */
+  public static final int VERSION = 1;
+
+  /** The longest persistence id or tag, in characters. */
+  public static final int NAME_LENGTH = 1024;
+
+  /** The most operations in one command. */
+  public static final int OPERATIONS = 4096;
+
+  /** The largest sum of {@link JournalOperation#keyBytes} in one command. */
+  public static final long KEY_BYTES = 32L << 20;
+
+  /** The most parts of one snapshot. */
+  public static final int SNAPSHOT_PARTS = 1 << 16;
+
+  private JournalLimits() {}
+
+  static void require(boolean condition, String otherwise) {
+    if (!condition) {
+      throw new IllegalArgumentException(otherwise);
+    }
+  }
+
+  static void checkId(String persistenceId) {
+    require(!persistenceId.isEmpty(), "a persistence id must not be empty");
+    checkName("a persistence id", persistenceId);
+  }
+
+  /** UTF-8 cannot express half of a surrogate pair, so two such names could share a key. */
+  static void checkName(String kind, String name) {
+    if (name.length() > NAME_LENGTH) {
+      throw new IllegalArgumentException(
+          kind + " has " + name.length() + " characters, and the limit is " + NAME_LENGTH);
+    }
+    int i = 0;
+    while (i < name.length()) {
+      int point = name.codePointAt(i);
+      if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+        throw new IllegalArgumentException(kind + " contains half of a surrogate pair: " + name);
+      }
+      i += Character.charCount(point);
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package io.pekkoraft.journal.protocol;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One change of the journal. A {@link JournalBatch} carries several.
+ *
+ * <p>A {@code count} comes from one counter in the sending process, and is the same in every
+ * attempt. Together with the batch's boot id, it identifies a request.
+ */
+public sealed interface JournalOperation {
+
+  String persistenceId();
+
+  void write(FieldOutput out);
+
+  /**
+   * Estimates the bytes of the keys and index entries that this operation stores. Each of them
+   * repeats the id, so they can be much larger than the operation.
+   */
+  default long keyBytes() {
+    return 0;
+  }
+
+  default byte[] encode() {
+    FieldOutput out = new FieldOutput(512);
+    write(out);
+    return out.toBytes();
+  }
+
+  static JournalOperation read(FieldInput in) {
+    int kind = in.getByte();
+    String id = in.getText();
+    return switch (kind) {
+      case 1 -> new Open(id, in.getLong());
+      case 2 ->
+          new Append(id, in.getLong(), in.getFlag(), in.getLong(), in.getList(EntityEvent::read));
+      case 3 -> new DeleteEvents(id, in.getLong());
+      case 4 -> new AddPart(id, in.getLong(), in.getVarint(), in.getBytes());
+      case 5 ->
+          new SaveSnapshot(
+              id, in.getLong(), in.getLong(), in.getLong(), in.getVarint(), in.getBytes());
+      case 6 -> new DeleteSnapshots(id, in.getLong(), SnapshotCriteria.read(in));
+      case 7 ->
+          new PutState(
+              id,
+              in.getLong(),
+              in.getLong(),
+              SerializedValue.readOptional(in),
+              in.getText(),
+              in.getLong());
+      default -> throw new IllegalArgumentException("the operation " + kind + " is unknown");
+    };
+  }
+
+  private static void checkPart(int part) {
+    JournalLimits.require(
+        part >= 0 && part < JournalLimits.SNAPSHOT_PARTS, "a snapshot has too many parts");
+  }
+
+  /** Makes the sender the owner of an id. The result has the highest sequence number. */
+  record Open(String persistenceId, long count) implements JournalOperation {
+    public Open {
+      JournalLimits.checkId(persistenceId);
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(1).putText(persistenceId).putLong(count);
+    }
+  }
+
+  /**
+   * Stores all of the events or none.
+   *
+   * @param asOwner whether the write is refused if another process owns the id
+   * @param follows the highest sequence number that the writer knows
+   */
+  record Append(
+      String persistenceId, long count, boolean asOwner, long follows, List<EntityEvent> events)
+      implements JournalOperation {
+    public Append {
+      JournalLimits.checkId(persistenceId);
+      JournalLimits.require(!events.isEmpty(), "a write needs at least one event");
+      JournalLimits.require(follows >= 0, "a write cannot follow a negative sequence number");
+      long previous = follows;
+      for (EntityEvent event : events) {
+        JournalLimits.require(
+            event.sequenceNr() > previous, "the sequence numbers of a write must grow");
+        previous = event.sequenceNr();
+      }
+    }
+
+    @Override
+    public long keyBytes() {
+      long copies = 0;
+      for (EntityEvent event : events) {
+        copies += 3 + event.tags().size();
+      }
+      return copies * (persistenceId.length() + 16);
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(2).putText(persistenceId).putLong(count).putFlag(asOwner).putLong(follows);
+      out.putVarint(events.size());
+      for (EntityEvent event : events) {
+        event.write(out);
+      }
+    }
+  }
+
+  /** Deletes the events up to and including a sequence number, or some of the oldest of them. */
+  record DeleteEvents(String persistenceId, long to) implements JournalOperation {
+    public DeleteEvents {
+      JournalLimits.checkId(persistenceId);
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(3).putText(persistenceId).putLong(to);
+    }
+  }
+
+  /** Uploads a part of a snapshot other than the last. Parts are numbered from 0. */
+  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  record AddPart(String persistenceId, long count, int part, byte[] bytes)
+      implements JournalOperation {
+    public AddPart {
+      JournalLimits.checkId(persistenceId);
+      checkPart(part);
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(4).putText(persistenceId).putLong(count).putVarint(part).putBytes(bytes);
+    }
+  }
+
+  /** Uploads the last or only part of a snapshot, which makes the snapshot visible. */
+  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  record SaveSnapshot(
+      String persistenceId, long count, long sequenceNr, long timestamp, int part, byte[] bytes)
+      implements JournalOperation {
+    public SaveSnapshot {
+      JournalLimits.checkId(persistenceId);
+      JournalLimits.require(sequenceNr >= 0, "a sequence number must not be negative");
+      checkPart(part);
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(5).putText(persistenceId).putLong(count).putLong(sequenceNr).putLong(timestamp);
+      out.putVarint(part).putBytes(bytes);
+    }
+  }
+
+  /** Deletes the selected snapshots, or some of the newest of them. */
+  record DeleteSnapshots(String persistenceId, long count, SnapshotCriteria criteria)
+      implements JournalOperation {
+    public DeleteSnapshots {
+      JournalLimits.checkId(persistenceId);
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      criteria.write(out.putByte(6).putText(persistenceId).putLong(count));
+    }
+  }
+
+  /**
+   * Stores the next revision of a durable state.
+   *
+   * @param revision the new revision. A deletion may give 0 to ask what the next one is
+   * @param value null to delete the state
+   */
+  record PutState(
+      String persistenceId,
+      long count,
+      long revision,
+      @Nullable SerializedValue value,
+      String tag,
+      long timestamp)
+      implements JournalOperation {
+    public PutState {
+      JournalLimits.checkId(persistenceId);
+      JournalLimits.checkName("a tag", tag);
+      JournalLimits.require(
+          revision >= (value == null ? 0 : 1) && revision < Long.MAX_VALUE,
+          "a revision must be positive and below Long.MAX_VALUE");
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(7).putText(persistenceId).putLong(count).putLong(revision);
+      SerializedValue.writeOptional(value, out);
+      out.putText(tag).putLong(timestamp);
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.pekkoraft.journal.protocol;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What one {@link JournalOperation} did. */
+public record OperationResult(Code code, long value) {
+  public static final OperationResult DONE = new OperationResult(Code.DONE, 0);
+
+  /** The result of a malformed command, of which no operation was applied. */
+  private static final byte[] MALFORMED = {JournalLimits.VERSION, 0};
+
+  private static final List<Code> CODES = List.of(Code.values());
+
+  /** The kinds of results. */
+  public enum Code {
+    /**
+     * It took effect, now or in an earlier attempt. For an open, the value is the highest number.
+     */
+    DONE(0),
+    /** Send it again, with the value as its sequence number, its revision or its part. */
+    CONTINUE(1),
+    /** It does not follow the stored sequence number or revision, which is the value. */
+    CONFLICT(2),
+    /** The id was opened again after the writer had opened it. */
+    FENCED(3);
+
+    private final int number;
+
+    Code(int number) {
+      this.number = number;
+    }
+  }
+
+  public static byte[] malformed() {
+    return MALFORMED.clone();
+  }
+
+  public static byte[] encode(List<OperationResult> results) {
+    FieldOutput out = new FieldOutput(4 + 9 * results.size()).putByte(JournalLimits.VERSION);
+    out.putFlag(true).putVarint(results.size());
+    for (OperationResult result : results) {
+      out.putByte(result.code.number).putLong(result.value);
+    }
+    return out.toBytes();
+  }
+
+  /** Returns a result for each operation, or null if the command was malformed. */
+  public static @Nullable List<OperationResult> decode(byte[] bytes) {
+    FieldInput in = new FieldInput(bytes).expectVersion();
+    List<OperationResult> results = in.getFlag() ? in.getList(OperationResult::read) : null;
+    in.expectEnd();
+    return results;
+  }
+
+  private static OperationResult read(FieldInput in) {
+    int number = in.getByte();
+    JournalLimits.require(number < CODES.size(), "a result is unknown");
+    return new OperationResult(CODES.get(number), in.getLong());
+  }
+}

@@ -1,0 +1,134 @@
+package io.pekkoraft.journal.protocol;
+
+/** A query of the journal's group. Every answer is a {@link JournalPage}. */
+public sealed interface PageQuery {
+
+  void write(FieldOutput out);
+
+  default byte[] encode() {
+    FieldOutput out = new FieldOutput(128).putByte(JournalLimits.VERSION);
+    write(out);
+    return out.toBytes();
+  }
+
+  /**
+   * Reads and checks a query.
+   *
+   * @throws IllegalArgumentException if it is malformed
+   */
+  static PageQuery decode(byte[] bytes) {
+    FieldInput in = new FieldInput(bytes).expectVersion();
+    int kind = in.getByte();
+    PageQuery query =
+        switch (kind) {
+          case 1 -> new LastStamp();
+          case 2 -> new EventsOf(in.getText(), in.getLong(), in.getLong(), in.getVarint());
+          case 3 -> new EventsAfter(StampSelection.read(in), Window.read(in));
+          case 4 -> new IdsAfter(Window.read(in));
+          case 5 -> new StatesAfter(StampSelection.read(in), Window.read(in));
+          case 6 -> new StateOf(in.getText());
+          case 7 -> new SnapshotOf(in.getText(), SnapshotCriteria.read(in));
+          case 8 -> new PartOf(in.getLong(), in.getVarint());
+          default -> throw new IllegalArgumentException("the query " + kind + " is unknown");
+        };
+    in.expectEnd();
+    return query;
+  }
+
+  /** At most {@code max} items, with {@code after < stamp <= upTo}. */
+  record Window(long after, long upTo, int max) {
+    public Window {
+      JournalLimits.require(max > 0, "a page needs room for at least one item");
+    }
+
+    void write(FieldOutput out) {
+      out.putLong(after).putLong(upTo).putVarint(max);
+    }
+
+    static Window read(FieldInput in) {
+      return new Window(in.getLong(), in.getLong(), in.getVarint());
+    }
+  }
+
+  /** Asks for a page without items. */
+  record LastStamp() implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(1);
+    }
+  }
+
+  /** Asks for {@link StampedEvent}s by inclusive sequence numbers. {@code max} may be 0. */
+  record EventsOf(String persistenceId, long from, long to, int max) implements PageQuery {
+    public EventsOf {
+      JournalLimits.checkId(persistenceId);
+      JournalLimits.require(max >= 0, "the number of events must not be negative");
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(2).putText(persistenceId).putLong(from).putLong(to).putVarint(max);
+    }
+  }
+
+  /** Asks for {@link StampedEvent}s in the order of their stamps. */
+  record EventsAfter(StampSelection selection, Window window) implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      selection.write(out.putByte(3));
+      window.write(out);
+    }
+  }
+
+  /** Asks for {@link StampedId}s in the order of their stamps. */
+  record IdsAfter(Window window) implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      window.write(out.putByte(4));
+    }
+  }
+
+  /** Asks for {@link EntityState}s in the order of their stamps. */
+  record StatesAfter(StampSelection selection, Window window) implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      selection.write(out.putByte(5));
+      window.write(out);
+    }
+  }
+
+  /** Asks for one {@link EntityState}. */
+  record StateOf(String persistenceId) implements PageQuery {
+    public StateOf {
+      JournalLimits.checkId(persistenceId);
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(6).putText(persistenceId);
+    }
+  }
+
+  /**
+   * Asks for the newest selected snapshot: a {@link SnapshotHeader}, followed by the bytes of part
+   * 0. If the page is empty and not at the end, ask again with {@code next} as the highest number.
+   */
+  record SnapshotOf(String persistenceId, SnapshotCriteria criteria) implements PageQuery {
+    public SnapshotOf {
+      JournalLimits.checkId(persistenceId);
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      criteria.write(out.putByte(7).putText(persistenceId));
+    }
+  }
+
+  /** Asks for the bytes of a part of a snapshot. The page is empty if it has been deleted. */
+  record PartOf(long blob, int part) implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(8).putLong(blob).putVarint(part);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.pekkoraft.journal.protocol;
+
+/**
+ * A stamp is the position of an event or a state change in the journal: {@code micros * 1024 +
+ * slice}. Stamps are positive and unique, and grow in the order of the log. The microseconds follow
+ * the writers' clocks, but never go back.
+ */
+public final class Stamps {
+  public static final int SLICES = 1024;
+
+  /**
+   * A later time of day (after the year 2112) counts as this one, so that stamps cannot overflow.
+   */
+  public static final long LATEST_MICROS = 1L << 52;
+
+  private Stamps() {}
+
+  public static long of(long micros, int slice) {
+    return micros * SLICES + slice;
+  }
+
+  /** Returns the highest stamp of a microsecond. */
+  public static long lastOf(long micros) {
+    return of(micros, SLICES - 1);
+  }
+
+  public static long micros(long stamp) {
+    return stamp / SLICES;
+  }
+
+  public static int slice(long stamp) {
+    return (int) (stamp % SLICES);
+  }
+
+  /** Returns the same slice as Pekko's {@code Persistence.sliceForPersistenceId}. */
+  public static int sliceOf(String persistenceId) {
+    return Math.abs(persistenceId.hashCode() % SLICES);
+  }
+
+  /** Returns the text before the first {@code |}, or the empty text if there is none. */
+  public static String entityTypeOf(String persistenceId) {
+    return persistenceId.substring(0, Math.max(0, persistenceId.indexOf('|')));
+  }
+}
