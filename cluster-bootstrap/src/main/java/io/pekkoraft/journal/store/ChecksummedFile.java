@@ -40,7 +40,7 @@ final class ChecksummedFile {
     return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
   }
 
-  private static int checksum(byte[] bytes, int length) {
+  static int checksum(byte[] bytes, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, 0, length);
     return (int) crc.getValue();

@@ -1,6 +1,8 @@
 package io.pekkoraft.journal.store;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The errors that all stores report in the same words. */
@@ -14,6 +16,23 @@ final class StoreErrors {
                 + " other members. If there are none, restore a backup.")
             .formatted(directory, detail),
         cause);
+  }
+
+  static IOException full(Path directory, Throwable cause) {
+    return new IOException(
+        ("The journal's store in %s cannot write, because its disk is full. Free some space or"
+                + " enlarge the disk. The last commit is intact.")
+            .formatted(directory),
+        cause);
+  }
+
+  /** For a failure whose type does not say why it happened. */
+  static IOException failed(Path directory, Throwable cause) {
+    boolean isFull = Files.isDirectory(directory) && directory.toFile().getUsableSpace() < 1 << 20;
+    return isFull
+        ? full(directory, cause)
+        : new IOException(
+            "The journal's store in %s failed: %s".formatted(directory, cause), cause);
   }
 
   static StoreException closed(Object directory) {

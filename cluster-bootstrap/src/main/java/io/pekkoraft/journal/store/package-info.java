@@ -1,7 +1,8 @@
 /**
  * The sorted key-value store in which a member of the replicated journal keeps its state. Start
- * with the port, {@link io.pekkoraft.journal.store.OrderedStore}. Real processes use RocksDB, and
- * simulated processes use {@link io.pekkoraft.journal.store.MemoryStore}.
+ * with the port, {@link io.pekkoraft.journal.store.OrderedStore}. Real processes use {@link
+ * io.pekkoraft.journal.store.RocksStore}, and simulated processes use {@link
+ * io.pekkoraft.journal.store.MemoryStore}.
  */
 @InternalApi
 @NullMarked

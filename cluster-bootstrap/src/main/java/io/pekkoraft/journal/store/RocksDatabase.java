@@ -1,0 +1,321 @@
+package io.pekkoraft.journal.store;
+
+import io.pekkoraft.journal.store.StoreView.Visitor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * One open RocksDB database, which any thread may use or close at any time.
+ *
+ * <p>Using a freed native handle would crash the JVM. So every native call holds the read lock, and
+ * {@link #close} takes the write lock and frees the handles of all views and scans. Visitors run
+ * without the lock, so a slow one does not delay closing. Failures are {@link StoreException}s.
+ */
+final class RocksDatabase implements AutoCloseable {
+  private final RocksDB rocks;
+  private final Path store;
+  private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
+  private final ReadWriteLock lock = new ReentrantReadWriteLock();
+  private final Set<Reader> readers = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  private RocksDatabase(RocksDB rocks, Path store) {
+    this.rocks = rocks;
+    this.store = store;
+  }
+
+  /** Opens or creates the database in {@code directory}. Error messages name {@code store}. */
+  static RocksDatabase open(RocksOptions options, Path directory, Path store) throws IOException {
+    try {
+      return new RocksDatabase(RocksDB.open(options.get(), directory.toString()), store);
+    } catch (RocksDBException e) {
+      throw explain(e, store);
+    }
+  }
+
+  byte @Nullable [] get(byte[] key) {
+    return callOrNull(() -> rocks.get(key));
+  }
+
+  void write(PendingWrites writes) {
+    byte[] serialized = writes.toBatch();
+    run(
+        () -> {
+          try (WriteBatch batch = new WriteBatch(serialized)) {
+            rocks.write(withoutLog, batch);
+          }
+        });
+  }
+
+  void deleteRange(byte[] from, byte[] to) {
+    run(
+        () -> {
+          if (Arrays.compareUnsigned(from, to) < 0) {
+            rocks.deleteRange(withoutLog, from, to);
+          }
+        });
+  }
+
+  void scan(byte[] from, byte[] to, boolean backward, Visitor visitor) {
+    visit(call(() -> register(new Cursor(null, from, to, backward))), visitor);
+  }
+
+  StoreView capture() {
+    return call(() -> register(new View()));
+  }
+
+  /** Flushes all writes, and creates a directory with a database that shares the table files. */
+  void checkpoint(Path directory) {
+    run(
+        () -> {
+          try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true);
+              Checkpoint checkpoint = Checkpoint.create(rocks)) {
+            rocks.flush(flush);
+            checkpoint.createCheckpoint(directory.toString());
+          }
+        });
+  }
+
+  /** Rewrites all files without the deleted and overwritten values, and removes the old files. */
+  void rewrite() throws IOException {
+    awaitReaders(); // a compaction keeps the values that a view can see
+    long needed = call(() -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
+    long free = Files.getFileStore(store).getUsableSpace();
+    if (free < needed) { // filling the disk would stop the Raft log too
+      throw new IOException(
+          ("The journal's store in %s cannot be purged: rewriting it needs up to %d MiB, but only"
+                  + " %d MiB of its disk are free.")
+              .formatted(store, needed >> 20, free >> 20));
+    }
+    run(
+        () -> {
+          try (CompactRangeOptions all = new CompactRangeOptions()) {
+            all.setBottommostLevelCompaction(BottommostLevelCompaction.kForce);
+            rocks.compactRange(rocks.getDefaultColumnFamily(), null, null, all);
+          }
+        });
+    awaitReaders(); // a scan keeps the files that it began with
+    run(
+        () -> {
+          rocks.disableFileDeletions();
+          rocks.enableFileDeletions(); // this removes the obsolete files now
+        });
+  }
+
+  private void awaitReaders() {
+    List.copyOf(readers).forEach(reader -> reader.released.join());
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    rocks.cancelAllBackgroundWork(false); // ends a rewrite, which holds the read lock
+    lock.writeLock().lock();
+    try {
+      readers.forEach(Reader::release);
+      withoutLog.close();
+      rocks.close();
+    } finally {
+      lock.writeLock().unlock();
+    }
+  }
+
+  private interface NativeCall<T> {
+    @Nullable T call() throws RocksDBException;
+  }
+
+  private interface NativeAction {
+    void run() throws RocksDBException;
+  }
+
+  private <T> T call(NativeCall<T> call) {
+    return Objects.requireNonNull(callOrNull(call));
+  }
+
+  private <T> @Nullable T callOrNull(NativeCall<T> call) {
+    lock.readLock().lock();
+    try {
+      if (closed) {
+        throw StoreErrors.closed(store);
+      }
+      return call.call();
+    } catch (RocksDBException e) {
+      throw closed ? StoreErrors.closed(store) : new StoreException(explain(e, store));
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
+  private void run(NativeAction action) {
+    call(
+        () -> {
+          action.run();
+          return true;
+        });
+  }
+
+  private static IOException explain(RocksDBException e, Path store) {
+    Status status = e.getStatus();
+    if (status != null && status.getCode() == Status.Code.Corruption) {
+      return StoreErrors.damaged(store, String.valueOf(e.getMessage()), e);
+    }
+    return status != null && status.getSubCode() == Status.SubCode.NoSpace
+        ? StoreErrors.full(store, e)
+        : StoreErrors.failed(store, e);
+  }
+
+  private <R extends Reader> R register(R reader) {
+    readers.add(reader);
+    return reader;
+  }
+
+  private void visit(Cursor cursor, Visitor visitor) {
+    try (cursor) {
+      Map.Entry<byte[], byte[]> entry;
+      do {
+        entry = callOrNull(cursor::next);
+      } while (entry != null && visitor.visit(entry.getKey(), entry.getValue()));
+    }
+  }
+
+  /** Owns native handles that must be freed before the database is. */
+  private abstract class Reader implements AutoCloseable {
+    final CompletableFuture<Boolean> released = new CompletableFuture<>();
+
+    abstract void free();
+
+    /** The caller holds the read lock or the write lock. */
+    final synchronized void release() {
+      if (!released.isDone()) {
+        free();
+        readers.remove(this);
+        released.complete(true);
+      }
+    }
+
+    @Override
+    public final void close() {
+      lock.readLock().lock();
+      try {
+        release();
+      } finally {
+        lock.readLock().unlock();
+      }
+    }
+  }
+
+  private final class Cursor extends Reader {
+    private final ReadOptions options = new ReadOptions();
+    private final Slice lower;
+    private final Slice upper;
+    private final RocksIterator iterator;
+    private final boolean backward;
+    private boolean started;
+
+    Cursor(@Nullable Snapshot snapshot, byte[] from, byte[] to, boolean backward) {
+      this.backward = backward;
+      lower = new Slice(from);
+      upper = new Slice(Arrays.compareUnsigned(from, to) < 0 ? to : from);
+      options.setIterateLowerBound(lower).setIterateUpperBound(upper);
+      if (snapshot != null) {
+        // A view is read from end to end, which would push everything else out of the cache.
+        options.setSnapshot(snapshot).setFillCache(false);
+      }
+      iterator = rocks.newIterator(options);
+    }
+
+    Map.@Nullable Entry<byte[], byte[]> next() throws RocksDBException {
+      if (started && backward) {
+        iterator.prev();
+      } else if (started) {
+        iterator.next();
+      } else if (backward) {
+        iterator.seekToLast();
+      } else {
+        iterator.seekToFirst();
+      }
+      started = true;
+      if (iterator.isValid()) {
+        return Map.entry(iterator.key(), iterator.value());
+      }
+      iterator.status(); // a checksum error must not look like the end of the range
+      return null;
+    }
+
+    @Override
+    void free() {
+      iterator.close();
+      options.close();
+      lower.close();
+      upper.close();
+    }
+  }
+
+  private final class View extends Reader implements StoreView {
+    private final Snapshot snapshot = rocks.getSnapshot();
+    private final ReadOptions options = new ReadOptions().setSnapshot(snapshot);
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+      return callOrNull(whileOpen(() -> rocks.get(options, key)));
+    }
+
+    @Override
+    public void scan(byte[] from, byte[] to, Visitor visitor) {
+      visit(call(whileOpen(() -> register(new Cursor(snapshot, from, to, false)))), visitor);
+    }
+
+    @Override
+    public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
+      visit(call(whileOpen(() -> register(new Cursor(snapshot, from, to, true)))), visitor);
+    }
+
+    private <T> NativeCall<T> whileOpen(NativeCall<T> read) {
+      return () -> {
+        synchronized (this) {
+          if (released.isDone()) {
+            throw StoreErrors.closed(store);
+          }
+          return read.call();
+        }
+      };
+    }
+
+    @Override
+    void free() {
+      options.close();
+      rocks.releaseSnapshot(snapshot);
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.pekkoraft.journal.store;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How RocksDB is tuned, with the cache that all databases of one store share. Close it after those
+ * databases.
+ */
+final class RocksOptions implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RocksOptions.class);
+
+  /** One takes writes while the others are flushed. Writes wait when all are full. */
+  private static final int MEMTABLES = 3;
+
+  /** Fixed, so that an upgrade of RocksDB does not write files that the older one cannot read. */
+  private static final int TABLE_FORMAT = 6;
+
+  private final LRUCache cache;
+  private final BloomFilter filter = new BloomFilter(10);
+  private final Slf4jLog log;
+  private final Options options;
+
+  RocksOptions(Path directory, long cacheBytes, long writeBufferBytes, Duration rewriteAfter) {
+    cache = new LRUCache(cacheBytes, -1, false, 0.5);
+    log = new Slf4jLog(directory);
+    // Indexes and filters grow with the data, so they are split into blocks and kept in the cache.
+    BlockBasedTableConfig tables =
+        new BlockBasedTableConfig()
+            .setFormatVersion(TABLE_FORMAT)
+            .setBlockCache(cache)
+            .setBlockSize(16 << 10)
+            .setFilterPolicy(filter)
+            .setIndexType(IndexType.kTwoLevelIndexSearch)
+            .setPartitionFilters(true)
+            .setCacheIndexAndFilterBlocks(true)
+            .setCacheIndexAndFilterBlocksWithHighPriority(true)
+            .setPinTopLevelIndexAndFilter(true);
+    options =
+        new Options()
+            .setTableFormatConfig(tables)
+            .setCompressionType(CompressionType.LZ4_COMPRESSION)
+            .setWriteBufferSize(writeBufferBytes / MEMTABLES)
+            .setMaxWriteBufferNumber(MEMTABLES)
+            .setMemtableWholeKeyFiltering(true)
+            .setMemtablePrefixBloomSizeRatio(0.02)
+            // After each range deletion, the next read sorts all those in the memtable again.
+            .setMemtableMaxRangeDeletions(500)
+            .setTtl(rewriteAfter.toSeconds())
+            .setPeriodicCompactionSeconds(rewriteAfter.toSeconds())
+            .setMaxBackgroundJobs(4)
+            .setMaxOpenFiles(512)
+            // Each commit copies the manifest.
+            .setMaxManifestFileSize(256 << 10)
+            // Large unflushed writes would delay the flushes of the Raft log on the same disk.
+            .setBytesPerSync(1 << 20)
+            .setAllowFAllocate(false)
+            // The directory of a database that was closed is never used again.
+            .setAvoidFlushDuringShutdown(true)
+            .setCreateIfMissing(true)
+            .setStatsDumpPeriodSec(0)
+            .setStatsPersistPeriodSec(0)
+            .setLogger(log);
+  }
+
+  Options get() {
+    return options;
+  }
+
+  @Override
+  public void close() {
+    options.close();
+    log.close();
+    filter.close();
+    cache.close();
+  }
+
+  /** Takes the place of RocksDB's log file. Details appear only if DEBUG is on at the start. */
+  private static final class Slf4jLog extends org.rocksdb.Logger {
+    private final Path directory;
+
+    Slf4jLog(Path directory) {
+      super(LOG.isDebugEnabled() ? InfoLogLevel.INFO_LEVEL : InfoLogLevel.WARN_LEVEL);
+      this.directory = directory;
+    }
+
+    @Override
+    protected void log(InfoLogLevel level, String message) {
+      switch (level) {
+        case ERROR_LEVEL, FATAL_LEVEL -> LOG.error("RocksDB in {}: {}", directory, message);
+        // RocksDB also warns of ordinary events, such as a compaction that ends at a shutdown.
+        case WARN_LEVEL -> LOG.info("RocksDB in {}: {}", directory, message);
+        default -> LOG.debug("RocksDB in {}: {}", directory, message);
+      }
+    }
+  }
+}

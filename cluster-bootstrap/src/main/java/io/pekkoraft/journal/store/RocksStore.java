@@ -1,0 +1,320 @@
+package io.pekkoraft.journal.store;
+
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.Storage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The store of real processes. It writes to a working database of RocksDB, which has no write-ahead
+ * log and may flush and compact whenever it likes. A commit is a checkpoint of that database: a
+ * directory of hard links to its immutable files, with the place beside them. Opening and rolling
+ * back discard the working database and link a new one from the last commit, so nothing that was
+ * written after that commit can survive.
+ *
+ * <p>This class names no type of RocksDB, so that it can report that the library is missing.
+ */
+public final class RocksStore implements OrderedStore {
+  private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
+  private static final String WORK = "work";
+  private static final String PURGE = "purge";
+
+  /**
+   * The memory of a store, all of it outside the heap, and how long it keeps deleted values.
+   *
+   * @param cacheBytes for data blocks, indexes and bloom filters
+   * @param writeBufferBytes for writes that are not in a file yet. A scan keeps the buffers that it
+   *     began with, so a long one can hold this amount a second time
+   * @param rewriteAfter the age at which a file is compacted, which drops its deleted values
+   */
+  public record Settings(long cacheBytes, long writeBufferBytes, Duration rewriteAfter) {
+    public Settings {
+      if (cacheBytes < 1 << 20 || writeBufferBytes < 1 << 20) {
+        throw new IllegalArgumentException(
+            "The cache and the write buffers of the journal's store need at least 1 MiB each, but"
+                + " have %d and %d bytes.".formatted(cacheBytes, writeBufferBytes));
+      }
+      if (rewriteAfter.toSeconds() < 1) {
+        throw new IllegalArgumentException(
+            "The journal's store can rewrite files after 1 s at the earliest, not after "
+                + rewriteAfter);
+      }
+    }
+  }
+
+  private final Path directory;
+  private final Storage lock;
+  private final CommitDirectories commits;
+  private final RocksOptions options;
+  private final PendingWrites pending = new PendingWrites();
+  private final BackgroundRuns purges =
+      new BackgroundRuns("pekko-raft-journal-purge", this::purgeNow);
+
+  /** Stays closed after a failed rollback, until another one succeeds. */
+  private RocksDatabase working;
+
+  /** The copy of the last commit that a purge is rewriting. */
+  private @Nullable RocksDatabase purged;
+
+  /** Whether the working database may differ from the last commit. */
+  private boolean changed;
+
+  private boolean closed;
+
+  private RocksStore(Path directory, Storage lock, CommitDirectories commits, RocksOptions options)
+      throws IOException {
+    this.directory = directory;
+    this.lock = lock;
+    this.commits = commits;
+    this.options = options;
+    this.working = openLastCommit(WORK);
+  }
+
+  /**
+   * Opens a store at its last commit, and locks its directory, which is created if necessary.
+   *
+   * @throws IOException if RocksDB cannot be loaded, or the directory is in use, damaged, or of a
+   *     newer format
+   */
+  public static RocksStore open(Path directory, Settings settings) throws IOException {
+    return open(directory, settings, CommitDirectories.Flush.REAL);
+  }
+
+  static RocksStore open(Path directory, Settings settings, CommitDirectories.Flush disk)
+      throws IOException {
+    RocksLibrary.load();
+    Path root = directory.toAbsolutePath().normalize();
+    Storage lock = DirectoryStorage.open(root);
+    RocksOptions options =
+        new RocksOptions(
+            root, settings.cacheBytes(), settings.writeBufferBytes(), settings.rewriteAfter());
+    try {
+      StoreFormat.require(lock, "rocksdb");
+      CommitDirectories commits = new CommitDirectories(root, disk);
+      CommitDirectories.deleteTree(root.resolve(PURGE));
+      commits.requireHardLinks();
+      return new RocksStore(root, lock, commits, options);
+    } catch (IOException | RuntimeException e) {
+      options.close();
+      lock.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public synchronized byte @Nullable [] get(byte[] key) {
+    PendingWrites.Write write = pending.find(key);
+    return write == null ? working.get(key) : write.value();
+  }
+
+  @Override
+  public void scan(byte[] from, byte[] to, Visitor visitor) {
+    withAllWrites().scan(from, to, false, visitor);
+  }
+
+  @Override
+  public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
+    withAllWrites().scan(from, to, true, visitor);
+  }
+
+  @Override
+  public StoreView capture() {
+    return withAllWrites().capture();
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    write(key, value);
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    write(key, null);
+  }
+
+  @Override
+  public synchronized void deleteRange(byte[] from, byte[] to) {
+    changed = true;
+    withAllWrites().deleteRange(from, to);
+  }
+
+  private synchronized void write(byte[] key, byte @Nullable [] value) {
+    if (working.isClosed()) {
+      throw StoreErrors.closed(directory);
+    }
+    if (pending.isFull()) {
+      withAllWrites();
+    }
+    changed = true;
+    pending.add(key, value);
+  }
+
+  /** Hands the pending writes to the working database, and returns it. */
+  private synchronized RocksDatabase withAllWrites() {
+    if (!pending.isEmpty()) {
+      working.write(pending);
+      pending.clear();
+    }
+    return working;
+  }
+
+  @Override
+  public synchronized void commit(byte[] place) throws IOException {
+    requireOpen();
+    try {
+      commits.add(place, withAllWrites()::checkpoint);
+    } catch (StoreException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    changed = false;
+    if (purged != null) {
+      purged.close(); // this commit replaces the one that it is a copy of
+    }
+  }
+
+  @Override
+  public synchronized byte @Nullable [] rollback() throws IOException {
+    requireOpen();
+    closeDatabases();
+    working = openLastCommit(WORK);
+    changed = false;
+    return commits.lastPlace();
+  }
+
+  @Override
+  public void replaceAll(Entries sorted) throws IOException {
+    synchronized (this) {
+      requireOpen();
+      closeDatabases();
+      CommitDirectories.deleteTree(directory.resolve(WORK));
+      commits.addEmpty();
+      rollback();
+    }
+    for (var entry = sorted.next(); entry != null; entry = sorted.next()) {
+      put(entry.getKey(), entry.getValue());
+    }
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>This rewrites the whole store, and needs free disk space of its size. If there are writes
+   * since the last commit, it needs twice that, and the store keeps twice its size until the next
+   * commit.
+   */
+  @Override
+  public CompletionStage<Void> purge() {
+    return purges.request();
+  }
+
+  private void purgeNow() throws IOException {
+    while (true) {
+      RocksDatabase database = currentDatabase();
+      try {
+        database.rewrite();
+        purgeLastCommit(database);
+        return;
+      } catch (StoreException e) {
+        if (currentDatabase() == database) {
+          throw e;
+        }
+        // A rollback or a restore has replaced the working database, so begin again.
+      }
+    }
+  }
+
+  /** The last commit still has links to the files from before the working database's rewrite. */
+  private void purgeLastCommit(RocksDatabase rewritten) throws IOException {
+    byte[] place;
+    RocksDatabase copy;
+    synchronized (this) {
+      requireOpen(rewritten);
+      place = commits.lastPlace();
+      if (place == null) {
+        return;
+      }
+      if (!changed) {
+        commit(place);
+        return;
+      }
+      copy = openLastCommit(PURGE);
+      purged = copy;
+    }
+    try {
+      copy.rewrite();
+      synchronized (this) {
+        requireOpen(copy);
+        commits.add(place, copy::checkpoint);
+      }
+    } catch (StoreException e) {
+      synchronized (this) {
+        requireOpen(rewritten);
+        if (!copy.isClosed()) {
+          throw e;
+        }
+        // A commit of the rewritten database has closed the copy, and has done the rest.
+      }
+    } finally {
+      discardPurged();
+    }
+  }
+
+  private synchronized void discardPurged() throws IOException {
+    if (purged != null) {
+      purged.close();
+      purged = null;
+      CommitDirectories.deleteTree(directory.resolve(PURGE));
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    closeDatabases();
+    options.close();
+    try (lock) {
+      discardPurged();
+      CommitDirectories.deleteTree(directory.resolve(WORK));
+    } catch (IOException e) {
+      LOG.warn("The journal's store in {} could not remove its working files", directory, e);
+    }
+  }
+
+  private RocksDatabase openLastCommit(String name) throws IOException {
+    commits.settle();
+    commits.copyLastTo(directory.resolve(name));
+    return RocksDatabase.open(options, directory.resolve(name), directory);
+  }
+
+  private void closeDatabases() {
+    pending.clear();
+    working.close();
+    if (purged != null) {
+      purged.close();
+    }
+  }
+
+  private synchronized RocksDatabase currentDatabase() {
+    return working;
+  }
+
+  private void requireOpen() {
+    if (closed) {
+      throw StoreErrors.closed(directory);
+    }
+  }
+
+  private void requireOpen(RocksDatabase database) {
+    if (database.isClosed()) {
+      throw StoreErrors.closed(directory);
+    }
+  }
+}

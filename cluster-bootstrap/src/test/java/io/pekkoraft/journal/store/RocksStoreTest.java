@@ -1,0 +1,397 @@
+package io.pekkoraft.journal.store;
+
+import static io.pekkoraft.journal.store.Stores.BEYOND;
+import static io.pekkoraft.journal.store.Stores.FIRST;
+import static io.pekkoraft.journal.store.Stores.SMALL;
+import static io.pekkoraft.journal.store.Stores.bytes;
+import static io.pekkoraft.journal.store.Stores.contents;
+import static io.pekkoraft.journal.store.Stores.entries;
+import static io.pekkoraft.journal.store.Stores.list;
+import static io.pekkoraft.journal.store.Stores.putAll;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.persistence.file.DirectoryInUseException;
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.DurableText;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.RocksDB;
+import org.slf4j.Logger;
+
+class RocksStoreTest {
+  private static final byte[] KEY = bytes("key");
+  private static final byte[] PLACE = bytes("place");
+
+  /** No other values use this seed, so a marker appears nowhere else. */
+  private final SplittableRandom random = new SplittableRandom(-1);
+
+  @TempDir Path directory;
+  private RocksStore store;
+
+  @BeforeEach
+  void open() throws IOException {
+    store = RocksStore.open(directory, SMALL);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writes_that_were_flushed_but_not_committed_are_undone(boolean restart) throws IOException {
+    putAll(store, entries(10, 1));
+    store.commit(PLACE);
+    List<String> committed = contents(store);
+    byte[] marker = putMarker("a");
+    putAll(store, entries(4000, 2));
+    assertThat(filesWith(marker)).as("RocksDB has flushed by itself").isNotEmpty();
+
+    if (restart) {
+      close();
+      open();
+    }
+    assertThat(store.rollback()).isEqualTo(PLACE);
+    assertThat(contents(store)).isEqualTo(committed);
+  }
+
+  @Test
+  void a_restore_that_did_not_finish_leaves_an_empty_store() throws IOException {
+    store.put(KEY, KEY);
+    store.commit(PLACE);
+    OrderedStore.Entries source = entries(4000, 1);
+    assertThatThrownBy(
+            () ->
+                store.replaceAll(
+                    () -> {
+                      var entry = source.next();
+                      if (entry == null) {
+                        throw new IOException("the snapshot ends early");
+                      }
+                      return entry;
+                    }))
+        .hasMessage("the snapshot ends early");
+    close();
+    open();
+    assertThat(store.rollback()).isNull();
+    assertThat(contents(store)).isEmpty();
+  }
+
+  @Test
+  void a_commit_that_failed_keeps_the_writes_and_can_be_repeated() throws IOException {
+    close();
+    AtomicBoolean broken = new AtomicBoolean();
+    store =
+        RocksStore.open(
+            directory,
+            SMALL,
+            path -> {
+              if (broken.get()) {
+                throw new IOException("input/output error");
+              }
+            });
+    store.put(KEY, KEY);
+    broken.set(true);
+    assertThatThrownBy(() -> store.commit(PLACE))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll(directory.toString(), "input/output error");
+    broken.set(false);
+    store.commit(PLACE);
+    assertThat(store.rollback()).isEqualTo(PLACE);
+    assertThat(store.get(KEY)).isEqualTo(KEY);
+  }
+
+  @Test
+  void a_visitor_may_delete_the_entries_that_it_visits() throws IOException {
+    putAll(store, entries(300, 1));
+    List<byte[]> visited = new ArrayList<>();
+    store.scan(
+        FIRST,
+        BEYOND,
+        (key, value) -> {
+          store.deleteRange(key, BEYOND);
+          return visited.add(key);
+        });
+    assertThat(visited).hasSize(300);
+    assertThat(contents(store)).isEmpty();
+  }
+
+  // Deleted bytes.
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void purge_removes_deleted_values_from_all_files(boolean laterWrites) throws IOException {
+    List<byte[]> markers = List.of(putMarker("a"), putMarker("b"), putMarker("c"));
+    byte[] kept = putMarker("d");
+    putAll(store, entries(1000, 1));
+    store.commit(bytes("earlier"));
+    store.delete(bytes("a"));
+    store.deleteRange(bytes("b"), bytes("c"));
+    store.put(bytes("c"), KEY);
+    store.commit(PLACE);
+    List<String> committed = contents(store);
+    if (laterWrites) {
+      store.delete(bytes("d"));
+    }
+    for (byte[] marker : markers) {
+      assertThat(filesWith(marker)).isNotEmpty();
+    }
+
+    store.purge().toCompletableFuture().join();
+
+    for (byte[] marker : markers) {
+      assertThat(filesWith(marker)).isEmpty();
+    }
+    assertThat(store.get(bytes("d"))).isEqualTo(laterWrites ? null : kept);
+    assertThat(store.rollback()).isEqualTo(PLACE);
+    assertThat(contents(store)).isEqualTo(committed);
+  }
+
+  @Test
+  void purge_waits_for_a_view_that_still_sees_a_deleted_value() throws IOException {
+    byte[] marker = putMarker("a");
+    store.commit(PLACE);
+    CompletableFuture<Void> purged;
+    try (StoreView view = store.capture()) {
+      store.delete(bytes("a"));
+      store.commit(PLACE);
+      purged = store.purge().toCompletableFuture();
+      for (int i = 0; i < 5; i++) {
+        store.commit(PLACE);
+      }
+      assertThat(view.get(bytes("a"))).isEqualTo(marker);
+      assertThat(purged).isNotDone();
+    }
+    purged.join();
+    assertThat(filesWith(marker)).isEmpty();
+  }
+
+  @Test
+  void purge_continues_after_a_rollback_and_fails_after_close() throws IOException {
+    byte[] marker = putMarker("a");
+    store.commit(PLACE);
+    StoreView unused = store.capture();
+    store.delete(bytes("a"));
+    store.commit(PLACE);
+    CompletableFuture<Void> purged = store.purge().toCompletableFuture();
+    store.rollback();
+    purged.join();
+    assertThat(filesWith(marker)).isEmpty();
+
+    unused = store.capture();
+    CompletableFuture<Void> interrupted = store.purge().toCompletableFuture();
+    store.close();
+    assertThatThrownBy(interrupted::join).hasCauseInstanceOf(StoreException.class);
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(120)
+  void deleted_values_leave_by_themselves() throws Exception {
+    close();
+    store =
+        RocksStore.open(
+            directory, new RocksStore.Settings(1 << 20, 1 << 20, Duration.ofSeconds(1)));
+    byte[] marker = putMarker("a");
+    store.commit(PLACE);
+    store.purge().toCompletableFuture().join(); // puts it into the last level
+    store.delete(bytes("a"));
+    // Later keys do not overlap with the marker, so only its age causes a compaction.
+    for (int i = 0; !filesWith(marker).isEmpty(); i++) {
+      store.commit(PLACE);
+      store.put(bytes("n" + i), KEY);
+      TimeUnit.SECONDS.sleep(2); // RocksDB reads the real clock, in seconds
+    }
+    assertThat(store.get(bytes("a"))).isNull();
+  }
+
+  // Other threads.
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void views_that_are_being_read_fail_cleanly_when_their_database_goes(boolean byClose)
+      throws Exception {
+    putAll(store, entries(500, 1));
+    StoreView view = store.capture();
+    CompletableFuture<Void> looping = new CompletableFuture<>();
+    CompletableFuture<Void> waiting = new CompletableFuture<>();
+    CompletableFuture<Void> gone = new CompletableFuture<>();
+    CompletableFuture<Void> busy =
+        onNewThread(
+            () -> {
+              while (contents(view).size() == 500) {
+                looping.complete(null);
+              }
+            });
+    CompletableFuture<Void> blocked =
+        onNewThread(
+            () ->
+                view.scan(
+                    FIRST,
+                    BEYOND,
+                    (key, value) -> {
+                      waiting.complete(null);
+                      gone.join();
+                      return true;
+                    }));
+    CompletableFuture.allOf(looping, waiting).join();
+
+    if (byClose) {
+      store.close();
+    } else {
+      store.rollback();
+    }
+    gone.complete(null);
+
+    assertThatThrownBy(busy::join).hasCauseInstanceOf(StoreException.class);
+    assertThatThrownBy(blocked::join).hasCauseInstanceOf(StoreException.class);
+    assertThatThrownBy(() -> view.get(KEY)).isInstanceOf(StoreException.class);
+    view.close();
+  }
+
+  // Errors.
+
+  @Test
+  void a_directory_has_one_owner() {
+    assertThatThrownBy(() -> RocksStore.open(directory, SMALL))
+        .isInstanceOf(DirectoryInUseException.class);
+  }
+
+  @Test
+  void a_checksum_error_is_not_taken_for_the_end_of_the_data() throws IOException {
+    putAll(store, entries(200, 1));
+    store.commit(PLACE);
+    close();
+    Path table = committedFile(".*\\.sst");
+    byte[] content = Files.readAllBytes(table);
+    content[content.length / 2] ^= 1;
+    Files.write(table, content);
+    open();
+    assertThatThrownBy(() -> contents(store))
+        .isInstanceOf(StoreException.class)
+        .hasMessageContainingAll(directory + " is damaged", "move the directory aside");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"MANIFEST-.*", "CURRENT", "place", ".*\\.sst"})
+  void a_commit_with_a_shortened_or_missing_file_is_refused(String name) throws IOException {
+    store.put(KEY, KEY);
+    store.commit(PLACE);
+    close();
+    Path file = committedFile(name);
+    byte[] content = Files.readAllBytes(file);
+    Files.write(file, Arrays.copyOf(content, content.length - 1));
+    assertThatThrownBy(this::open).hasMessageContainingAll("is damaged", "" + file.getFileName());
+    Files.delete(file);
+    assertThatThrownBy(this::open).hasMessageContainingAll("is damaged", "" + file.getFileName());
+  }
+
+  @Test
+  void a_newer_format_and_another_kind_of_store_are_refused() throws IOException {
+    close();
+    assertThatThrownBy(() -> MemoryStore.open(DirectoryStorage.open(directory)))
+        .hasMessageContaining("is of the kind 'rocksdb', but 'memory' is configured");
+    Files.writeString(directory.resolve("format"), DurableText.withChecksum("version = 2\n"));
+    assertThatThrownBy(this::open).hasMessageContainingAll("version 2", "Run the newer release");
+  }
+
+  @Test
+  void a_missing_jar_is_named() throws Exception {
+    assertOpeningFails(List.of(), "Add the dependency io.pekkoraft:pekko-raft-journal");
+  }
+
+  @Test
+  void a_native_library_that_cannot_be_loaded_is_explained() throws Exception {
+    assertOpeningFails(List.of(RocksDB.class), "cannot load RocksDB's native library");
+  }
+
+  /** Opens twice, in a class loader that has no resources, and so no native library. */
+  private void assertOpeningFails(List<Class<?>> libraries, String message) throws Exception {
+    List<Class<?>> sources = new ArrayList<>(libraries);
+    sources.addAll(List.of(RocksStore.class, DirectoryStorage.class, Logger.class));
+    URL[] path =
+        sources.stream()
+            .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+            .toArray(URL[]::new);
+    try (URLClassLoader loader =
+        new URLClassLoader(path, ClassLoader.getPlatformClassLoader()) {
+          @Override
+          public @Nullable URL findResource(String name) {
+            return null;
+          }
+        }) {
+      Class<?> settings = loader.loadClass(RocksStore.Settings.class.getName());
+      var open =
+          loader.loadClass(RocksStore.class.getName()).getMethod("open", Path.class, settings);
+      Object small =
+          settings.getConstructors()[0].newInstance(1 << 20, 1 << 20, Duration.ofDays(1));
+      for (int attempt = 0; attempt < 2; attempt++) {
+        assertThatThrownBy(() -> open.invoke(null, directory, small))
+            .cause()
+            .isInstanceOf(IOException.class)
+            .hasMessageContaining(message);
+      }
+    }
+  }
+
+  private byte[] putMarker(String key) {
+    byte[] marker = Stores.noise(random, 32);
+    store.put(bytes(key), marker);
+    return marker;
+  }
+
+  private List<Path> filesWith(byte[] marker) throws IOException {
+    return filesWith(new String(marker, ISO_8859_1), directory);
+  }
+
+  private static List<Path> filesWith(String marker, Path path) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try {
+      if (Files.isDirectory(path)) {
+        for (Path child : list(path)) {
+          found.addAll(filesWith(marker, child));
+        }
+      } else if (Files.readString(path, ISO_8859_1).contains(marker)) {
+        found.add(path);
+      }
+    } catch (NoSuchFileException compactedMeanwhile) {
+      return filesWith(marker, path.resolve("..").normalize());
+    }
+    return found;
+  }
+
+  private Path committedFile(String pattern) throws IOException {
+    return list(directory.resolve("commit-1")).stream()
+        .filter(file -> String.valueOf(file.getFileName()).matches(pattern))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static CompletableFuture<Void> onNewThread(Runnable task) {
+    return CompletableFuture.runAsync(task, command -> new Thread(command).start());
+  }
+}
