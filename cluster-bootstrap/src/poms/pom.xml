@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  The parent of the BOM and of the POMs for Scala. They do not inherit from pekko-raft-parent, because the BOM
-  would then manage the versions of all our libraries, and the build would have to download Pekko for Scala 3.
+  The parent of the BOM and of the POMs for the journal and for Scala. They do not inherit from pekko-raft-parent, because
+  the BOM would then manage the versions of all our libraries, and the build would have to download Pekko for Scala 3.
   The POMs for Scala are not named after the jars, because sbt refuses a build that has both "x" and "x_3".
   PublishedPomsTest keeps them in step with the modules.
 -->
@@ -17,7 +17,7 @@
   <packaging>pom</packaging>
 
   <name>pekko-raft-poms</name>
-  <description>The parent of the pekko-raft BOM and of the POMs for Scala</description>
+  <description>The parent of the pekko-raft BOM and of the POMs for the journal and for Scala</description>
   <url>${repository.url}</url>
   <licenses>
     <license>
@@ -44,6 +44,9 @@
     <module>scala_3</module>
     <module>scala-testkit_2.13</module>
     <module>scala-testkit_3</module>
+    <module>journal</module>
+    <module>scala-journal_2.13</module>
+    <module>scala-journal_3</module>
   </modules>
 
   <properties>
@@ -51,6 +54,7 @@
     <!-- The public address of the Git repository. bin/release sets it for the published POMs. -->
     <repository.url/>
     <pekko.version>1.7.0</pekko.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
   </properties>
 
   <build>

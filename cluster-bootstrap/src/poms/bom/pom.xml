@@ -67,6 +67,24 @@
         <version>${project.version}</version>
         <type>pom</type>
       </dependency>
+      <dependency>
+        <groupId>io.pekkoraft</groupId>
+        <artifactId>pekko-raft-journal</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+      </dependency>
+      <dependency>
+        <groupId>io.pekkoraft</groupId>
+        <artifactId>pekko-raft-scala-journal_2.13</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+      </dependency>
+      <dependency>
+        <groupId>io.pekkoraft</groupId>
+        <artifactId>pekko-raft-scala-journal_3</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 </project>

@@ -68,11 +68,38 @@ class PublishedPomsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"version", "properties/pekko.version", "url", "licenses", "developers"})
+  @ValueSource(
+      strings = {
+        "version",
+        "properties/pekko.version",
+        "properties/rocksdb.version",
+        "url",
+        "licenses",
+        "developers"
+      })
   void both_parents_say_the_same(String element) throws Exception {
     assertThat(select(POMS, "/project/" + element))
         .isNotEmpty()
         .isEqualTo(select(ROOT, "/project/" + element));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "journal, cluster-bootstrap",
+    "scala-journal_2.13, cluster-bootstrap",
+    "scala-journal_3, scala_3"
+  })
+  void a_pom_for_the_journal_adds_rocksdb_to_the_library(String name, String library)
+      throws Exception {
+    assertThat(select(POMS + "/" + name, PASSED_ON + "/artifactId"))
+        .containsExactly("pekko-raft-" + library, "rocksdbjni");
+  }
+
+  /** With any other scope, its 92 MB would be in the archive of the runnable node. */
+  @Test
+  void the_library_itself_only_compiles_against_rocksdb() throws Exception {
+    assertThat(select(".", "//dependency[artifactId='rocksdbjni']/scope"))
+        .containsExactly("provided");
   }
 
   /** If both "x" and "x_3" are resolved, sbt stops with "Conflicting cross-version suffixes". */
