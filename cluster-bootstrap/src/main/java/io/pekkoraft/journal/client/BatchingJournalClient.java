@@ -1,0 +1,247 @@
+package io.pekkoraft.journal.client;
+
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.journal.client.PendingChange.Kind;
+import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.EntitySnapshot;
+import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.FieldInput;
+import io.pekkoraft.journal.protocol.JournalLimits;
+import io.pekkoraft.journal.protocol.JournalOperation;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.journal.protocol.SnapshotCriteria;
+import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.StampedEvent;
+import io.pekkoraft.journal.protocol.StampedId;
+import io.pekkoraft.time.TimeAndChance;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link JournalClient} of a group that is reached through a member or a remote client. */
+public final class BatchingJournalClient implements JournalClient {
+  /** The largest part of a snapshot. Other writes pass between the parts. */
+  private static final int PART_BYTES = 256 << 10;
+
+  /** An upper bound of the bytes of an operation, besides its id and its events or its part. */
+  private static final int OPERATION_BYTES = 40;
+
+  private final JournalClientSettings settings;
+  private final GroupLink link;
+  private final ChangeSender sender;
+  private final PageReader reader;
+  private final NewsWatch news;
+
+  /**
+   * Creates a client, which sends nothing until it is used.
+   *
+   * @param group the journal's group. It needs no session, because repetitions are harmless
+   */
+  public BatchingJournalClient(
+      ActorSystem<?> system, RaftClient group, JournalClientSettings settings) {
+    this(group, TimeAndChance.of(system), ClientScheduler.of(system), settings);
+  }
+
+  BatchingJournalClient(
+      RaftClient group,
+      TimeAndChance time,
+      ClientScheduler scheduler,
+      JournalClientSettings settings) {
+    this.settings = settings;
+    this.link = new GroupLink(group, time, scheduler, settings.timeout());
+    this.sender = new ChangeSender(link, settings, time.newBootId());
+    this.reader = new PageReader(link);
+    this.news = new NewsWatch(link, reader);
+  }
+
+  @Override
+  public CompletionStage<Long> open(String id) {
+    if (!settings.fenceByRecovery()) {
+      return eventsOf(id, 1, 0, 0, ReadConsistency.linearizable()).thenApply(JournalPage::last);
+    }
+    // A recovery depends on nothing from the earlier epoch, so it can go on in the new one.
+    return openOnce(id)
+        .exceptionallyCompose(
+            failure ->
+                failure instanceof JournalRequestException request
+                        && request.reason() == JournalRequestException.Reason.EPOCH_CHANGED
+                    ? openOnce(id)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<Long> openOnce(String id) {
+    return sender.submit(Kind.EVENTS, id, 0, (count, none) -> new JournalOperation.Open(id, count));
+  }
+
+  @Override
+  public CompletionStage<Void> write(String id, long follows, List<EntityEvent> events) {
+    boolean asOwner = settings.fenceByRecovery();
+    return change(
+        Kind.EVENTS,
+        id,
+        0,
+        (count, none) -> new JournalOperation.Append(id, count, asOwner, follows, events));
+  }
+
+  @Override
+  public int maxWriteBytes() {
+    return sender.maxOperationBytes() - OPERATION_BYTES - 3 * JournalLimits.NAME_LENGTH;
+  }
+
+  @Override
+  public CompletionStage<Void> deleteTo(String id, long sequenceNr) {
+    return change(
+        Kind.DELETION, id, sequenceNr, (count, to) -> new JournalOperation.DeleteEvents(id, to));
+  }
+
+  @Override
+  public CompletionStage<JournalPage<StampedEvent>> eventsOf(
+      String id, long from, long to, int max, ReadConsistency consistency) {
+    return reader.read(
+        () -> new PageQuery.EventsOf(id, from, to, max), consistency, StampedEvent::read);
+  }
+
+  @Override
+  public CompletionStage<Void> saveSnapshot(String id, EntitySnapshot snapshot) {
+    byte[] content = snapshot.content();
+    long sequenceNr = snapshot.sequenceNr();
+    long timestamp = snapshot.timestamp();
+    int room = sender.maxOperationBytes() - OPERATION_BYTES - 3 * id.length();
+    int partBytes = Math.max(1, Math.min(PART_BYTES, room));
+    int last = (content.length - 1) / partBytes;
+    if (last >= JournalLimits.SNAPSHOT_PARTS) {
+      return CompletableFuture.failedFuture(
+          new JournalRequestException(
+              JournalRequestException.Reason.TOO_LARGE,
+              false,
+              "The snapshot of '%s' has too many parts of %d bytes. Raise max-command-bytes."
+                  .formatted(id, partBytes)));
+    }
+    return change(
+        Kind.SNAPSHOTS,
+        id,
+        0,
+        (count, next) -> {
+          int part = (int) Math.min(next, last);
+          int from = part * partBytes;
+          int to = from + Math.min(partBytes, content.length - from);
+          byte[] bytes = Arrays.copyOfRange(content, from, to);
+          return part < last
+              ? new JournalOperation.AddPart(id, count, part, bytes)
+              : new JournalOperation.SaveSnapshot(id, count, sequenceNr, timestamp, part, bytes);
+        });
+  }
+
+  @Override
+  public CompletionStage<Optional<EntitySnapshot>> loadSnapshot(
+      String id, SnapshotCriteria criteria) {
+    return new SnapshotLoad(link, reader, id, criteria).start();
+  }
+
+  @Override
+  public CompletionStage<Void> deleteSnapshots(String id, SnapshotCriteria criteria) {
+    return change(
+        Kind.SNAPSHOTS,
+        id,
+        criteria.maxSequenceNr(),
+        (count, max) ->
+            new JournalOperation.DeleteSnapshots(id, count, criteria.withMaxSequenceNr(max)));
+  }
+
+  @Override
+  public CompletionStage<Optional<EntityState>> getState(String id) {
+    return reader
+        .read(() -> new PageQuery.StateOf(id), ReadConsistency.linearizable(), EntityState::read)
+        .thenApply(page -> page.items().stream().findFirst());
+  }
+
+  @Override
+  public CompletionStage<Void> upsertState(
+      String id, long revision, SerializedValue value, String tag) {
+    return putState(id, revision, Objects.requireNonNull(value, "value"), tag);
+  }
+
+  @Override
+  public CompletionStage<Void> deleteState(String id, long revision) {
+    return putState(id, revision, null, "");
+  }
+
+  private CompletionStage<Void> putState(
+      String id, long revision, @Nullable SerializedValue value, String tag) {
+    long now = link.timeOfDayMillis();
+    return change(
+        Kind.STATE,
+        id,
+        revision,
+        (count, next) -> new JournalOperation.PutState(id, count, next, value, tag, now));
+  }
+
+  private CompletionStage<Void> change(Kind kind, String id, long first, ChangeSender.Steps steps) {
+    return sender.submit(kind, id, first, steps).thenAccept(value -> {});
+  }
+
+  @Override
+  public CompletionStage<JournalPage<StampedEvent>> events(
+      StampSelection selection, long after, long upTo, int max, ReadConsistency consistency) {
+    return byStamps(
+        () -> new PageQuery.EventsAfter(selection, new PageQuery.Window(after, upTo, max)),
+        consistency,
+        StampedEvent::read);
+  }
+
+  @Override
+  public CompletionStage<JournalPage<StampedId>> persistenceIds(
+      long after, long upTo, int max, ReadConsistency consistency) {
+    return byStamps(
+        () -> new PageQuery.IdsAfter(new PageQuery.Window(after, upTo, max)),
+        consistency,
+        StampedId::read);
+  }
+
+  @Override
+  public CompletionStage<JournalPage<EntityState>> stateChanges(
+      StampSelection selection, long after, long upTo, int max, ReadConsistency consistency) {
+    return byStamps(
+        () -> new PageQuery.StatesAfter(selection, new PageQuery.Window(after, upTo, max)),
+        consistency,
+        EntityState::read);
+  }
+
+  private <T> CompletionStage<JournalPage<T>> byStamps(
+      Supplier<PageQuery> query, ReadConsistency consistency, Function<FieldInput, T> item) {
+    return reader
+        .read(query, consistency, item)
+        .thenApply(
+            page -> {
+              link.sawStamp(page.last());
+              return page;
+            });
+  }
+
+  @Override
+  public ReadConsistency seenSoFar() {
+    return ReadConsistency.notBefore(link.epoch().seenIndex());
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitNews(long index, long epoch) {
+    return news.await(index, epoch);
+  }
+
+  @Override
+  public void close() {
+    sender.close();
+    news.close();
+  }
+}

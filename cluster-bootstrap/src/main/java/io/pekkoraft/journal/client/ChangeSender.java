@@ -1,0 +1,302 @@
+package io.pekkoraft.journal.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.journal.client.JournalRequestException.Reason;
+import io.pekkoraft.journal.protocol.JournalBatch;
+import io.pekkoraft.journal.protocol.JournalLimits;
+import io.pekkoraft.journal.protocol.JournalOperation;
+import io.pekkoraft.journal.protocol.OperationResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gathers changes into commands, and sends each change again until its result is known or its
+ * deadline has passed. A change is sent at once while few commands are in flight, so batches grow
+ * with the load and cost no latency without it.
+ *
+ * <p>The lock is never held while the group is called or a result is completed.
+ */
+final class ChangeSender {
+  /** How often deadlines are checked while there are changes. */
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  private final GroupLink link;
+  private final JournalClientSettings settings;
+  private final long bootId;
+  private final ChangeQueue queue = new ChangeQueue();
+  private int inFlight;
+  private boolean isPaused;
+  private boolean isTicking;
+  private @Nullable Outcome lastRefusal;
+
+  ChangeSender(GroupLink link, JournalClientSettings settings, long bootId) {
+    this.link = link;
+    this.settings = settings;
+    this.bootId = bootId;
+  }
+
+  int maxOperationBytes() {
+    return settings.maxCommandBytes() - JournalBatch.HEADER_BYTES;
+  }
+
+  /** Makes the operations of a change. */
+  interface Steps {
+    /** {@code value} is the first value, or that of the latest {@code CONTINUE}. */
+    JournalOperation make(long count, long value);
+  }
+
+  /** Returns a stage with the value of the change's last result. */
+  CompletableFuture<Long> submit(PendingChange.Kind kind, String id, long first, Steps steps) {
+    PendingChange change;
+    boolean startsTicking;
+    synchronized (this) {
+      long count = link.nextCount(); // under the lock, so that counts grow within a lane
+      change =
+          new PendingChange(
+              new PendingChange.Lane(kind, id), link.epoch(), value -> steps.make(count, value));
+      JournalRequestException refusal = admit(change, first);
+      if (refusal != null) {
+        return CompletableFuture.failedFuture(refusal);
+      }
+      queue.add(change);
+      startsTicking = !isTicking;
+      isTicking = true;
+    }
+    send();
+    if (startsTicking) {
+      link.after(TICK, this::tick, this::close);
+    }
+    return change.result;
+  }
+
+  private @Nullable JournalRequestException admit(PendingChange change, long first) {
+    if (link.isClosed()) {
+      return GroupLink.closedFailure(false);
+    }
+    try {
+      change.prepare(first, link.newDeadline());
+    } catch (IllegalArgumentException e) {
+      return invalid(change, e);
+    }
+    int bytes = change.operation.length;
+    if (bytes > maxOperationBytes()) {
+      return failure(
+          change,
+          Reason.TOO_LARGE,
+          "It has %d bytes, and at most %d fit. Write less at once, or raise max-command-bytes."
+              .formatted(bytes, maxOperationBytes()));
+    }
+    if (change.keyBytes > JournalLimits.KEY_BYTES) {
+      return failure(
+          change, Reason.TOO_LARGE, "It has too many events and tags. Write fewer at once.");
+    }
+    if (!queue.isEmpty() && queue.bytes() + bytes > settings.maxWaitingBytes()) {
+      return failure(
+          change,
+          Reason.OVERLOADED,
+          "Writes of %d bytes are waiting in this process. Try again later."
+              .formatted(queue.bytes()));
+    }
+    return null;
+  }
+
+  private void send() {
+    while (true) {
+      List<PendingChange> batch;
+      List<byte[]> operations = new ArrayList<>();
+      long deadline;
+      synchronized (this) {
+        if (isPaused || inFlight >= settings.commandsInFlight()) {
+          return;
+        }
+        batch = queue.takeBatch(maxOperationBytes());
+        if (batch.isEmpty()) {
+          return;
+        }
+        inFlight++;
+        deadline = batch.get(0).deadline;
+        for (PendingChange change : batch) {
+          operations.add(change.operation);
+          deadline = change.deadline - deadline > 0 ? change.deadline : deadline;
+        }
+      }
+      GroupEpoch epoch = batch.get(0).epoch;
+      byte[] command =
+          JournalBatch.encode(bootId, link.proposedMicros(), epoch.firstCount(), operations);
+      CompletionStage<Outcome> outcome;
+      try {
+        outcome = epoch.view().propose(command, link.attemptTimeout(deadline));
+      } catch (RuntimeException e) {
+        outcome = CompletableFuture.failedFuture(e);
+      }
+      CompletableFuture<Outcome> answer =
+          outcome.exceptionally(e -> new Outcome.Indeterminate(e.toString())).toCompletableFuture();
+      boolean isLater = !answer.isDone();
+      var unused = answer.thenAccept(known -> settle(batch, epoch, known, isLater));
+    }
+  }
+
+  /** Without {@code sends}, the caller's loop sends the next command, and the stack stays flat. */
+  private void settle(List<PendingChange> batch, GroupEpoch epoch, Outcome outcome, boolean sends) {
+    List<OperationResult> results = null;
+    if (outcome instanceof Outcome.Committed committed) {
+      epoch.saw(committed.index());
+      try {
+        results = OperationResult.decode(committed.result());
+        if (results != null && results.size() != batch.size()) {
+          throw new IllegalArgumentException("it has the wrong number of results");
+        }
+      } catch (IllegalArgumentException e) {
+        results = null;
+        outcome = new Outcome.Indeterminate("the result is unreadable: " + e.getMessage());
+      }
+    }
+    boolean isEpochOver = outcome instanceof Outcome.Rejected && link.isOver(epoch);
+    List<Runnable> completions = new ArrayList<>(batch.size());
+    boolean pauses = false;
+    synchronized (this) {
+      inFlight--;
+      List<PendingChange> retries = new ArrayList<>();
+      for (int i = 0; i < batch.size(); i++) {
+        PendingChange change = batch.get(i);
+        change.isInFlight = false;
+        if (change.hasEnded) {
+          queue.release(change);
+          continue;
+        }
+        if (results != null) {
+          answered(change, results.get(i), completions);
+        } else if (!refused(change, outcome, isEpochOver, completions)) {
+          retries.add(change);
+        }
+        if (change.hasEnded) {
+          queue.release(change);
+        }
+      }
+      lastRefusal = outcome.isAnswered() ? null : outcome;
+      Collections.reverse(retries);
+      retries.forEach(queue::retry);
+      if (!retries.isEmpty() && !isPaused) {
+        isPaused = true;
+        pauses = true;
+      }
+    }
+    if (pauses) {
+      link.after(GroupLink.RETRY_AFTER, this::resume, this::close);
+    } else if (sends) {
+      send();
+    }
+    completions.forEach(Runnable::run);
+  }
+
+  private void answered(PendingChange change, OperationResult result, List<Runnable> completions) {
+    switch (result.code()) {
+      case DONE -> {
+        queue.end(change);
+        completions.add(() -> change.result.complete(result.value()));
+      }
+      case CONTINUE -> {
+        change.mayBeDone = true;
+        try {
+          queue.proceed(change, result.value(), link.newDeadline());
+        } catch (IllegalArgumentException e) {
+          fail(change, invalid(change, e), completions);
+        }
+      }
+      case CONFLICT -> {
+        String why =
+            "It does not follow the stored %s %d. Another writer was first, or the journal was restored."
+                .formatted(
+                    change.lane.kind() == PendingChange.Kind.STATE ? "revision" : "sequence number",
+                    result.value());
+        fail(change, failure(change, Reason.CONFLICT, why), completions);
+      }
+      case FENCED -> {
+        String why =
+            "The id was recovered elsewhere. Only one entity may write to an id at a time.";
+        fail(change, failure(change, Reason.FENCED, why), completions);
+      }
+    }
+  }
+
+  /** Ends a change whose command had no results, unless another attempt can help. */
+  private boolean refused(
+      PendingChange change, Outcome outcome, boolean isEpochOver, List<Runnable> completions) {
+    JournalRequestException failure;
+    if (isEpochOver) {
+      String why = "The journal was recovered, restored or formed again. Recover the entity.";
+      failure = failure(change, Reason.EPOCH_CHANGED, why);
+    } else if (outcome instanceof Outcome.Committed) {
+      String why = "The members cannot read it. They may run an older release.";
+      failure = failure(change, Reason.INVALID, why);
+    } else if (outcome instanceof Outcome.TooLarge limit) {
+      String why =
+          "The members take commands of %d bytes. Set the same max-command-bytes everywhere."
+              .formatted(limit.limitBytes());
+      failure = failure(change, Reason.TOO_LARGE, why);
+    } else if (outcome instanceof Outcome.Rejected rejected) {
+      failure = failure(change, Reason.UNAVAILABLE, "It was rejected: " + rejected.reason() + ".");
+    } else {
+      change.mayBeDone |= outcome.mayBeDone();
+      return false;
+    }
+    fail(change, failure, completions);
+    return true;
+  }
+
+  private void resume() {
+    synchronized (this) {
+      isPaused = false;
+    }
+    send();
+  }
+
+  private void tick() {
+    List<Runnable> completions = new ArrayList<>();
+    boolean goesOn;
+    synchronized (this) {
+      for (PendingChange late : queue.matching(change -> link.nanosUntil(change.deadline) <= 0)) {
+        fail(late, failure(late, Reason.UNAVAILABLE, link.noAnswer(lastRefusal)), completions);
+      }
+      goesOn = !queue.isEmpty();
+      isTicking = goesOn;
+    }
+    if (goesOn) {
+      link.after(TICK, this::tick, this::close);
+    }
+    completions.forEach(Runnable::run);
+  }
+
+  void close() {
+    link.close();
+    List<Runnable> completions = new ArrayList<>();
+    synchronized (this) {
+      for (PendingChange change : queue.matching(any -> true)) {
+        fail(change, GroupLink.closedFailure(change.mayBeDone || change.isInFlight), completions);
+      }
+    }
+    completions.forEach(Runnable::run);
+  }
+
+  private void fail(
+      PendingChange change, JournalRequestException failure, List<Runnable> completions) {
+    queue.end(change);
+    completions.add(() -> change.result.completeExceptionally(failure));
+  }
+
+  private static JournalRequestException invalid(PendingChange change, RuntimeException cause) {
+    return failure(change, Reason.INVALID, "It is not valid: " + cause.getMessage() + ".");
+  }
+
+  private static JournalRequestException failure(PendingChange change, Reason reason, String why) {
+    return new JournalRequestException(
+        reason,
+        change.mayBeDone || change.isInFlight,
+        "A request for '" + change.lane.persistenceId() + "' failed. " + why);
+  }
+}

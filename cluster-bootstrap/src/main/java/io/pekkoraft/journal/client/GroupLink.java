@@ -1,0 +1,114 @@
+package io.pekkoraft.journal.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** What the reads and the writes of a client share: the epoch, the count and the clocks. */
+final class GroupLink {
+  /** The pause before a request is sent again. */
+  static final Duration RETRY_AFTER = Duration.ofMillis(50);
+
+  /** A request that has had no answer for this long may be lost, and is sent again. */
+  private static final Duration ATTEMPT = Duration.ofSeconds(5);
+
+  private final RaftClient group;
+  private final TimeAndChance time;
+  private final ClientScheduler scheduler;
+  private final Duration timeout;
+  private final AtomicLong count = new AtomicLong();
+  private final AtomicLong seenMicros = new AtomicLong();
+  private volatile GroupEpoch epoch;
+  private volatile boolean closed;
+
+  GroupLink(RaftClient group, TimeAndChance time, ClientScheduler scheduler, Duration timeout) {
+    this.group = group;
+    this.time = time;
+    this.scheduler = scheduler;
+    this.timeout = timeout;
+    this.epoch = new GroupEpoch(group.inEpoch(0), 0);
+  }
+
+  long nextCount() {
+    return count.incrementAndGet();
+  }
+
+  GroupEpoch epoch() {
+    return epoch;
+  }
+
+  /** Call it after a rejection. If the epoch is over, later requests go to the new one. */
+  synchronized boolean isOver(GroupEpoch used) {
+    long present = group.epoch();
+    if (epoch.number() != 0 && present != 0 && epoch.number() != present) {
+      epoch = new GroupEpoch(group.inEpoch(present), nextCount());
+    }
+    return !used.equals(epoch);
+  }
+
+  /**
+   * The time to propose. It is not below any stamp that this client has read, so that its writes
+   * come after its queries' offsets even when a restore has set the journal's clock back.
+   */
+  long proposedMicros() {
+    return Math.max(time.timeOfDayMicros(), seenMicros.get());
+  }
+
+  void sawStamp(long stamp) {
+    seenMicros.accumulateAndGet(Stamps.micros(stamp), Math::max);
+  }
+
+  long timeOfDayMillis() {
+    return time.timeOfDayMicros() / 1000;
+  }
+
+  /** Returns the deadline of a request that begins now. */
+  long newDeadline() {
+    return deadlineAfter(timeout);
+  }
+
+  long deadlineAfter(Duration duration) {
+    return time.monotonicNanos() + duration.toNanos();
+  }
+
+  long nanosUntil(long deadline) {
+    return deadline - time.monotonicNanos();
+  }
+
+  Duration attemptTimeout(long deadline) {
+    return Duration.ofNanos(Math.min(nanosUntil(deadline), ATTEMPT.toNanos()));
+  }
+
+  /** Runs {@code task} after a delay, or {@code ended} if the actor system ends first. */
+  void after(Duration delay, Runnable task, Runnable ended) {
+    var unused = scheduler.sleep(delay).thenAccept(slept -> (slept ? task : ended).run());
+  }
+
+  /** Runs a task on another stack, so that answers which are there at once cannot overflow it. */
+  void execute(Runnable task) {
+    scheduler.execute(task);
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  void close() {
+    closed = true;
+  }
+
+  String noAnswer(@Nullable Outcome last) {
+    return "The journal did not answer within %d ms%s. Check that a majority of its members runs."
+        .formatted(timeout.toMillis(), last == null ? "" : " (" + last + ")");
+  }
+
+  static JournalRequestException closedFailure(boolean mayBeDone) {
+    return new JournalRequestException(
+        JournalRequestException.Reason.CLOSED, mayBeDone, "The journal's client was closed.");
+  }
+}

@@ -1,0 +1,111 @@
+package io.pekkoraft.journal.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.journal.client.JournalRequestException.Reason;
+import io.pekkoraft.journal.protocol.FieldInput;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.PageQuery;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Sends queries, and repeats each until it is answered or its deadline has passed. */
+final class PageReader {
+  private final GroupLink link;
+
+  PageReader(GroupLink link) {
+    this.link = link;
+  }
+
+  <T> CompletableFuture<JournalPage<T>> read(
+      Supplier<PageQuery> query, ReadConsistency consistency, Function<FieldInput, T> item) {
+    return read(link.epoch(), query, consistency, item);
+  }
+
+  /**
+   * If the epoch is over, a read that names an index fails, because the index has lost its meaning.
+   * Any other read goes on in the new epoch.
+   */
+  <T> CompletableFuture<JournalPage<T>> read(
+      GroupEpoch epoch,
+      Supplier<PageQuery> query,
+      ReadConsistency consistency,
+      Function<FieldInput, T> item) {
+    byte[] bytes;
+    try {
+      bytes = query.get().encode();
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(
+          new JournalRequestException(
+              Reason.INVALID, false, "The query is not valid: " + e.getMessage() + "."));
+    }
+    Read<T> read = new Read<>(bytes, consistency, item);
+    read.attempt(epoch);
+    return read.page;
+  }
+
+  private final class Read<T> {
+    private final byte[] query;
+    private final ReadConsistency consistency;
+    private final Function<FieldInput, T> item;
+    private final long deadline = link.newDeadline();
+    private final CompletableFuture<JournalPage<T>> page = new CompletableFuture<>();
+
+    Read(byte[] query, ReadConsistency consistency, Function<FieldInput, T> item) {
+      this.query = query;
+      this.consistency = consistency;
+      this.item = item;
+    }
+
+    void attempt(GroupEpoch epoch) {
+      if (link.isClosed()) {
+        closed();
+        return;
+      }
+      var unused =
+          CompletableFuture.completedFuture(epoch.view())
+              .thenCompose(view -> view.read(query, consistency, link.attemptTimeout(deadline)))
+              .thenAccept(outcome -> settle(epoch, outcome))
+              .exceptionally(
+                  e -> {
+                    fail(Reason.INVALID, "The journal's answer could not be read: " + e);
+                    return null;
+                  });
+    }
+
+    private void settle(GroupEpoch epoch, ReadOutcome outcome) {
+      if (outcome instanceof ReadOutcome.Answered answered) {
+        epoch.saw(answered.index());
+        page.complete(
+            JournalPage.decode(answered.answer(), item, answered.index(), epoch.number()));
+        return;
+      }
+      Outcome why = ((ReadOutcome.Refused) outcome).why();
+      if (why instanceof Outcome.Rejected rejected) {
+        if (!link.isOver(epoch)) {
+          fail(Reason.UNAVAILABLE, "The journal rejected a read: " + rejected.reason() + ".");
+        } else if (consistency instanceof ReadConsistency.NotBefore) {
+          fail(Reason.EPOCH_CHANGED, "The journal was recovered, restored or formed again.");
+        } else {
+          attempt(link.epoch());
+        }
+      } else if (link.nanosUntil(deadline) <= GroupLink.RETRY_AFTER.toNanos()) {
+        fail(Reason.UNAVAILABLE, link.noAnswer(why));
+      } else if (why instanceof Outcome.TimedOut) {
+        link.execute(() -> attempt(epoch));
+      } else {
+        link.after(GroupLink.RETRY_AFTER, () -> attempt(epoch), this::closed);
+      }
+    }
+
+    private void closed() {
+      page.completeExceptionally(GroupLink.closedFailure(false));
+    }
+
+    private void fail(Reason reason, String message) {
+      page.completeExceptionally(new JournalRequestException(reason, false, message));
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.pekkoraft.journal.client;
+
+import io.pekkoraft.journal.protocol.JournalOperation;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change that has not ended yet. It takes one operation, or several in turn if the group answers
+ * {@code CONTINUE}. The {@link ChangeQueue} guards its fields.
+ */
+final class PendingChange {
+
+  /** The changes of one id and one kind are sent one at a time, which keeps their order. */
+  enum Kind {
+    EVENTS,
+    DELETION,
+    SNAPSHOTS,
+    STATE
+  }
+
+  record Lane(Kind kind, String persistenceId) {}
+
+  final Lane lane;
+  final GroupEpoch epoch;
+  final CompletableFuture<Long> result = new CompletableFuture<>();
+  private final LongFunction<JournalOperation> steps;
+
+  /** The operation to send, its {@link JournalOperation#keyBytes}, and its deadline. */
+  byte[] operation = {};
+
+  long keyBytes;
+  long deadline;
+
+  /** Whether an earlier attempt or step may have had an effect. */
+  boolean mayBeDone;
+
+  boolean isInFlight;
+  boolean hasEnded;
+
+  /** The next change in the same lane. */
+  @Nullable PendingChange successor;
+
+  /** {@code steps} makes an operation from the value of a {@code CONTINUE}. */
+  PendingChange(Lane lane, GroupEpoch epoch, LongFunction<JournalOperation> steps) {
+    this.lane = lane;
+    this.epoch = epoch;
+    this.steps = steps;
+  }
+
+  /**
+   * Makes the next operation.
+   *
+   * @throws IllegalArgumentException if it is not valid
+   */
+  void prepare(long value, long newDeadline) {
+    JournalOperation step = steps.apply(value);
+    operation = step.encode();
+    keyBytes = step.keyBytes();
+    deadline = newDeadline;
+  }
+}

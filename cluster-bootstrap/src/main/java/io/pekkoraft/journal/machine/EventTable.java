@@ -1,0 +1,187 @@
+package io.pekkoraft.journal.machine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.FieldInput;
+import io.pekkoraft.journal.protocol.FieldOutput;
+import io.pekkoraft.journal.protocol.JournalBatch;
+import io.pekkoraft.journal.protocol.JournalOperation;
+import io.pekkoraft.journal.protocol.OperationResult;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.journal.store.OrderedStore;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The events of all ids, with their indexes by entity type and by tag, and the list of ids. */
+final class EventTable {
+  private final OrderedStore store;
+  private final JournalCounters counters;
+  private final HeadTable heads;
+  private final StampScan scan;
+  private final int emptyHeads;
+
+  EventTable(
+      OrderedStore store,
+      JournalCounters counters,
+      HeadTable heads,
+      StampScan scan,
+      int emptyHeads) {
+    this.store = store;
+    this.counters = counters;
+    this.heads = heads;
+    this.scan = scan;
+    this.emptyHeads = emptyHeads;
+  }
+
+  OperationResult open(long bootId, JournalOperation.Open open) {
+    String id = open.persistenceId();
+    EntityHead head = heads.get(id);
+    if (WriteFences.takesOwnership(head, bootId, open.count())) {
+      head.owner = bootId;
+      head.ownerCount = open.count();
+      if (head.highest == 0) {
+        head.emptyOpen = takePlaceInRing(id);
+      }
+      heads.put(id, head);
+    }
+    return new OperationResult(OperationResult.Code.DONE, head.highest);
+  }
+
+  /**
+   * Anybody can open any id, so heads without events have to expire. Each such open takes the next
+   * place in a ring, and removes the head that had this place, unless that has been used since.
+   */
+  private long takePlaceInRing(String id) {
+    long number = ++counters.emptyOpens;
+    byte[] place = StoreKeys.emptyHead(number % emptyHeads);
+    if (number > emptyHeads) {
+      String earlier = new String(StampScan.referenced(store, place), UTF_8);
+      if (heads.get(earlier).emptyOpen == number - emptyHeads) {
+        heads.remove(earlier);
+      }
+    }
+    store.put(place, id.getBytes(UTF_8));
+    return number;
+  }
+
+  OperationResult append(JournalBatch batch, JournalOperation.Append write) {
+    String id = write.persistenceId();
+    EntityHead head = heads.get(id);
+    OperationResult notStored = WriteFences.check(head, batch, write);
+    if (notStored != null) {
+      return notStored;
+    }
+    int slice = Stamps.sliceOf(id);
+    byte[] ofId = StoreKeys.events(id);
+    byte[] ofType = StoreKeys.eventIndex(false, Stamps.entityTypeOf(id));
+    for (EntityEvent event : write.events()) {
+      long stamp = counters.nextStamp(slice);
+      if (head.highest == 0) {
+        store.put(StoreKeys.numbered(StoreKeys.IDS, stamp), id.getBytes(UTF_8));
+      }
+      FieldOutput value = new FieldOutput(event.sizeBound()).putLong(stamp);
+      event.write(value);
+      byte[] key = StoreKeys.numbered(ofId, event.sequenceNr());
+      store.put(key, value.toBytes());
+      store.put(StoreKeys.numbered(ofType, stamp), key);
+      for (String tag : event.tags()) {
+        store.put(StoreKeys.numbered(StoreKeys.eventIndex(true, tag), stamp), key);
+      }
+      head.highest = event.sequenceNr();
+    }
+    if (write.asOwner()) {
+      head.owner = batch.bootId();
+      head.ownerCount = write.count();
+    }
+    head.writer = batch.bootId();
+    head.writerCount = write.count();
+    head.emptyOpen = 0;
+    heads.put(id, head);
+    return OperationResult.DONE;
+  }
+
+  OperationResult delete(JournalOperation.DeleteEvents deletion, DeletionBudget budget) {
+    String id = deletion.persistenceId();
+    EntityHead head = heads.get(id);
+    long to = Math.min(deletion.to(), head.highest);
+    if (to <= head.deletedTo) {
+      return OperationResult.DONE;
+    }
+    // A late copy of "delete everything" would delete newer events, so the sender has to name the
+    // highest number instead.
+    OperationResult more = new OperationResult(OperationResult.Code.CONTINUE, to);
+    if (deletion.to() > head.highest || budget.isSpent()) {
+      return more;
+    }
+    byte[] ofId = StoreKeys.events(id);
+    byte[] ofType = StoreKeys.eventIndex(false, Stamps.entityTypeOf(id));
+    List<byte[]> keys = new ArrayList<>();
+    store.scan(
+        StoreKeys.numbered(ofId, head.deletedTo + 1),
+        StoreKeys.numbered(ofId, to + 1),
+        (key, value) -> {
+          FieldInput in = new FieldInput(value);
+          long stamp = in.getLong();
+          EntityEvent event = EntityEvent.read(in);
+          keys.add(key);
+          keys.add(StoreKeys.numbered(ofType, stamp));
+          for (String tag : event.tags()) {
+            keys.add(StoreKeys.numbered(StoreKeys.eventIndex(true, tag), stamp));
+          }
+          head.deletedTo = event.sequenceNr();
+          budget.spend(2 + event.tags().size() + value.length / 1024);
+          return !budget.isSpent();
+        });
+    keys.forEach(store::delete);
+    if (!budget.isSpent()) {
+      head.deletedTo = to;
+    }
+    heads.put(id, head);
+    return head.deletedTo == to ? OperationResult.DONE : more;
+  }
+
+  byte[] eventsOf(PageQuery.EventsOf query) {
+    String id = query.persistenceId();
+    EntityHead head = heads.get(id);
+    long from = Math.max(query.from(), head.deletedTo + 1);
+    long to = Math.min(query.to(), head.highest);
+    PageBuilder page = new PageBuilder(query.max(), Math.max(from, to + 1));
+    if (from <= to) {
+      byte[] ofId = StoreKeys.events(id);
+      byte[] name = id.getBytes(UTF_8);
+      store.scan(
+          StoreKeys.numbered(ofId, from),
+          StoreKeys.numbered(ofId, to + 1),
+          (key, value) -> {
+            if (page.isFull()) {
+              page.continueAt(StoreKeys.numberOf(key));
+            } else {
+              page.add().putBytes(name).putRaw(value);
+            }
+            return page.atEnd;
+          });
+    }
+    return page.encode(head.highest);
+  }
+
+  byte[] eventsAfter(PageQuery.EventsAfter query) {
+    StampSelection selection = query.selection();
+    return scan.page(
+        StoreKeys.eventIndex(selection.byTag(), selection.name()),
+        query.window(),
+        selection::includes,
+        (stamp, key, out) ->
+            out.putText(StoreKeys.nameOf(key)).putRaw(StampScan.referenced(store, key)));
+  }
+
+  byte[] idsAfter(PageQuery.IdsAfter query) {
+    return scan.page(
+        StoreKeys.IDS,
+        query.window(),
+        stamp -> true,
+        (stamp, id, out) -> out.putBytes(id).putLong(stamp));
+  }
+}

@@ -1,0 +1,64 @@
+package io.pekkoraft.journal.machine;
+
+import io.pekkoraft.journal.store.OrderedStore;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The heads in the store, behind a cache of the most recently used ones. A changed head is written
+ * when it leaves the cache or at a {@link #flush}, so a busy entity costs neither a read nor a
+ * write of its head for each event. No result depends on what is cached.
+ */
+final class HeadTable {
+  private final OrderedStore store;
+  private final int capacity;
+  private final Map<String, EntityHead> cached = new LinkedHashMap<>(16, 0.75f, true);
+
+  HeadTable(OrderedStore store, int capacity) {
+    this.store = store;
+    this.capacity = capacity;
+  }
+
+  /** Returns the head, which is all zeros if there is none. After a change, call {@link #put}. */
+  EntityHead get(String id) {
+    EntityHead head = cached.get(id);
+    if (head != null) {
+      return head;
+    }
+    byte[] stored = store.get(StoreKeys.head(id));
+    return stored == null ? new EntityHead() : EntityHead.decode(stored);
+  }
+
+  void put(String id, EntityHead head) {
+    head.dirty = true;
+    cached.put(id, head);
+    if (cached.size() > capacity) {
+      Iterator<Map.Entry<String, EntityHead>> entries = cached.entrySet().iterator();
+      Map.Entry<String, EntityHead> oldest = entries.next();
+      write(oldest.getKey(), oldest.getValue());
+      entries.remove();
+    }
+  }
+
+  void remove(String id) {
+    cached.remove(id);
+    store.delete(StoreKeys.head(id));
+  }
+
+  void flush() {
+    cached.forEach(this::write);
+  }
+
+  /** Drops the cache with its changes, because the store's contents are being replaced. */
+  void discard() {
+    cached.clear();
+  }
+
+  private void write(String id, EntityHead head) {
+    if (head.dirty) {
+      store.put(StoreKeys.head(id), head.encode());
+      head.dirty = false;
+    }
+  }
+}

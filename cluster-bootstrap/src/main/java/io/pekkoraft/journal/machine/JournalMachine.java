@@ -1,0 +1,185 @@
+package io.pekkoraft.journal.machine;
+
+import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.journal.protocol.JournalBatch;
+import io.pekkoraft.journal.protocol.JournalOperation;
+import io.pekkoraft.journal.protocol.OperationResult;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.store.OrderedStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of the journal's group. Its commands are {@link JournalBatch}es, and its
+ * queries are {@link PageQuery}s.
+ *
+ * <p>A command is read and checked as a whole before it touches the store, and a malformed one has
+ * a result that says so. From then on nothing is caught: a failure of the store concerns only this
+ * member, so it must stop the member and never become a result.
+ */
+public final class JournalMachine implements StateMachine, DurableState {
+
+  /**
+   * The sizes that tests make small.
+   *
+   * @param cachedHeads how many heads are kept in the heap
+   * @param emptyHeads after how many further opens of ids without events such a head expires
+   * @param deletionUnits the {@link DeletionBudget} of a command
+   * @param scannedKeys how many keys a query looks at
+   */
+  record Bounds(int cachedHeads, int emptyHeads, int deletionUnits, int scannedKeys) {
+    /** All members need the same second and third value, so changing them takes a new version. */
+    static final Bounds DEFAULT = new Bounds(1 << 15, 1 << 20, 4096, 8192);
+  }
+
+  private final OrderedStore store;
+  private final int deletionUnits;
+  private final JournalCounters counters = new JournalCounters();
+  private final HeadTable heads;
+  private final EventTable events;
+  private final UploadTable uploads;
+  private final EntitySnapshotTable snapshots;
+  private final StateTable states;
+
+  /** False during a change, and so after one that failed, until the state is replaced. */
+  private boolean isWhole = true;
+
+  /** The store is not used before {@link #rollback}, and the caller has to close it. */
+  public JournalMachine(OrderedStore store) {
+    this(store, Bounds.DEFAULT);
+  }
+
+  JournalMachine(OrderedStore store, Bounds bounds) {
+    this.store = store;
+    this.deletionUnits = bounds.deletionUnits;
+    StampScan scan = new StampScan(store, counters, bounds.scannedKeys);
+    this.heads = new HeadTable(store, bounds.cachedHeads);
+    this.events = new EventTable(store, counters, heads, scan, bounds.emptyHeads);
+    this.uploads = new UploadTable(store, counters);
+    this.snapshots = new EntitySnapshotTable(store, uploads, bounds.scannedKeys);
+    this.states = new StateTable(store, counters, scan);
+  }
+
+  @Override
+  public byte[] apply(long index, byte[] command) {
+    requireWhole();
+    JournalBatch batch;
+    try {
+      batch = JournalBatch.decode(command);
+    } catch (IllegalArgumentException malformed) {
+      return OperationResult.malformed();
+    }
+    isWhole = false;
+    counters.advanceTo(batch.micros());
+    uploads.removeAbandoned();
+    DeletionBudget budget = new DeletionBudget(deletionUnits);
+    List<OperationResult> results = new ArrayList<>(batch.operations().size());
+    for (JournalOperation operation : batch.operations()) {
+      results.add(apply(batch, operation, budget));
+    }
+    isWhole = true;
+    return OperationResult.encode(results);
+  }
+
+  private OperationResult apply(
+      JournalBatch batch, JournalOperation operation, DeletionBudget budget) {
+    if (operation instanceof JournalOperation.Append write) {
+      return events.append(batch, write);
+    } else if (operation instanceof JournalOperation.Open open) {
+      return events.open(batch.bootId(), open);
+    } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
+      return events.delete(deletion, budget);
+    } else if (operation instanceof JournalOperation.AddPart add) {
+      return snapshots.addPart(batch.bootId(), add);
+    } else if (operation instanceof JournalOperation.SaveSnapshot save) {
+      return snapshots.save(batch.bootId(), save);
+    } else if (operation instanceof JournalOperation.DeleteSnapshots deletion) {
+      return snapshots.delete(batch.bootId(), deletion, budget);
+    }
+    return states.put(batch.bootId(), (JournalOperation.PutState) operation);
+  }
+
+  /** A malformed query throws an exception, which refuses only that read. */
+  @Override
+  public byte[] query(byte[] bytes) {
+    requireWhole();
+    PageQuery query = PageQuery.decode(bytes);
+    if (query instanceof PageQuery.EventsOf ofId) {
+      return events.eventsOf(ofId);
+    } else if (query instanceof PageQuery.EventsAfter after) {
+      return events.eventsAfter(after);
+    } else if (query instanceof PageQuery.IdsAfter after) {
+      return events.idsAfter(after);
+    } else if (query instanceof PageQuery.StatesAfter after) {
+      return states.statesAfter(after);
+    } else if (query instanceof PageQuery.StateOf ofId) {
+      return states.stateOf(ofId);
+    } else if (query instanceof PageQuery.SnapshotOf ofId) {
+      return snapshots.snapshotOf(ofId);
+    } else if (query instanceof PageQuery.PartOf part) {
+      return uploads.partOf(part);
+    }
+    return new PageBuilder(0, 0).encode(counters.lastStamp());
+  }
+
+  @Override
+  public void commit(byte[] place) throws IOException {
+    flush();
+    store.commit(place);
+  }
+
+  @Override
+  public byte @Nullable [] rollback() throws IOException {
+    isWhole = false;
+    byte[] place = store.rollback();
+    reload();
+    return place;
+  }
+
+  @Override
+  public CapturedState capture() {
+    flush();
+    return new StoreImage(store.capture());
+  }
+
+  @Override
+  public void writeSnapshot(OutputStream out) throws IOException {
+    try (CapturedState image = capture()) {
+      image.writeTo(out);
+    }
+  }
+
+  @Override
+  public void restore(InputStream in) throws IOException {
+    OrderedStore.Entries entries = StoreImage.read(in);
+    isWhole = false;
+    store.replaceAll(entries);
+    reload();
+  }
+
+  /** Writes what is kept in the heap to the store. */
+  private void flush() {
+    requireWhole();
+    heads.flush();
+    counters.save(store);
+  }
+
+  private void reload() {
+    heads.discard();
+    counters.load(store);
+    isWhole = true;
+  }
+
+  private void requireWhole() {
+    if (!isWhole) {
+      throw new IllegalStateException(
+          "The journal's store failed in the middle of a change. Restart this member.");
+    }
+  }
+}

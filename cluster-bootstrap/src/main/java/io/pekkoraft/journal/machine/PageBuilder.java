@@ -1,0 +1,47 @@
+package io.pekkoraft.journal.machine;
+
+import io.pekkoraft.journal.protocol.FieldOutput;
+import io.pekkoraft.journal.protocol.JournalPage;
+
+/** Collects the items of an answer, up to a number of items and of bytes. */
+final class PageBuilder {
+  /** A page ends with the item that reaches this size. */
+  static final int BYTES = 256 << 10;
+
+  /** The most items of a page. */
+  static final int ITEMS = 2048;
+
+  private final FieldOutput items = new FieldOutput(256);
+  private final int max;
+  private int count;
+
+  /** Where the next page begins, and whether this one has reached the end. */
+  long next;
+
+  boolean atEnd = true;
+
+  PageBuilder(int max, long next) {
+    this.max = Math.min(max, ITEMS);
+    this.next = next;
+  }
+
+  boolean isFull() {
+    return count >= max || items.size() >= BYTES;
+  }
+
+  /** Begins an item, whose fields the caller writes. */
+  FieldOutput add() {
+    count++;
+    return items;
+  }
+
+  /** Notes that there is more than this page. */
+  void continueAt(long position) {
+    next = position;
+    atEnd = false;
+  }
+
+  byte[] encode(long last) {
+    return JournalPage.encode(count, items.toBytes(), next, atEnd, last);
+  }
+}

@@ -1,0 +1,109 @@
+package io.pekkoraft.journal.machine;
+
+import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.FieldInput;
+import io.pekkoraft.journal.protocol.FieldOutput;
+import io.pekkoraft.journal.protocol.JournalOperation;
+import io.pekkoraft.journal.protocol.OperationResult;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.journal.store.OrderedStore;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The durable states, with indexes of their latest changes by entity type and by tag. They are
+ * fenced by revision alone, because reading a state must not depose its writer. A deleted state
+ * leaves a tombstone, so that its revisions go on and queries see the deletion.
+ */
+final class StateTable {
+  /** A stored value begins with the boot id and the count of the request that wrote it. */
+  private record Stored(long bootId, long count, EntityState state) {
+    static Stored decode(byte[] value) {
+      FieldInput in = new FieldInput(value);
+      return new Stored(in.getLong(), in.getLong(), EntityState.read(in));
+    }
+  }
+
+  private final OrderedStore store;
+  private final JournalCounters counters;
+  private final StampScan scan;
+
+  StateTable(OrderedStore store, JournalCounters counters, StampScan scan) {
+    this.store = store;
+    this.counters = counters;
+    this.scan = scan;
+  }
+
+  OperationResult put(long bootId, JournalOperation.PutState put) {
+    String id = put.persistenceId();
+    byte[] key = StoreKeys.state(id);
+    byte[] value = store.get(key);
+    String tag = put.tag();
+    if (value != null) {
+      Stored stored = Stored.decode(value);
+      OperationResult notStored = check(stored, bootId, put);
+      if (notStored != null) {
+        return notStored;
+      }
+      indexKeys(stored.state).forEach(store::delete);
+      tag = put.value() == null ? stored.state.tag() : tag;
+    } else if (put.revision() == 0) {
+      return OperationResult.DONE;
+    }
+    long stamp = counters.nextStamp(Stamps.sliceOf(id));
+    EntityState state =
+        new EntityState(id, stamp, put.revision(), put.value(), tag, put.timestamp());
+    FieldOutput out = new FieldOutput(512).putLong(bootId).putLong(put.count());
+    state.write(out);
+    store.put(key, out.toBytes());
+    indexKeys(state).forEach(indexKey -> store.put(indexKey, key));
+    return OperationResult.DONE;
+  }
+
+  /** Returns the result of a change that must not be stored, or null if it is to be stored. */
+  private static @Nullable OperationResult check(
+      Stored stored, long bootId, JournalOperation.PutState put) {
+    long revision = stored.state.revision();
+    if (stored.bootId == bootId && stored.count == put.count()) {
+      return OperationResult.DONE;
+    }
+    if (put.revision() == 0) {
+      // The sender has to name the revision, so that a late copy cannot delete a newer state.
+      return stored.state.value() == null
+          ? OperationResult.DONE
+          : new OperationResult(OperationResult.Code.CONTINUE, revision + 1);
+    }
+    return put.revision() == revision + 1
+        ? null
+        : new OperationResult(OperationResult.Code.CONFLICT, revision);
+  }
+
+  private static List<byte[]> indexKeys(EntityState state) {
+    String type = Stamps.entityTypeOf(state.persistenceId());
+    byte[] byType = StoreKeys.numbered(StoreKeys.stateIndex(false, type), state.stamp());
+    return state.tag().isEmpty()
+        ? List.of(byType)
+        : List.of(
+            byType, StoreKeys.numbered(StoreKeys.stateIndex(true, state.tag()), state.stamp()));
+  }
+
+  byte[] stateOf(PageQuery.StateOf query) {
+    PageBuilder page = new PageBuilder(1, 0);
+    byte[] value = store.get(StoreKeys.state(query.persistenceId()));
+    if (value != null) {
+      Stored.decode(value).state.write(page.add());
+    }
+    return page.encode(0);
+  }
+
+  byte[] statesAfter(PageQuery.StatesAfter query) {
+    StampSelection selection = query.selection();
+    return scan.page(
+        StoreKeys.stateIndex(selection.byTag(), selection.name()),
+        query.window(),
+        selection::includes,
+        (stamp, key, out) -> Stored.decode(StampScan.referenced(store, key)).state.write(out));
+  }
+}

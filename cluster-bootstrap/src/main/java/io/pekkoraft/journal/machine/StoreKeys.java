@@ -1,0 +1,89 @@
+package io.pekkoraft.journal.machine;
+
+import io.pekkoraft.journal.protocol.FieldInput;
+import io.pekkoraft.journal.protocol.FieldOutput;
+import java.nio.ByteBuffer;
+
+/**
+ * The keys of the store. Each begins with a letter for its kind. Numbers in keys are not negative
+ * and big-endian, so that they sort by value.
+ */
+final class StoreKeys {
+  static final byte[] COUNTERS = {'c'};
+  static final byte[] IDS = {'i'};
+  static final byte[] UPLOADS = {'u'};
+  static final byte[] AFTER_UPLOADS = {'u' + 1};
+
+  /** These two enclose all keys. */
+  static final byte[] FIRST = {};
+
+  static final byte[] END = {(byte) 0xff};
+
+  private StoreKeys() {}
+
+  static byte[] head(String id) {
+    return named('h', id);
+  }
+
+  /** A place in the ring of heads without events. */
+  static byte[] emptyHead(long place) {
+    return numbered(new byte[] {'o'}, place);
+  }
+
+  /** The prefix that a sequence number follows. */
+  static byte[] events(String id) {
+    return named('e', id);
+  }
+
+  /** The prefix that a stamp follows. */
+  static byte[] eventIndex(boolean byTag, String name) {
+    return named(byTag ? 't' : 'y', name);
+  }
+
+  static byte[] state(String id) {
+    return named('d', id);
+  }
+
+  /** The prefix that a stamp follows. */
+  static byte[] stateIndex(boolean byTag, String name) {
+    return named(byTag ? 'g' : 'z', name);
+  }
+
+  /** The prefix that a sequence number follows. */
+  static byte[] snapshots(String id) {
+    return named('s', id);
+  }
+
+  static byte[] lastSnapshotRequest(String id) {
+    return named('r', id);
+  }
+
+  static byte[] upload(long bootId, long count) {
+    return numbered(numbered(UPLOADS, bootId), count);
+  }
+
+  static byte[] part(long blob, int part) {
+    return numbered(numbered(new byte[] {'p'}, blob), part);
+  }
+
+  static byte[] numbered(byte[] prefix, long number) {
+    return new FieldOutput(prefix.length + Long.BYTES).putRaw(prefix).putLong(number).toBytes();
+  }
+
+  /** Returns the number at the end of a key. */
+  static long numberOf(byte[] key) {
+    return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
+  }
+
+  /** Returns the id or the other name in a key. */
+  static String nameOf(byte[] key) {
+    FieldInput in = new FieldInput(key);
+    var unusedKind = in.getByte();
+    return in.getText();
+  }
+
+  /** The name has its length before it, so no prefix is the beginning of another one. */
+  private static byte[] named(char kind, String name) {
+    return new FieldOutput(name.length() + 2).putByte(kind).putText(name).toBytes();
+  }
+}

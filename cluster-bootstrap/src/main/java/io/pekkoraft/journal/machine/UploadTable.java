@@ -1,0 +1,111 @@
+package io.pekkoraft.journal.machine;
+
+import io.pekkoraft.journal.protocol.FieldInput;
+import io.pekkoraft.journal.protocol.FieldOutput;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.store.OrderedStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The parts of snapshots, and the uploads that are not complete yet. The parts of one upload form a
+ * blob with a new number, so a late copy of a part can never touch a stored snapshot. An upload
+ * that makes no progress for ten minutes of the journal's clock is removed.
+ */
+final class UploadTable {
+  static final long EXPIRY_MICROS = TimeUnit.MINUTES.toMicros(10);
+
+  /** The most uploads that one command examines. */
+  private static final int SWEEP = 256;
+
+  /** Range deletions slow later reads down, so they are used only for large blobs. */
+  private static final int SINGLE_DELETIONS = 16;
+
+  /** An upload that has received {@code parts} parts, the last one at {@code micros}. */
+  record Upload(long blob, int parts, long micros) {
+    static Upload decode(byte[] value) {
+      FieldInput in = new FieldInput(value);
+      return new Upload(in.getLong(), in.getVarint(), in.getLong());
+    }
+
+    byte[] encode() {
+      return new FieldOutput(17).putLong(blob).putVarint(parts).putLong(micros).toBytes();
+    }
+  }
+
+  private final OrderedStore store;
+  private final JournalCounters counters;
+
+  UploadTable(OrderedStore store, JournalCounters counters) {
+    this.store = store;
+    this.counters = counters;
+  }
+
+  /** Returns the upload with this key, which has no parts if it is unknown. */
+  Upload find(byte[] key) {
+    byte[] value = store.get(key);
+    return value == null ? new Upload(0, 0, 0) : Upload.decode(value);
+  }
+
+  /** Stores the next part of an upload. After the last one, the caller owns the blob. */
+  Upload add(byte[] key, Upload upload, byte[] part, boolean isLast) {
+    long blob = upload.parts == 0 ? ++counters.blobs : upload.blob;
+    store.put(StoreKeys.part(blob, upload.parts), part);
+    Upload next = new Upload(blob, upload.parts + 1, counters.micros);
+    if (!isLast) {
+      store.put(key, next.encode());
+      if (counters.sweepMicros == 0) {
+        counters.sweepMicros = counters.micros + EXPIRY_MICROS;
+      }
+    } else if (upload.parts > 0) {
+      store.delete(key);
+    }
+    return next;
+  }
+
+  void deleteBlob(long blob, int parts) {
+    if (parts > SINGLE_DELETIONS) {
+      store.deleteRange(StoreKeys.part(blob, 0), StoreKeys.part(blob, parts));
+    } else {
+      for (int part = 0; part < parts; part++) {
+        store.delete(StoreKeys.part(blob, part));
+      }
+    }
+  }
+
+  void removeAbandoned() {
+    if (counters.sweepMicros == 0 || counters.micros < counters.sweepMicros) {
+      return;
+    }
+    List<Map.Entry<byte[], Upload>> uploads = new ArrayList<>();
+    store.scan(
+        StoreKeys.UPLOADS,
+        StoreKeys.AFTER_UPLOADS,
+        (key, value) ->
+            uploads.add(Map.entry(key, Upload.decode(value))) && uploads.size() < SWEEP);
+    int removed = 0;
+    for (Map.Entry<byte[], Upload> entry : uploads) {
+      Upload upload = entry.getValue();
+      if (counters.micros - upload.micros >= EXPIRY_MICROS) {
+        deleteBlob(upload.blob, upload.parts);
+        store.delete(entry.getKey());
+        removed++;
+      }
+    }
+    boolean nextCommandGoesOn = uploads.size() == SWEEP && removed > 0;
+    if (!nextCommandGoesOn) {
+      counters.sweepMicros = removed == uploads.size() ? 0 : counters.micros + EXPIRY_MICROS;
+    }
+  }
+
+  byte[] partOf(PageQuery.PartOf query) {
+    PageBuilder page = new PageBuilder(1, 0);
+    byte[] part = store.get(StoreKeys.part(query.blob(), query.part()));
+    if (part != null) {
+      page.add().putBytes(part);
+    }
+    return page.encode(0);
+  }
+}

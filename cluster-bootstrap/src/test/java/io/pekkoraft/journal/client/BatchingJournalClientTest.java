@@ -1,0 +1,305 @@
+package io.pekkoraft.journal.client;
+
+import static io.pekkoraft.api.ReadConsistency.linearizable;
+import static java.lang.Long.MAX_VALUE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.journal.client.JournalProcesses.Caller;
+import io.pekkoraft.journal.client.JournalRequestException.Reason;
+import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.EntitySnapshot;
+import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.JournalLimits;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.journal.protocol.SnapshotCriteria;
+import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.StampedId;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The tests share one group, and each has clients and ids of its own. */
+@ExtendWith(QuietLog.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BatchingJournalClientTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int COMMAND_BYTES = 8192;
+  private static final JournalClientSettings SETTINGS =
+      JournalClientSettings.of(TIMEOUT, COMMAND_BYTES);
+
+  private final JournalProcesses group = new JournalProcesses();
+  private final ApplicationCluster cluster = group.cluster;
+
+  @BeforeEach
+  void heal() {
+    cluster.heal();
+    group.leader();
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  private Caller in(String process) {
+    return group.new Caller(process, SETTINGS);
+  }
+
+  private static SerializedValue value(int bytes) {
+    byte[] content = new byte[bytes];
+    new Random(bytes).nextBytes(content);
+    return new SerializedValue(1, "", content);
+  }
+
+  private static List<EntityEvent> event(long number, int bytes) {
+    return List.of(new EntityEvent(number, "w", "", value(bytes), null, List.of(), 0));
+  }
+
+  private static CompletionStage<Void> write(JournalClient client, String id, long number) {
+    return client.write(id, number - 1, event(number, 100));
+  }
+
+  private static List<Long> numbers(Caller caller, String id) {
+    return caller.call(c -> c.eventsOf(id, 0, MAX_VALUE, 2000, linearizable())).items().stream()
+        .map(stamped -> stamped.event().sequenceNr())
+        .toList();
+  }
+
+  private static CompletionStage<Void> all(int count, LongFunction<CompletionStage<Void>> request) {
+    return CompletableFuture.allOf(
+        LongStream.rangeClosed(1, count)
+            .mapToObj(n -> request.apply(n).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  @Test
+  void waiting_writes_share_commands_up_to_the_largest_size() {
+    Caller caller = in(group.leader());
+    caller.call(c -> all(200, n -> write(c, "batched|" + n, 1)));
+
+    assertThat(caller.traffic.commandSizes).hasSizeLessThan(8).allMatch(n -> n <= COMMAND_BYTES);
+    StampSelection batched = StampSelection.slices("batched", 0, 1023);
+    assertThat(caller.call(c -> c.events(batched, 0, MAX_VALUE, 999, c.seenSoFar())).items())
+        .hasSize(200);
+  }
+
+  @Test
+  void every_kind_of_change_keeps_its_order_and_acts_once_although_outcomes_are_lost() {
+    Caller caller = in("d");
+    caller.traffic.losesEveryOtherOutcome = true;
+    caller.call(c -> all(10, n -> write(c, "lost", n)));
+    caller.call(c -> c.deleteTo("lost", 7));
+    assertThat(numbers(caller, "lost")).containsExactly(8L, 9L, 10L);
+    caller.call(c -> c.deleteTo("lost", MAX_VALUE));
+    assertThat(numbers(caller, "lost")).isEmpty();
+    assertThat(caller.<Long>call(c -> c.open("lost"))).isEqualTo(10);
+
+    EntitySnapshot large = new EntitySnapshot(10, 3, value(5 * COMMAND_BYTES), value(2));
+    Function<JournalClient, CompletionStage<Optional<EntitySnapshot>>> load =
+        c -> c.loadSnapshot("lost", SnapshotCriteria.ALL);
+    caller.call(c -> c.saveSnapshot("lost", large));
+    assertThat(caller.call(load)).contains(large);
+    caller.call(c -> c.deleteSnapshots("lost", SnapshotCriteria.ALL));
+    assertThat(caller.call(load)).isEmpty();
+
+    caller.call(c -> all(3, n -> c.upsertState("lost", n, value(4), "t")));
+    caller.call(c -> c.deleteState("lost", 0));
+    EntityState tombstone = caller.call(c -> c.getState("lost")).orElseThrow();
+    assertThat(tombstone.revision()).isEqualTo(4);
+    assertThat(tombstone.value()).isNull();
+    assertThat(caller.traffic.commandSizes).allMatch(n -> n <= COMMAND_BYTES);
+  }
+
+  /** Writes one event after the other until told to stop, and returns how many it wrote. */
+  private static CompletionStage<Long> keepWriting(
+      JournalClient client, String id, long number, CompletableFuture<Void> stop) {
+    return stop.isDone()
+        ? CompletableFuture.completedFuture(number - 1)
+        : write(client, id, number).thenCompose(done -> keepWriting(client, id, number + 1, stop));
+  }
+
+  @Test
+  void elections_fail_no_write_at_a_member_or_a_remote_client() {
+    for (int round = 0; round < 3; round++) {
+      String leader = group.leader();
+      boolean crashes = round != 1;
+      CompletableFuture<Void> stop = new CompletableFuture<>();
+      Map<String, CompletableFuture<Long>> written = new LinkedHashMap<>();
+      for (String process : crashes ? cluster.others(leader) : cluster.names()) {
+        String id = "elected|" + round + process;
+        written.put(
+            id, in(process).start(c -> c.open(id).thenCompose(n -> keepWriting(c, id, 1, stop))));
+      }
+      cluster.elapse(Duration.ofMillis(30 + 7 * round));
+      if (crashes) {
+        cluster.crash(leader);
+      } else {
+        cluster.isolate(leader);
+      }
+      assertThat(written.values()).noneMatch(CompletableFuture::isDone);
+      stop.complete(null);
+      cluster.elapse(Duration.ofSeconds(3));
+      if (crashes) {
+        cluster.start(leader);
+      }
+      cluster.heal();
+
+      Caller reader = in("d");
+      written.forEach(
+          (id, count) -> {
+            List<Long> confirmed = LongStream.rangeClosed(1, group.await(count)).boxed().toList();
+            assertThat(numbers(reader, id)).isNotEmpty().isEqualTo(confirmed);
+          });
+    }
+  }
+
+  @Test
+  void a_recovery_deposes_the_earlier_writer_unless_that_is_turned_off() {
+    Caller first = in("a");
+    first.call(c -> c.open("moved").thenCompose(n -> write(c, "moved", 1)));
+    assertThat(in("b").<Long>call(c -> c.open("moved"))).isEqualTo(1);
+    JournalRequestException fenced = first.failure(c -> write(c, "moved", 2));
+    assertThat(fenced.reason()).isEqualTo(Reason.FENCED);
+    assertThat(fenced.mayBeDone()).isFalse();
+
+    Caller plain =
+        group.new Caller("c", new JournalClientSettings(TIMEOUT, COMMAND_BYTES, 1 << 20, 2, false));
+    first.call(c -> c.open("moved"));
+    assertThat(plain.<Long>call(c -> c.open("moved"))).isEqualTo(1);
+    first.call(c -> write(c, "moved", 2));
+    assertThat(plain.failure(c -> write(c, "moved", 2)).reason()).isEqualTo(Reason.CONFLICT);
+    plain.call(c -> write(c, "moved", 3));
+  }
+
+  @Test
+  void without_a_majority_requests_end_by_their_deadline_and_say_whether_they_may_be_done() {
+    String leader = group.leader();
+    Caller caller =
+        group.new Caller(leader, new JournalClientSettings(TIMEOUT, COMMAND_BYTES, 2500, 1, true));
+    caller.call(c -> c.open("cut"));
+    cluster.isolate(leader);
+    Duration start = cluster.now();
+    CompletionStage<Void> sent = caller.start(c -> c.write("cut", 0, event(1, 1000)));
+    CompletionStage<Void> waiting = caller.start(c -> c.write("cut", 1, event(2, 1000)));
+    CompletionStage<?> read = caller.start(c -> c.getState("cut"));
+    assertThat(caller.failure(c -> c.write("more", 0, event(1, 1000))).reason())
+        .isEqualTo(Reason.OVERLOADED);
+
+    assertThat(group.failureOf(sent).mayBeDone()).isTrue();
+    assertThat(group.failureOf(waiting).mayBeDone()).isFalse();
+    assertThat(group.failureOf(read).reason()).isEqualTo(Reason.UNAVAILABLE);
+    assertThat(cluster.now().minus(start)).isBetween(TIMEOUT, TIMEOUT.plusMillis(300));
+
+    cluster.heal();
+    long highest = caller.call(c -> c.open("cut"));
+    caller.call(c -> c.write("cut", highest, event(highest + 1, 2000)));
+  }
+
+  @Test
+  void invalid_and_oversized_requests_fail_alone() {
+    Caller caller = in("a");
+    int room = caller.client.maxWriteBytes() - event(1, 0).get(0).sizeBound();
+    caller.call(c -> c.write("\u20ac".repeat(JournalLimits.NAME_LENGTH), 0, event(1, room)));
+    assertThat(caller.failure(c -> c.write("large", 0, event(1, COMMAND_BYTES))).reason())
+        .isEqualTo(Reason.TOO_LARGE);
+    for (String id : List.of("", "x".repeat(JournalLimits.NAME_LENGTH + 1), "half \ud800")) {
+      assertThat(caller.failure(c -> write(c, id, 1)).reason()).isEqualTo(Reason.INVALID);
+      assertThat(group.failureOf(caller.start(c -> c.getState(id))).reason())
+          .isEqualTo(Reason.INVALID);
+    }
+    assertThat(caller.failure(c -> c.write("large", 1, event(1, 1))).reason())
+        .isEqualTo(Reason.INVALID);
+    caller.call(c -> write(c, "large", 1));
+  }
+
+  @Test
+  void many_waits_for_news_share_one_read_and_end_soon_after_a_write() {
+    Caller writer = in("a");
+    for (String process : List.of("b", "d")) {
+      Caller caller = in(process);
+      JournalPage<StampedId> page = caller.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
+      int readsBefore = caller.traffic.reads;
+      CompletableFuture<Void> news =
+          caller.start(c -> all(100, n -> c.awaitNews(page.index(), page.epoch())));
+      cluster.elapse(TIMEOUT.plusMillis(20));
+      assertThat(news).isNotDone();
+      assertThat(caller.traffic.reads - readsBefore).isLessThanOrEqualTo(3);
+
+      writer.call(c -> write(c, "news|" + process, 1));
+      cluster.await("the news", Duration.ofMillis(150), news);
+      JournalPage<StampedId> next =
+          caller.call(c -> c.persistenceIds(page.last(), MAX_VALUE, 9, c.seenSoFar()));
+      assertThat(next.items())
+          .extracting(StampedId::persistenceId)
+          .containsExactly("news|" + process);
+
+      caller.start(c -> c.awaitNews(next.index(), next.epoch())).cancel(false);
+      cluster.elapse(TIMEOUT.plusSeconds(1));
+      int readsAfter = caller.traffic.reads;
+      writer.call(c -> write(c, "news|" + process, 2));
+      cluster.elapse(Duration.ofSeconds(1));
+      assertThat(caller.traffic.reads).isEqualTo(readsAfter);
+    }
+  }
+
+  @Test
+  void a_new_epoch_ends_waits_and_fails_the_writes_of_entities_that_have_not_recovered() {
+    Caller writing = in("d");
+    Caller waiting = in("d");
+    Caller recovering = in("d");
+    writing.call(c -> c.open("epoch").thenCompose(n -> write(c, "epoch", 1)));
+    recovering.call(c -> c.open("other"));
+    JournalPage<StampedId> page = waiting.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
+    CompletableFuture<Void> news = waiting.start(c -> c.awaitNews(page.index(), page.epoch()));
+
+    group.formAgain();
+
+    group.await(news);
+    assertThat(waiting.call(c -> c.persistenceIds(0, 0, 1, c.seenSoFar())).epoch())
+        .isNotEqualTo(page.epoch());
+    assertThat(recovering.<Long>call(c -> c.open("other"))).isZero();
+    assertThat(writing.failure(c -> write(c, "epoch", 2)).reason()).isEqualTo(Reason.EPOCH_CHANGED);
+    assertThat(writing.failure(c -> write(c, "epoch", 2)).reason()).isEqualTo(Reason.CONFLICT);
+    writing.call(c -> c.open("epoch").thenCompose(n -> write(c, "epoch", n + 1)));
+    assertThat(numbers(writing, "epoch")).containsExactly(1L);
+  }
+
+  @Test
+  void closing_fails_what_waits_and_what_comes_later() {
+    Caller caller = in(group.leader());
+    JournalPage<StampedId> page = caller.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
+    CompletableFuture<Void> news = caller.start(c -> c.awaitNews(MAX_VALUE, page.epoch()));
+    JournalRequestException sent =
+        caller.failure(
+            c -> {
+              CompletionStage<Void> write = write(c, "closed", 1);
+              c.close();
+              return write;
+            });
+
+    assertThat(sent.mayBeDone()).isTrue();
+    assertThat(
+            List.of(
+                sent,
+                group.failureOf(news),
+                caller.failure(c -> write(c, "closed", 2)),
+                group.failureOf(caller.start(c -> c.getState("closed")))))
+        .allMatch(failure -> failure.reason() == Reason.CLOSED);
+  }
+}

@@ -1,0 +1,176 @@
+package io.pekkoraft.journal.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.journal.machine.JournalMachine;
+import io.pekkoraft.journal.store.MemoryStore;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.storage.SimulatedDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** A journal's group on a, b and c, and a process d without a member, on virtual time. */
+final class JournalProcesses {
+  static final List<String> MEMBERS = List.of("a", "b", "c");
+  static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private static final String LISTED =
+      """
+      pekko-raft.node.members = [
+        {id = a, host = a, port = 2551},
+        {id = b, host = b, port = 2551},
+        {id = c, host = c, port = 2551}]
+      """;
+
+  final ApplicationCluster cluster;
+  private final Map<String, SimulatedDirectory> stores = new HashMap<>();
+  private final Map<String, RaftMember> members = new HashMap<>();
+
+  /** Counts what a client sends, and can lose the outcomes of its commands. */
+  static final class Traffic {
+    final List<Integer> commandSizes = new ArrayList<>();
+    int reads;
+    boolean losesEveryOtherOutcome;
+
+    RaftClient around(RaftClient group) {
+      return new RaftClient() {
+        @Override
+        public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+          commandSizes.add(command.length);
+          boolean isLost = losesEveryOtherOutcome && commandSizes.size() % 2 == 1;
+          return group
+              .propose(command, timeout)
+              .thenApply(outcome -> isLost ? new Outcome.Indeterminate("lost") : outcome);
+        }
+
+        @Override
+        public CompletionStage<ReadOutcome> read(
+            byte[] query, ReadConsistency consistency, Duration timeout) {
+          reads++;
+          return group.read(query, consistency, timeout);
+        }
+
+        @Override
+        public long epoch() {
+          return group.epoch();
+        }
+
+        @Override
+        public RaftClient inEpoch(long epoch) {
+          return around(group.inEpoch(epoch));
+        }
+      };
+    }
+  }
+
+  /** A client in one of the processes. */
+  final class Caller {
+    final Traffic traffic = new Traffic();
+    final JournalClient client;
+    private final String process;
+
+    Caller(String process, JournalClientSettings settings) {
+      this.process = process;
+      this.client =
+          cluster.on(
+              process,
+              system -> new BatchingJournalClient(system, traffic.around(group(system)), settings));
+    }
+
+    private RaftClient group(ActorSystem<?> system) {
+      return MEMBERS.contains(process)
+          ? member(process)
+          : DistantGroup.at(system, "events", "pekko://application@a:2551").withoutSession();
+    }
+
+    <T> CompletableFuture<T> start(Function<JournalClient, CompletionStage<T>> request) {
+      return cluster.on(process, system -> request.apply(client)).toCompletableFuture();
+    }
+
+    <T> T call(Function<JournalClient, CompletionStage<T>> request) {
+      return await(start(request));
+    }
+
+    JournalRequestException failure(Function<JournalClient, CompletionStage<Void>> request) {
+      return failureOf(start(request));
+    }
+  }
+
+  JournalProcesses() {
+    ApplicationTestKit kit =
+        ApplicationTestKit.of(this::start)
+            .processes(4)
+            .config("include classpath(\"pekko-raft-application.conf\")");
+    for (String name : MEMBERS) {
+      kit = kit.config(name, LISTED);
+    }
+    cluster = kit.start();
+  }
+
+  private void start(ActorSystem<?> system) {
+    String name = system.settings().config().getString("pekko-raft.node.id");
+    if (MEMBERS.contains(name)) {
+      SimulatedDirectory directory = stores.computeIfAbsent(name, n -> new SimulatedDirectory());
+      try {
+        MemoryStore store = MemoryStore.open(directory.opened("/s", SimulatedDirectory.Guard.NONE));
+        members.put(name, PekkoRaft.get(system).start("events", new JournalMachine(store)));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  RaftMember member(String name) {
+    return Objects.requireNonNull(members.get(name));
+  }
+
+  String leader() {
+    Supplier<List<String>> leading =
+        () ->
+            MEMBERS.stream()
+                .filter(name -> cluster.isRunning(name) && member(name).leadership() != null)
+                .toList();
+    cluster.await("one leader", PATIENCE, () -> leading.get().size() == 1);
+    return leading.get().get(0);
+  }
+
+  <T> T await(CompletionStage<T> stage) {
+    return cluster.await("an answer", PATIENCE, stage);
+  }
+
+  JournalRequestException failureOf(CompletionStage<?> stage) {
+    Throwable failure = await(stage.handle((value, e) -> Optional.ofNullable(e))).orElseThrow();
+    return (JournalRequestException)
+        (failure instanceof CompletionException
+            ? Objects.requireNonNull(failure.getCause())
+            : failure);
+  }
+
+  /** The members lose their disks and form the group a second time, while d goes on. */
+  void formAgain() {
+    MEMBERS.forEach(cluster::crash);
+    MEMBERS.forEach(name -> cluster.machine(name).disk().wipe());
+    stores.clear();
+    MEMBERS.forEach(cluster::start);
+    leader();
+  }
+}

@@ -1,0 +1,352 @@
+package io.pekkoraft.journal.machine;
+
+import static io.pekkoraft.journal.machine.MachineUnderTest.A;
+import static io.pekkoraft.journal.machine.MachineUnderTest.B;
+import static io.pekkoraft.journal.machine.MachineUnderTest.event;
+import static io.pekkoraft.journal.machine.MachineUnderTest.value;
+import static io.pekkoraft.journal.protocol.OperationResult.DONE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.JournalBatch;
+import io.pekkoraft.journal.protocol.JournalOperation.AddPart;
+import io.pekkoraft.journal.protocol.JournalOperation.Append;
+import io.pekkoraft.journal.protocol.JournalOperation.DeleteEvents;
+import io.pekkoraft.journal.protocol.JournalOperation.DeleteSnapshots;
+import io.pekkoraft.journal.protocol.JournalOperation.Open;
+import io.pekkoraft.journal.protocol.JournalOperation.PutState;
+import io.pekkoraft.journal.protocol.JournalOperation.SaveSnapshot;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.OperationResult;
+import io.pekkoraft.journal.protocol.OperationResult.Code;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.journal.protocol.SnapshotCriteria;
+import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.StampedEvent;
+import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.journal.store.OrderedStore;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class JournalMachineTest {
+  private static final String ID = "cart|1";
+  private static final PageQuery.Window EVERYTHING = new PageQuery.Window(0, Long.MAX_VALUE, 100);
+
+  private final MachineUnderTest journal = new MachineUnderTest(2);
+
+  private static Append write(long count, long follows, long... numbers) {
+    return new Append(
+        ID, count, true, follows, LongStream.of(numbers).mapToObj(n -> event(n, "t")).toList());
+  }
+
+  private static AddPart part(long count, int part) {
+    return new AddPart(ID, count, part, (count + "." + part).getBytes(UTF_8));
+  }
+
+  private static SaveSnapshot save(long count, long sequenceNr, int part) {
+    return new SaveSnapshot(ID, count, sequenceNr, sequenceNr, part, part(count, part).bytes());
+  }
+
+  private static OperationResult next(long value) {
+    return new OperationResult(Code.CONTINUE, value);
+  }
+
+  private @Nullable String newestSnapshot() {
+    return journal.snapshotOf(ID, SnapshotCriteria.ALL);
+  }
+
+  @Test
+  void a_write_is_stored_only_if_it_follows_the_highest_number() {
+    assertThat(journal.apply(A, write(1, 40, 41, 43))).isEqualTo(DONE);
+    assertThat(journal.apply(A, write(2, 41, 42)).code()).isEqualTo(Code.CONFLICT);
+    assertThat(journal.apply(A, write(3, 44, 45)).code()).isEqualTo(Code.CONFLICT);
+    assertThat(journal.apply(A, write(4, 43, 44))).isEqualTo(DONE);
+    assertThat(journal.numbersOf(ID)).containsExactly(41L, 43L, 44L);
+  }
+
+  @Test
+  void a_write_that_arrives_after_the_recovery_of_another_process_is_refused() {
+    journal.applyAll(A, new Open(ID, 1), write(2, 0, 1));
+    assertThat(journal.apply(B, new Open(ID, 1)).value()).isEqualTo(1);
+    assertThat(journal.apply(A, write(3, 1, 2)).code()).isEqualTo(Code.FENCED);
+    assertThat(journal.apply(B, write(2, 1, 2))).isEqualTo(DONE);
+  }
+
+  @Test
+  void a_write_that_arrives_after_a_later_recovery_of_its_own_process_is_refused() {
+    journal.applyAll(A, new Open(ID, 1), new Open(ID, 3), new Open(ID, 1));
+    assertThat(journal.apply(A, write(2, 0, 1)).code()).isEqualTo(Code.FENCED);
+    assertThat(journal.numbersOf(ID)).isEmpty();
+  }
+
+  @Test
+  void a_repeated_write_succeeds_and_is_stored_once() {
+    journal.applyAll(A, new Open(ID, 1), write(2, 0, 1, 2));
+    journal.apply(B, new Open(ID, 1));
+    assertThat(journal.apply(A, write(2, 0, 1, 2))).isEqualTo(DONE);
+    assertThat(journal.apply(B, write(2, 0, 1, 2)).code()).isEqualTo(Code.CONFLICT);
+    assertThat(journal.keyKinds()).isEqualTo("ceehiottyy");
+  }
+
+  @Test
+  void an_entity_whose_events_a_restore_has_lost_must_recover_before_it_writes() {
+    journal.apply(A, new Open(ID, 1));
+    journal.epochCount = 10;
+    assertThat(journal.apply(A, write(11, 5, 6)).code()).isEqualTo(Code.CONFLICT);
+    journal.apply(A, new Open(ID, 12));
+    assertThat(journal.apply(A, write(13, 5, 6))).isEqualTo(DONE);
+  }
+
+  @Test
+  void heads_without_events_expire_and_others_stay() {
+    journal.applyAll(A, new Open(ID, 1), write(2, 0, 1));
+    for (int i = 0; i < 20; i++) {
+      journal.apply(A, new Open("unused" + i, 3 + i));
+    }
+    assertThat(journal.keyKinds()).isEqualTo("cehhhhhiooooty");
+    assertThat(journal.apply(B, write(1, 1, 2)).code()).isEqualTo(Code.FENCED);
+  }
+
+  @Test
+  void events_are_deleted_in_steps_and_leave_only_the_head_and_the_id() {
+    journal.apply(A, write(1, 0, LongStream.rangeClosed(1, 10).toArray()));
+    assertThat(journal.apply(A, new DeleteEvents(ID, Long.MAX_VALUE))).isEqualTo(next(10));
+    assertThat(journal.numbersOf(ID)).hasSize(10);
+
+    DeleteEvents all = new DeleteEvents(ID, 10);
+    assertThat(journal.applyAll(A, all, all, all)).containsOnly(next(10));
+    assertThat(journal.numbersOf(ID)).containsExactly(5L, 6L, 7L, 8L, 9L, 10L);
+    assertThat(journal.apply(A, all)).isEqualTo(next(10));
+    assertThat(journal.apply(A, all)).isEqualTo(DONE);
+    assertThat(journal.keyKinds()).isEqualTo("chi");
+    assertThat(journal.apply(B, new Open(ID, 1)).value()).isEqualTo(10);
+  }
+
+  @Test
+  void a_page_ends_at_its_size_and_after_a_bounded_number_of_keys() {
+    SerializedValue large = new SerializedValue(1, "", new byte[PageBuilder.BYTES / 2]);
+    for (long n = 1; n <= 8; n++) {
+      EntityEvent event = new EntityEvent(n, "w", "", large, null, List.of(), 0);
+      journal.apply(A, new Append(ID, n, true, n - 1, List.of(event)));
+    }
+    int other = (Stamps.sliceOf(ID) + 1) % Stamps.SLICES;
+    for (PageQuery query :
+        List.of(
+            new PageQuery.EventsOf(ID, Long.MIN_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE),
+            new PageQuery.EventsAfter(StampSelection.slices("cart", 0, 1023), EVERYTHING))) {
+      assertThat(journal.page(query, StampedEvent::read).items()).hasSize(2);
+    }
+    JournalPage<StampedEvent> none =
+        journal.page(
+            new PageQuery.EventsAfter(StampSelection.slices("cart", other, other), EVERYTHING),
+            StampedEvent::read);
+    assertThat(none.items()).isEmpty();
+    assertThat(none.atEnd()).isFalse();
+    assertThat(none.next() + 1)
+        .isEqualTo(journal.eventsOf(ID, 9).get(MachineUnderTest.SCANNED_KEYS).stamp());
+  }
+
+  @Test
+  void stamps_grow_whatever_the_clocks_say() {
+    long count = 0;
+    for (long micros : new long[] {Long.MIN_VALUE, 5000, 0, Long.MAX_VALUE, Long.MAX_VALUE, 1}) {
+      journal.micros = micros;
+      journal.apply(A, write(count + 1, count, count + 1));
+      count++;
+    }
+    long latest = Stamps.LATEST_MICROS;
+    assertThat(journal.eventsOf(ID, 9))
+        .extracting(event -> Stamps.micros(event.stamp()))
+        .containsExactly(1L, 5001L, 5002L, latest + 1, latest + 2, latest + 3);
+  }
+
+  @Test
+  void a_snapshot_becomes_visible_with_its_last_part_and_replaces_one_of_its_number() {
+    journal.apply(A, save(1, 5, 0));
+    assertThat(journal.applyAll(A, part(2, 1), part(2, 0), part(2, 0), save(2, 5, 2), part(2, 1)))
+        .containsExactly(next(0), next(1), next(1), next(1), next(2));
+    assertThat(newestSnapshot()).isEqualTo("1.0");
+    assertThat(journal.applyAll(A, save(2, 5, 2), save(2, 5, 2), part(2, 0), save(1, 5, 0)))
+        .containsOnly(DONE);
+    assertThat(newestSnapshot()).isEqualTo("2.0 2.1 2.2");
+    assertThat(journal.keyKinds()).isEqualTo("cppprs");
+  }
+
+  @Test
+  void abandoned_parts_are_removed_and_a_late_part_does_not_harm_a_stored_snapshot() {
+    journal.applyAll(A, part(1, 0), save(1, 5, 1));
+    journal.apply(B, save(9, 4, 0));
+    journal.apply(A, part(1, 0));
+    for (int part = 0; part < 20; part++) {
+      journal.apply(A, part(2, part));
+    }
+    for (int count = 3; count < 300; count++) {
+      journal.apply(A, part(count, 0));
+    }
+    journal.micros += UploadTable.EXPIRY_MICROS - 1;
+    journal.apply(A, part(299, 1));
+    journal.micros += 1;
+    journal.applyAll(A);
+    journal.applyAll(A);
+    assertThat(journal.keyKinds()).isEqualTo("cppppprssu");
+    assertThat(journal.apply(A, save(2, 6, 20))).isEqualTo(next(0));
+
+    journal.micros += UploadTable.EXPIRY_MICROS;
+    journal.applyAll(A);
+    assertThat(journal.keyKinds()).isEqualTo("cppprss");
+    assertThat(newestSnapshot()).isEqualTo("1.0 1.1");
+  }
+
+  @Test
+  void snapshots_are_selected_and_deleted_by_number_and_time() {
+    for (int n = 1; n <= 12; n++) {
+      journal.apply(A, save(n, n, 0));
+    }
+    SnapshotCriteria early = new SnapshotCriteria(-1, Long.MAX_VALUE, 0, 2);
+    assertThat(journal.snapshotOf(ID, early)).isEqualTo("2.0");
+    assertThat(journal.snapshotOf(ID, SnapshotCriteria.exactly(7))).isEqualTo("7.0");
+    assertThat(journal.snapshotOf(ID, SnapshotCriteria.exactly(-1))).isNull();
+
+    List<Long> steps = new ArrayList<>();
+    OperationResult result = next(Long.MAX_VALUE);
+    while (!result.equals(DONE)) {
+      steps.add(result.value());
+      result =
+          journal.apply(
+              A, new DeleteSnapshots(ID, 13, new SnapshotCriteria(2, result.value(), 0, 11)));
+    }
+    assertThat(steps).containsExactly(Long.MAX_VALUE, 12L, 7L, 2L);
+    assertThat(journal.keyKinds()).isEqualTo("cpprss");
+    assertThat(journal.snapshotOf(ID, early)).isEqualTo("1.0");
+    assertThat(newestSnapshot()).isEqualTo("12.0");
+  }
+
+  @Test
+  void late_requests_neither_bring_a_snapshot_back_nor_delete_a_newer_one() {
+    DeleteSnapshots fifth = new DeleteSnapshots(ID, 2, SnapshotCriteria.exactly(5));
+    journal.applyAll(A, save(1, 5, 0), fifth, save(1, 5, 0));
+    assertThat(newestSnapshot()).isNull();
+    journal.applyAll(A, save(3, 5, 0), fifth);
+    assertThat(newestSnapshot()).isEqualTo("3.0");
+    journal.apply(B, save(1, 6, 0));
+    journal.apply(A, new DeleteSnapshots(ID, 4, SnapshotCriteria.ALL));
+    assertThat(newestSnapshot()).isEqualTo("1.0");
+  }
+
+  @Test
+  void a_deleted_state_leaves_a_tombstone_with_its_tag_and_the_next_revision() {
+    assertThat(journal.apply(A, new PutState(ID, 1, 0, null, "", 0))).isEqualTo(DONE);
+    assertThat(journal.keyKinds()).isEqualTo("c");
+    journal.apply(A, new PutState(ID, 2, 1, value("x"), "t", 0));
+    assertThat(journal.apply(A, new PutState(ID, 3, 0, null, "", 0))).isEqualTo(next(2));
+    assertThat(journal.apply(A, new PutState(ID, 3, 2, null, "", 8))).isEqualTo(DONE);
+
+    PageQuery changes = new PageQuery.StatesAfter(StampSelection.tag("t"), EVERYTHING);
+    assertThat(journal.page(changes, EntityState::read).items())
+        .containsExactly(new EntityState(ID, Stamps.of(1002, Stamps.sliceOf(ID)), 2, null, "t", 8));
+    assertThat(journal.apply(B, new PutState(ID, 1, 1, value("y"), "", 0)))
+        .isEqualTo(new OperationResult(Code.CONFLICT, 2));
+  }
+
+  @Test
+  void a_damaged_command_has_a_result_and_a_malformed_one_changes_nothing() throws IOException {
+    byte[] valid =
+        new JournalBatch(
+                A,
+                5,
+                0,
+                List.of(
+                    new Open(ID, 1),
+                    write(2, 0, 1, 2),
+                    new DeleteEvents(ID, 1),
+                    part(3, 0),
+                    save(3, 1, 1),
+                    new DeleteSnapshots(ID, 4, SnapshotCriteria.exactly(1)),
+                    new PutState(ID, 5, 1, value("x"), "t", 0)))
+            .encode();
+    byte[] empty = journal.image();
+    int malformed = 0;
+    for (int at = 0; at < valid.length; at++) {
+      assertThat(journal.machine.apply(1, Arrays.copyOf(valid, at)))
+          .isEqualTo(OperationResult.malformed());
+      for (int replacement : new int[] {0, 1, 0x7f, 0x80, 0xff}) {
+        byte[] damaged = valid.clone();
+        damaged[at] = (byte) replacement;
+        if (OperationResult.decode(journal.machine.apply(1, damaged)) == null) {
+          malformed++;
+          assertThat(journal.image()).isEqualTo(empty);
+        } else {
+          journal.machine.apply(2, damaged);
+          journal.machine.apply(3, valid);
+          assertThat(journal.numbersOf(ID)).isSorted();
+          journal.machine.rollback();
+        }
+      }
+    }
+    assertThat(malformed).isBetween(100, 4 * valid.length);
+  }
+
+  @Test
+  void a_small_command_cannot_store_a_huge_number_of_keys() {
+    EntityEvent tagged = event(1, Collections.nCopies(40_000, "").toArray(new String[0]));
+    byte[] write = new Append("x".repeat(1024), 1, true, 0, List.of(tagged)).encode();
+    assertThat(journal.machine.apply(1, JournalBatch.encode(A, 0, 0, List.of(write))))
+        .isEqualTo(OperationResult.malformed());
+  }
+
+  @Test
+  void a_failure_of_the_store_is_never_a_result_and_half_a_command_is_never_committed()
+      throws IOException {
+    OrderedStore real = MachineUnderTest.newStore();
+    int[] putsLeft = {1};
+    OrderedStore failing =
+        (OrderedStore)
+            Proxy.newProxyInstance(
+                OrderedStore.class.getClassLoader(),
+                new Class<?>[] {OrderedStore.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("put") && putsLeft[0]-- == 0) {
+                    throw new IllegalArgumentException("the same type as for a malformed command");
+                  }
+                  return method.invoke(real, arguments);
+                });
+    MachineUnderTest member = new MachineUnderTest(failing, 2);
+
+    assertThatThrownBy(() -> member.apply(A, write(1, 0, 1)))
+        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> member.machine.commit(new byte[1]))
+        .isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> member.numbersOf(ID)).isInstanceOf(IllegalStateException.class);
+
+    assertThat(member.machine.rollback()).isNull();
+    member.apply(A, write(1, 0, 1));
+    journal.apply(A, write(1, 0, 1));
+    assertThat(member.image()).isEqualTo(journal.image());
+  }
+
+  @Test
+  void a_snapshot_of_the_group_that_is_cut_short_or_too_new_is_refused() throws IOException {
+    journal.apply(A, write(1, 0, 1));
+    byte[] image = journal.image();
+    for (int length = 0; length < image.length; length++) {
+      InputStream cut = new ByteArrayInputStream(image, 0, length);
+      assertThatThrownBy(() -> journal.machine.restore(cut)).isInstanceOf(IOException.class);
+    }
+    image[0] = 2;
+    assertThatThrownBy(() -> journal.machine.restore(new ByteArrayInputStream(image)))
+        .hasMessageContaining("unknown version 2");
+  }
+}
