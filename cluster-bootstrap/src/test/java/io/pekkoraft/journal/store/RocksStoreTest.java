@@ -220,11 +220,10 @@ class RocksStoreTest {
     store.commit(PLACE);
     store.purge().toCompletableFuture().join(); // puts it into the last level
     store.delete(bytes("a"));
-    // Later keys do not overlap with the marker, so only its age causes a compaction.
-    for (int i = 0; !filesWith(marker).isEmpty(); i++) {
+    // Nothing more is written, so only the age of the files can cause a compaction.
+    while (!filesWith(marker).isEmpty()) {
       store.commit(PLACE);
-      store.put(bytes("n" + i), KEY);
-      TimeUnit.SECONDS.sleep(2); // RocksDB reads the real clock, in seconds
+      TimeUnit.MILLISECONDS.sleep(500); // RocksDB reads the real clock
     }
     assertThat(store.get(bytes("a"))).isNull();
   }

@@ -1,0 +1,131 @@
+package io.pekkoraft.journal.store;
+
+import static io.pekkoraft.journal.store.Stores.SMALL;
+import static io.pekkoraft.journal.store.Stores.bytes;
+import static io.pekkoraft.journal.store.Stores.contents;
+import static io.pekkoraft.journal.store.Stores.entries;
+import static io.pekkoraft.journal.store.Stores.putAll;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the store on an ext4 file system in an image file, so it needs root, {@code mkfs.ext4} and
+ * {@code python3}: {@code mvn -pl cluster-bootstrap -am verify -Dtest=None
+ * -Dit.test=RocksStoreFileSystemIT -Draft.powerloss=true}.
+ */
+@EnabledIfSystemProperty(named = "raft.powerloss", matches = "true")
+class RocksStoreFileSystemIT {
+  private static final int ROUNDS = Integer.getInteger("raft.powerloss.rounds", 30);
+
+  /** Stops ext4 at once, and discards everything that was not flushed. */
+  private static final String SHUTDOWN =
+      """
+      import fcntl, os, struct, sys
+      assert os.path.ismount(sys.argv[1])
+      fcntl.ioctl(os.open(sys.argv[1], os.O_RDONLY), 0x8004587d, struct.pack('I', 2))
+      """;
+
+  @TempDir Path temp;
+  private Path image;
+  private Path mount;
+
+  @BeforeEach
+  void createFileSystem() throws Exception {
+    image = temp.resolve("image");
+    mount = Files.createDirectory(temp.resolve("mount"));
+    try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
+      file.setLength(128L << 20);
+    }
+    run("mkfs.ext4", "-q", "-F", "-m", "0", image.toString());
+    mount();
+  }
+
+  private void mount() throws Exception {
+    run("mount", "-o", "loop", image.toString(), mount.toString());
+  }
+
+  @AfterEach
+  void unmount() throws Exception {
+    run("umount", mount.toString());
+  }
+
+  @Test
+  void a_power_loss_leaves_the_confirmed_commit_or_the_one_in_progress() throws Exception {
+    WritingProcess process = new WritingProcess(mount.resolve("store"), temp);
+    int lost = 0;
+    for (int round = 0; round < ROUNDS; round++) {
+      Path control = mount.resolve("not-flushed");
+      process.runAndKill(
+          () -> {
+            Files.write(control, new byte[1 << 20]);
+            run("python3", "-c", SHUTDOWN, mount.toString());
+          });
+      unmount();
+      mount();
+      if (!Files.exists(control) || Files.size(control) < 1 << 20) {
+        lost++;
+      }
+      Files.deleteIfExists(control);
+      process.checkStore();
+    }
+    assertThat(lost).as("rounds that lost a file which was not flushed").isGreaterThan(ROUNDS / 2);
+  }
+
+  @Test
+  void a_full_disk_is_named_and_the_store_continues_when_there_is_space() throws Exception {
+    try (RocksStore store = RocksStore.open(mount.resolve("store"), SMALL)) {
+      putAll(store, entries(3000, 1));
+      store.commit(bytes("first"));
+      List<String> committed = contents(store);
+      putAll(store, entries(100, 2));
+      Path other = fill(mount.resolve("other"));
+
+      assertThatThrownBy(store.purge().toCompletableFuture()::join)
+          .hasMessageContaining("cannot be purged");
+      assertThatThrownBy(() -> store.commit(bytes("second")))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("its disk is full");
+      assertThatThrownBy(() -> putAll(store, entries(5000, 3)))
+          .isInstanceOf(StoreException.class)
+          .hasMessageContaining("its disk is full");
+
+      Files.delete(other);
+      assertThat(store.rollback()).isEqualTo(bytes("first"));
+      assertThat(contents(store)).isEqualTo(committed);
+      putAll(store, entries(100, 2));
+      store.commit(bytes("second"));
+      assertThat(store.rollback()).isEqualTo(bytes("second"));
+    }
+  }
+
+  private static Path fill(Path file) {
+    assertThatThrownBy(
+            () -> {
+              try (RandomAccessFile filling = new RandomAccessFile(file.toFile(), "rw")) {
+                while (true) {
+                  filling.write(new byte[4096]);
+                }
+              }
+            })
+        .isInstanceOf(IOException.class);
+    return file;
+  }
+
+  private static void run(String... command) throws IOException, InterruptedException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as("%s: %s", List.of(command), output).isZero();
+  }
+}
