@@ -95,7 +95,10 @@ final class ChangeSender {
       return failure(
           change, Reason.TOO_LARGE, "It has too many events and tags. Write fewer at once.");
     }
-    if (!queue.isEmpty() && queue.bytes() + bytes > settings.maxWaitingBytes()) {
+    // A failed write stops its entity and a failed snapshot does not, so snapshots give way first.
+    boolean isSnapshot = change.lane.kind() == PendingChange.Kind.SNAPSHOTS;
+    long limit = isSnapshot ? settings.maxWaitingBytes() / 2 : settings.maxWaitingBytes();
+    if (!queue.isEmpty() && queue.bytes() + bytes > limit) {
       return failure(
           change,
           Reason.OVERLOADED,

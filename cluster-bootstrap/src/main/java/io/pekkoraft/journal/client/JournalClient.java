@@ -30,7 +30,8 @@ public interface JournalClient extends AutoCloseable {
 
   /**
    * Makes this process the only writer of an id, and returns its highest sequence number, or 0. An
-   * earlier write is either included in that number or never stored.
+   * earlier write is either included in that number or refused. The open that is last in the log
+   * wins, so a delayed one of another process can take the id away again.
    */
   CompletionStage<Long> open(String persistenceId);
 

@@ -13,6 +13,9 @@ final class StampScan {
     void write(long stamp, byte[] reference, FieldOutput out);
   }
 
+  /** Each item costs a lookup in the store, and writes wait meanwhile, so these pages are short. */
+  private static final int ITEMS = 256;
+
   private final StoreView store;
   private final JournalCounters counters;
   private final int maxKeys;
@@ -28,7 +31,7 @@ final class StampScan {
   byte[] page(byte[] prefix, PageQuery.Window window, LongPredicate selected, ItemWriter item) {
     long after = Math.max(0, window.after());
     long upTo = Math.min(window.upTo(), counters.lastStamp());
-    PageBuilder page = new PageBuilder(window.max(), Math.max(after, upTo));
+    PageBuilder page = new PageBuilder(Math.min(window.max(), ITEMS), Math.max(after, upTo));
     if (after < upTo) {
       visited = 0;
       store.scan(

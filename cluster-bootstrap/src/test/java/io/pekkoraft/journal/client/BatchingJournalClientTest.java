@@ -30,12 +30,14 @@ import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The tests share one group, and each has clients and ids of its own. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BatchingJournalClientTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -196,6 +198,9 @@ class BatchingJournalClientTest {
     cluster.isolate(leader);
     Duration start = cluster.now();
     CompletionStage<Void> sent = caller.start(c -> c.write("cut", 0, event(1, 1000)));
+    EntitySnapshot snapshot = new EntitySnapshot(1, 0, value(1000), null);
+    assertThat(caller.failure(c -> c.saveSnapshot("cut", snapshot)).reason())
+        .isEqualTo(Reason.OVERLOADED);
     CompletionStage<Void> waiting = caller.start(c -> c.write("cut", 1, event(2, 1000)));
     CompletionStage<?> read = caller.start(c -> c.getState("cut"));
     assertThat(caller.failure(c -> c.write("more", 0, event(1, 1000))).reason())
