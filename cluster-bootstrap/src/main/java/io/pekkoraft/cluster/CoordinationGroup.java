@@ -40,6 +40,11 @@ final class CoordinationGroup implements SystemGroup {
   }
 
   @Override
+  public boolean isWithheld() {
+    return true;
+  }
+
+  @Override
   public boolean startsAtOnce() {
     return here.configuration().coordinationAtOnce();
   }

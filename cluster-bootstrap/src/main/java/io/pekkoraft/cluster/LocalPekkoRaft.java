@@ -13,6 +13,7 @@ import io.pekkoraft.cluster.config.AddressSettings.From;
 import io.pekkoraft.cluster.config.ConfigurationReader;
 import io.pekkoraft.cluster.config.ContactPoints;
 import io.pekkoraft.cluster.config.CoordinatorLeaseCheck;
+import io.pekkoraft.cluster.config.JournalConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.config.OwnAddress;
@@ -74,12 +75,17 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
   private final LocalGroups groups;
   private final CoordinationGroup coordination;
+
+  /** Null unless the replicated journal is enabled. */
+  private final @Nullable JournalGroup journal;
+
   private final List<SystemGroup> systemGroups;
   private volatile boolean isEnding;
 
   private LocalPekkoRaft(
       ActorSystem<?> system,
       NodeConfiguration configuration,
+      @Nullable JournalConfiguration ofJournal,
       OwnAddress address,
       @Nullable DataDirectory data) {
     this.data = data;
@@ -99,7 +105,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             () -> isEnding);
     groups = new LocalGroups(here, data);
     coordination = new CoordinationGroup(here, groups);
-    systemGroups = List.of(coordination);
+    journal = ofJournal == null ? null : new JournalGroup(here, groups, ofJournal);
+    systemGroups = journal == null ? List.of(coordination) : List.of(coordination, journal);
     if (configuration.addresses().from() != From.CONFIGURATION) {
       // Last, because its listener needs the groups.
       addresses.set(
@@ -121,6 +128,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     Config config = system.settings().config();
     NodeConfiguration configuration = NodeConfiguration.of(config);
     BackupSchedule.Settings backups = BackupSchedule.Settings.of(config);
+    JournalConfiguration journal =
+        JournalConfiguration.of(config, configuration, system.dynamicAccess().classLoader());
     OwnAddress address = OwnAddress.of(system);
     address.requireConfigured(configuration);
     RemotingRequirements.check(system, configuration);
@@ -130,10 +139,11 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
       releaseAtTheEnd(system, data);
     }
     openTransport(system, data);
-    LocalPekkoRaft raft = new LocalPekkoRaft(system, configuration, address, data);
-    List<String> systemNames = raft.systemGroups.stream().map(SystemGroup::name).toList();
-    systemNames.forEach(Clients.of(system)::withhold);
-    RemoteAdmin.of(system).answerFor(raft.groups::byName, systemNames);
+    LocalPekkoRaft raft = new LocalPekkoRaft(system, configuration, journal, address, data);
+    List<String> withheld =
+        raft.systemGroups.stream().filter(SystemGroup::isWithheld).map(SystemGroup::name).toList();
+    withheld.forEach(Clients.of(system)::withhold);
+    RemoteAdmin.of(system).answerFor(raft.groups::byName, withheld);
     ShutdownOrder.register(system, raft);
     BackupSchedule.start(system, backups, raft.groups::byName, raft.groups::backupTroubled);
     raft.groups.resumeDeletions();
@@ -338,6 +348,11 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   @Override
   public Session session() {
     return coordination.session();
+  }
+
+  /** Null unless the replicated journal is enabled. */
+  @Nullable JournalGroup journal() {
+    return journal;
   }
 
   // --- members

@@ -188,6 +188,7 @@ public final class LostMajority implements AutoCloseable {
         (data, log) -> {
           for (LostGroup group : groups) {
             group.recover(data.group(group.name()), log, time);
+            group.keepStore(directory(), data.group(group.name()));
           }
           keepOthers(data.path(), log);
         });

@@ -6,9 +6,7 @@ import org.apache.pekko.Done;
 
 /**
  * A group that the library runs for its own purposes, in a process that needs it. The application
- * cannot start or delete a group of its name, clients in other processes cannot send it commands,
- * and lists of the application's groups leave it out. Implementations are safe to use from any
- * thread.
+ * cannot start or delete a group of its name. Implementations are safe to use from any thread.
  */
 interface SystemGroup {
 
@@ -16,6 +14,12 @@ interface SystemGroup {
 
   /** For messages: what the group is for, and which setting names it. */
   String description();
+
+  /**
+   * Whether clients in other processes cannot send it commands, and lists of the application's
+   * groups leave it out. The list that one process gives another has room for one such group.
+   */
+  boolean isWithheld();
 
   /** Whether it starts with the extension, and not on first use. */
   boolean startsAtOnce();

@@ -18,8 +18,12 @@ import io.pekkoraft.role.SnapshotWay;
 import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
 import io.pekkoraft.transport.AddressBook;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.setup.Setup;
@@ -75,10 +79,7 @@ public final class NodeObservers extends Setup {
     if (others.isPresent()) {
       all = new Both(all, guarded(others.get().observers, group, self));
     }
-    for (BiFunction<GroupIdentity, NodeId, NodeObserver> later : Added.ID.apply(system).all) {
-      all = new Both(all, guarded(later, group, self));
-    }
-    return all;
+    return Added.ID.apply(system).join(all, group, self);
   }
 
   private static NodeObserver guarded(
@@ -87,15 +88,25 @@ public final class NodeObservers extends Setup {
   }
 
   /**
-   * Adds observers for all members that are started in {@code system} from now on.
+   * Adds observers for all members that are started in {@code system} from now on. They also
+   * observe the member of the replicated journal, which starts with the actor system.
    *
    * @param observers returns an observer each time a member starts. It is called in the member's
-   *     actor
+   *     actor, or by this method if the journal's member is running already
    */
   public static void add(
       ActorSystem<?> system, BiFunction<GroupIdentity, NodeId, NodeObserver> observers) {
-    Added.ID.apply(system).all.add(observers);
+    Added.ID.apply(system).add(observers);
   }
+
+  /** Lets {@link #add} reach a group that starts before the application can add an observer. */
+  @InternalApi
+  public static void startsEarly(ActorSystem<?> system, String group) {
+    Added.ID.apply(system).startsEarly(group);
+  }
+
+  /** A running member that can get more observers. */
+  private record Running(Both observers, GroupIdentity group, NodeId self) {}
 
   private static final class Added implements Extension {
     static final ExtensionId<Added> ID =
@@ -106,7 +117,34 @@ public final class NodeObservers extends Setup {
           }
         };
 
-    final List<BiFunction<GroupIdentity, NodeId, NodeObserver>> all = new CopyOnWriteArrayList<>();
+    private final List<BiFunction<GroupIdentity, NodeId, NodeObserver>> all =
+        new CopyOnWriteArrayList<>();
+    private final Set<String> early = new HashSet<>();
+    private final Map<String, Running> running = new TreeMap<>();
+
+    synchronized void startsEarly(String group) {
+      early.add(group);
+    }
+
+    synchronized NodeObserver join(NodeObserver first, GroupIdentity group, NodeId self) {
+      NodeObserver joined = first;
+      for (BiFunction<GroupIdentity, NodeId, NodeObserver> later : all) {
+        joined = new Both(joined, guarded(later, group, self));
+      }
+      if (!early.contains(group.group())) {
+        return joined;
+      }
+      Both open = new Both(joined, new NodeObserver() {});
+      running.put(group.group(), new Running(open, group, self));
+      return open;
+    }
+
+    synchronized void add(BiFunction<GroupIdentity, NodeId, NodeObserver> observers) {
+      all.add(observers);
+      for (Running member : running.values()) {
+        member.observers().add(guarded(observers, member.group(), member.self()));
+      }
+    }
   }
 
   @InternalApi
@@ -127,7 +165,18 @@ public final class NodeObservers extends Setup {
         usual);
   }
 
-  private record Both(NodeObserver one, NodeObserver other) implements NodeObserver {
+  private static final class Both implements NodeObserver {
+    private final NodeObserver one;
+    private volatile NodeObserver other;
+
+    Both(NodeObserver one, NodeObserver other) {
+      this.one = one;
+      this.other = other;
+    }
+
+    synchronized void add(NodeObserver later) {
+      other = new Both(other, later);
+    }
 
     @Override
     public void membersChanged(Configuration members) {

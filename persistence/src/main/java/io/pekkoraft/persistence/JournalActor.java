@@ -129,6 +129,13 @@ class JournalActor extends AbstractPersistentActor {
 
   // --- recovery
 
+  @Override
+  public void preStart() {
+    if (RecoveryPermits.areSkipped(getContext().getSystem())) {
+      RecoveryPermits.grant(getSelf());
+    }
+  }
+
   /** Pekko finds the descriptor and the highest sequence number; the events follow in pages. */
   @Override
   public Recovery recovery() {
@@ -266,6 +273,7 @@ class JournalActor extends AbstractPersistentActor {
             DeleteSnapshotsFailure.class, failure -> onDeleteFailed("snapshots", failure.cause()))
         .match(DeleteMessagesSuccess.class, done -> {})
         .match(DeleteSnapshotsSuccess.class, done -> {})
+        .matchEquals(RecoveryPermits.GRANTED, second -> {})
         .build();
   }
 

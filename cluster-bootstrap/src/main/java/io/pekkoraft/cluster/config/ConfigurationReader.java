@@ -35,6 +35,7 @@ public final class ConfigurationReader {
   private static final String LEARNER = "pekko-raft.node.learner";
   private static final String WITNESS = "pekko-raft.node.witness";
   private static final String ADDRESSES = "pekko-raft.addresses.";
+  private static final String REPLICATED_PLUGINS = "io.pekkoraft.journal.plugin.";
   private static final String TYPOGRAPHIC_QUOTES =
       "\u201c\u201d\u201e\u2018\u2019\u201a\u00ab\u00bb";
 
@@ -160,6 +161,12 @@ public final class ConfigurationReader {
     if (!config.hasPath(path) || !config.hasPath(path + ".class")) {
       throw new IllegalArgumentException(
           "the configuration has no such section with a class; is its library on the class path?");
+    }
+    if (config.getString(path + ".class").startsWith(REPLICATED_PLUGINS)) {
+      throw new IllegalArgumentException(
+          "that is a plug-in of the replicated journal, which cannot store the Raft log that it"
+              + " depends on. Remove this setting; pekko.persistence.journal.plugin and"
+              + " pekko.persistence.snapshot-store.plugin choose the plug-ins of your entities");
     }
     return path;
   }

@@ -26,6 +26,10 @@ final class UnknownKeys {
           "pekko-raft.listener-dispatcher",
           "pekko-raft.state-machine-dispatcher",
           "pekko-raft.snapshot-dispatcher",
+          "pekko-raft.journal.events",
+          "pekko-raft.journal.snapshots",
+          "pekko-raft.journal.state",
+          "pekko-raft.journal.query",
           "pekko-raft.persistence");
 
   private UnknownKeys() {}

@@ -58,6 +58,10 @@ public final class DataDirectory implements AutoCloseable {
   private final Map<String, Long> incarnations;
 
   private final Map<String, DeletionFile> deletions;
+
+  /** By the name of a group: closes what is open in its directory while no member runs. */
+  private final Map<String, Runnable> releases = new TreeMap<>();
+
   private boolean isClosed;
 
   private DataDirectory(
@@ -236,6 +240,7 @@ public final class DataDirectory implements AutoCloseable {
    * @throws OperatorException if too much is set aside already, or the disk does not do it
    */
   public synchronized void replaceMember(String name) {
+    releases.getOrDefault(name, () -> {}).run();
     GroupDirectory before = group(name);
     try {
       if (before.wasStarted()) {
@@ -250,14 +255,28 @@ public final class DataDirectory implements AutoCloseable {
                   + " in it, and start this process again");
         }
         provider.rename(
-            path.resolve(GROUP + name),
-            SET_ASIDE + name + String.format("-%016x", before.identity().incarnation()));
+            path.resolve(GROUP + name), setAsideName(name, before.identity().incarnation()));
       }
       incarnations.put(name, anotherIncarnation());
       IncarnationsFile.write(files, incarnations);
     } catch (IOException failed) {
       throw refuse(path, "cannot be used: " + failed);
     }
+  }
+
+  /** Where the replicated journal keeps its state, if this is the name of its group. */
+  public Path store(String group) {
+    return path.resolve(GROUP + group).resolve(GroupDirectory.STORE);
+  }
+
+  /** Runs {@code release} each time before the files of this group's member are set aside. */
+  public synchronized void beforeReplacing(String group, Runnable release) {
+    releases.put(group, release);
+  }
+
+  /** The name of the directory in which the files of a replaced member are set aside. */
+  public static String setAsideName(String group, long incarnation) {
+    return SET_ASIDE + group + String.format("-%016x", incarnation);
   }
 
   /** The directories in this one that hold what was set aside of a group. Blocks. */

@@ -11,6 +11,7 @@ public final class GroupDirectory {
   static final String STARTED = "STARTED";
   private static final String RETURNED = "RETURNED";
   public static final String SNAPSHOTS = "snapshots";
+  public static final String STORE = "store";
 
   private final StorageProvider provider;
   private final Path path;
@@ -86,6 +87,11 @@ public final class GroupDirectory {
   /** Where the state machine's snapshots are. */
   public Path snapshots() {
     return path.resolve(SNAPSHOTS);
+  }
+
+  /** Where the replicated journal keeps its state. Other groups have no such directory. */
+  public Path store() {
+    return path.resolve(STORE);
   }
 
   /**

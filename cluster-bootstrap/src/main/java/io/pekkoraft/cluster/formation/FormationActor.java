@@ -108,8 +108,10 @@ public final class FormationActor
   static Behavior<Command> create(Settings settings, FormationListener listener) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
-                timers -> new FormationActor(settings, listener, context, timers)));
+            OwnRecoveryPermit.around(
+                context,
+                Behaviors.withTimers(
+                    timers -> new FormationActor(settings, listener, context, timers))));
   }
 
   /**

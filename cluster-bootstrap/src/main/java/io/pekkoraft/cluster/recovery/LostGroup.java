@@ -215,6 +215,17 @@ public final class LostGroup {
         directory, log, RecoveredGroup.identity(best.group(), term(), time), best.state(), term());
   }
 
+  /**
+   * Takes over the store from which the recovered log goes on, if that is in the data directory.
+   *
+   * @param first the present data directory of the process with which the group is recovered
+   */
+  public void keepStore(Path first, GroupDirectory directory) throws IOException {
+    if (best.needsStore()) {
+      LeftStore.copy(first, best, directory);
+    }
+  }
+
   private void keepSnapshot(GroupDirectory directory) throws IOException {
     SnapshotDescriptor snapshot = best.state().snapshot();
     if (snapshot != null && snapshot.hasState()) {

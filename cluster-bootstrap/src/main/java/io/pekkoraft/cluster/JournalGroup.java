@@ -1,0 +1,203 @@
+package io.pekkoraft.cluster;
+
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.cluster.config.JournalConfiguration;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.journal.client.BatchingJournalClient;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.machine.JournalMachine;
+import io.pekkoraft.journal.store.MemoryStore;
+import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.RocksStore;
+import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.time.Deadlines;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The system group behind the replicated journal, and this process's client of it. A member's
+ * process uses its own member. Any other process, and a witness, asks the members of the others.
+ */
+@InternalApi
+public final class JournalGroup implements SystemGroup {
+  private static final Duration LONGEST_TIMER = Duration.ofDays(30);
+
+  /**
+   * @param group what the client sends its requests to
+   * @param member null in a process without one
+   * @param store null in a process without a member, and on a witness
+   */
+  private record Started(
+      JournalClient client,
+      RaftClient group,
+      @Nullable LocalMember member,
+      @Nullable MemberStore store) {}
+
+  private final ProcessContext here;
+  private final LocalGroups groups;
+  private final JournalConfiguration settings;
+  private volatile @Nullable Started started;
+
+  JournalGroup(ProcessContext here, LocalGroups groups, JournalConfiguration settings) {
+    this.here = here;
+    this.groups = groups;
+    this.settings = settings;
+  }
+
+  /**
+   * Returns the group of an actor system.
+   *
+   * @throws OperatorException if the journal is not enabled, or the configuration is wrong
+   */
+  public static JournalGroup of(ActorSystem<?> system) {
+    JournalGroup journal =
+        PekkoRaft.get(system) instanceof LocalPekkoRaft local ? local.journal() : null;
+    if (journal == null) {
+      throw OperatorException.configuration(
+          "the replicated journal is not enabled ("
+              + JournalConfiguration.ENABLED
+              + "). Put this line at the top of application.conf:"
+              + " include classpath(\"pekko-raft-journal.conf\")");
+    }
+    return journal;
+  }
+
+  @Override
+  public String name() {
+    return settings.group();
+  }
+
+  @Override
+  public String description() {
+    return "the group of the replicated journal (pekko-raft.journal.group)";
+  }
+
+  /** Entities in processes without a member write to it. */
+  @Override
+  public boolean isWithheld() {
+    return false;
+  }
+
+  /** The other members need this one, whether or not this process ever runs an entity. */
+  @Override
+  public boolean startsAtOnce() {
+    return true;
+  }
+
+  @Override
+  public void start() {
+    started();
+  }
+
+  /** Entities go on writing until the members stop, since Sharding hands them over later. */
+  @Override
+  public CompletionStage<Done> leave(Duration timeout) {
+    return CompletableFuture.completedFuture(Done.done());
+  }
+
+  public JournalClient client() {
+    return started().client();
+  }
+
+  /** Empty in a process without a member. */
+  public Optional<RaftMember> member() {
+    return Optional.ofNullable(started().member());
+  }
+
+  /** Completes when the client's requests can be answered. */
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    return started().group().whenReady(timeout);
+  }
+
+  /** Removes from this process's store all that was deleted before this call. */
+  public CompletionStage<Done> purge(Duration timeout) {
+    Started present = started();
+    LocalMember member = present.member();
+    MemberStore store = present.store();
+    if (member == null || store == null) {
+      return CompletableFuture.completedFuture(Done.done());
+    }
+    CompletableFuture<Done> purged =
+        present
+            .client()
+            .persistenceIds(0, 0, 1, ReadConsistency.linearizable()) // the member catches up
+            .thenCompose(caughtUp -> member.snapshot(timeout))
+            .thenCompose(committed -> store.purge())
+            .thenApply(nothing -> Done.done())
+            .toCompletableFuture();
+    return Deadlines.fail(here.system(), purged, timeout, "the purge has not finished yet");
+  }
+
+  private Started started() {
+    Started present = started;
+    return present == null ? startOnce() : present;
+  }
+
+  private synchronized Started startOnce() {
+    Started present = started;
+    if (present == null) {
+      DataDirectory data = groups.data();
+      present = data == null ? connect(null) : host(data);
+      here.system().classicSystem().registerOnTermination(present.client()::close);
+      started = present;
+    }
+    return present;
+  }
+
+  private Started connect(@Nullable LocalMember witness) {
+    RaftClient remote = DistantGroup.find(here.system(), name()).withoutSession();
+    return new Started(newClient(remote), remote, witness, null);
+  }
+
+  private Started host(DataDirectory data) {
+    MemberStore store = new MemberStore(() -> open(data.store(name())));
+    data.beforeReplacing(name(), store::release);
+    // These callbacks run in reverse order, so the store is closed before the directory is
+    // unlocked.
+    here.system().classicSystem().registerOnTermination(store::close);
+    NodeObservers.startsEarly(here.system(), name());
+    LocalMember member = groups.start(RaftGroupSetup.of(name(), new JournalMachine(store)));
+    if (data.owner().witness()) {
+      return connect(member);
+    }
+    commitRegularly(member);
+    return new Started(newClient(member), member, member, store);
+  }
+
+  private JournalClient newClient(RaftClient group) {
+    return new BatchingJournalClient(here.system(), group, settings.client());
+  }
+
+  private OrderedStore open(Path directory) throws IOException {
+    if (settings.usesRocksDb()) {
+      return RocksStore.open(directory, settings.store());
+    }
+    ClassLoader loader = here.system().dynamicAccess().classLoader();
+    return MemoryStore.open(
+        StorageProvider.named(settings.storageProvider(), loader).open(directory));
+  }
+
+  /** A quiet journal seldom fills its log, and files with deleted data go only at a commit. */
+  private void commitRegularly(LocalMember member) {
+    Duration wanted = settings.commitEvery();
+    Duration every = wanted.compareTo(LONGEST_TIMER) < 0 ? wanted : LONGEST_TIMER;
+    ActorSystem<?> system = here.system();
+    var unused =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                every, every, () -> member.snapshot(every), system.executionContext());
+  }
+}

@@ -1,0 +1,123 @@
+package io.pekkoraft.cluster;
+
+import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.StoreView;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store of whichever member of the journal this process runs. It is opened when a member first
+ * needs its state. So the state machine's thread does the slow work, a failure shows in the
+ * member's status, and a member that replaces a damaged one gets a new store.
+ */
+final class MemberStore implements OrderedStore {
+
+  /** Opens the store in the group's directory, or creates it there. */
+  interface Opener {
+    OrderedStore open() throws IOException;
+  }
+
+  private final Opener opener;
+  private volatile @Nullable OrderedStore store;
+  private boolean isClosed;
+
+  MemberStore(Opener opener) {
+    this.opener = opener;
+  }
+
+  private synchronized OrderedStore open() throws IOException {
+    if (isClosed) {
+      throw new IOException("the journal's store was closed, because the actor system has ended");
+    }
+    OrderedStore present = store;
+    if (present == null) {
+      present = opener.open();
+      store = present;
+    }
+    return present;
+  }
+
+  private OrderedStore opened() {
+    OrderedStore present = store;
+    if (present == null) {
+      throw new IllegalStateException("the journal's store is not open");
+    }
+    return present;
+  }
+
+  /** Closes the files, so that their directory can be moved. The next member opens them again. */
+  synchronized void release() {
+    OrderedStore present = store;
+    store = null;
+    if (present != null) {
+      present.close();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    release();
+  }
+
+  @Override
+  public byte @Nullable [] rollback() throws IOException {
+    return open().rollback();
+  }
+
+  @Override
+  public void replaceAll(Entries sorted) throws IOException {
+    open().replaceAll(sorted);
+  }
+
+  @Override
+  public void commit(byte[] place) throws IOException {
+    opened().commit(place);
+  }
+
+  @Override
+  public CompletionStage<Void> purge() {
+    OrderedStore present = store;
+    return present == null
+        ? CompletableFuture.failedFuture(
+            new IllegalStateException("the journal's store is not open"))
+        : present.purge();
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    return opened().get(key);
+  }
+
+  @Override
+  public void scan(byte[] from, byte[] to, Visitor visitor) {
+    opened().scan(from, to, visitor);
+  }
+
+  @Override
+  public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
+    opened().scanBackward(from, to, visitor);
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    opened().put(key, value);
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    opened().delete(key);
+  }
+
+  @Override
+  public void deleteRange(byte[] from, byte[] to) {
+    opened().deleteRange(from, to);
+  }
+
+  @Override
+  public StoreView capture() {
+    return opened().capture();
+  }
+}

@@ -1,0 +1,66 @@
+package io.pekkoraft.cluster.recovery;
+
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.GroupDirectory;
+import io.pekkoraft.cluster.recovery.Survivor.Part;
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The store that a survivor has in its data directory, as the replicated journal does. A recovered
+ * log that begins at a commit of that store is of no use without it.
+ */
+final class LeftStore {
+  /** RocksDB never changes a table file, so two directories can share it. */
+  private static final String TABLE = ".sst";
+
+  private LeftStore() {}
+
+  /**
+   * Copies the member's store, if it has one there. The original stays as it is. Blocks.
+   *
+   * @param data the data directory that the part was read from
+   */
+  static void copy(Path data, Part part, GroupDirectory into) throws IOException {
+    String group = part.group().group();
+    Path setAside = data.resolve(DataDirectory.setAsideName(group, part.incarnation()));
+    Path member =
+        Files.isDirectory(setAside) ? setAside : data.resolve(DataDirectory.GROUP + group);
+    Path store = member.resolve(GroupDirectory.STORE);
+    if (Files.isDirectory(store)) {
+      copyTree(store, into.store());
+    }
+  }
+
+  private static void copyTree(Path from, Path to) throws IOException {
+    DirectoryStorage.createDirectory(to);
+    List<Path> children;
+    try (Stream<Path> listed = Files.list(from)) {
+      children = listed.toList();
+    }
+    for (Path child : children) {
+      String name = String.valueOf(child.getFileName());
+      if (Files.isDirectory(child)) {
+        copyTree(child, to.resolve(name));
+      } else if (name.endsWith(TABLE)) {
+        LostGroup.keep(from, to, name);
+      } else {
+        copyFile(child, to.resolve(name));
+      }
+    }
+    DirectoryStorage.sync(to);
+  }
+
+  private static void copyFile(Path from, Path to) throws IOException {
+    Files.copy(from, to);
+    try (FileChannel copy = FileChannel.open(to, StandardOpenOption.WRITE)) {
+      copy.force(true);
+    }
+  }
+}

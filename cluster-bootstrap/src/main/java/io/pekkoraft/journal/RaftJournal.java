@@ -1,0 +1,110 @@
+package io.pekkoraft.journal;
+
+import io.pekkoraft.callback.Completions;
+import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.time.RequestTimeout;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.annotation.DoNotInherit;
+
+/**
+ * The Pekko extension of the replicated journal, which stores the events, snapshots and durable
+ * states of persistent entities in a Raft group. The included file {@code pekko-raft-journal.conf}
+ * loads it with the actor system. Entities do not need this class: it is for waiting until the
+ * journal works, and for operating it. It is thread-safe.
+ *
+ * <pre>{@code
+ * RaftJournal.get(system).whenReady(Duration.ofMinutes(2)).thenRun(() -> startHttpServer(system));
+ * }</pre>
+ */
+@DoNotInherit
+public final class RaftJournal implements Extension {
+  /** The plug-in id of the journal, for {@code journalPluginId}. */
+  public static final String JOURNAL_PLUGIN_ID = "pekko-raft.journal.events";
+
+  /** The plug-in id of the snapshot store, for {@code snapshotPluginId}. */
+  public static final String SNAPSHOT_PLUGIN_ID = "pekko-raft.journal.snapshots";
+
+  /** The plug-in id of the durable-state store, for {@code durableStateStorePluginId}. */
+  public static final String STATE_PLUGIN_ID = "pekko-raft.journal.state";
+
+  /** The id of the extension, with which Pekko loads it. */
+  public static final class Id extends ExtensionId<RaftJournal> {
+    private static final Id INSTANCE = new Id();
+
+    private Id() {}
+
+    /** Returns the id. Pekko calls this method when it loads extensions by name. */
+    public static Id getInstance() {
+      return INSTANCE;
+    }
+
+    @Override
+    public RaftJournal createExtension(ActorSystem<?> system) {
+      return new RaftJournal(system);
+    }
+  }
+
+  private final ActorSystem<?> system;
+  private final JournalGroup group;
+
+  private RaftJournal(ActorSystem<?> system) {
+    this.system = system;
+    this.group = JournalGroup.of(system);
+  }
+
+  /**
+   * Returns the extension of an actor system.
+   *
+   * @throws OperatorException if the journal is not enabled, if a setting is wrong, or if a
+   *     dependency is missing; the message says what to do
+   */
+  public static RaftJournal get(ActorSystem<?> system) {
+    return Id.INSTANCE.apply(system);
+  }
+
+  /** Calls {@link #whenReady(Duration)} with {@code pekko-raft.request-timeout}. */
+  public CompletionStage<Done> whenReady() {
+    return whenReady(RequestTimeout.of(system));
+  }
+
+  /**
+   * Waits until entities in this process can recover and persist. Entities may be started earlier,
+   * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}.
+   *
+   * @return a stage that fails with the reason if the journal is not ready in time
+   */
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    return group.whenReady(Objects.requireNonNull(timeout, "timeout"));
+  }
+
+  /**
+   * Returns this process's member of the journal's group, for its status, a backup or a transfer of
+   * leadership. Do not propose commands to it, and do not stop it. The result is empty in a process
+   * that is not listed in {@code pekko-raft.node.members}.
+   */
+  public Optional<RaftMember> member() {
+    return group.member();
+  }
+
+  /**
+   * Rewrites this member's store without the events, snapshots and states that were deleted before
+   * this call. Call it on every member: in a process that stores nothing, it does nothing. The
+   * write-ahead log keeps its copies until their segments are reused, and backups keep theirs.
+   *
+   * @return a stage that completes when the store's files no longer contain that data. It fails
+   *     with a {@link TimeoutException} after {@code timeout}, and the rewrite then goes on
+   */
+  public CompletionStage<Done> purge(Duration timeout) {
+    return Completions.of(system).handOver(group.purge(Objects.requireNonNull(timeout, "timeout")));
+  }
+}

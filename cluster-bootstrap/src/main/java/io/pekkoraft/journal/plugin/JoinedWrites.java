@@ -1,0 +1,63 @@
+package io.pekkoraft.journal.plugin;
+
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalRequestException;
+import io.pekkoraft.journal.client.JournalRequestException.Reason;
+import io.pekkoraft.journal.protocol.EntityEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The atomic writes of one request, joined into as few writes to the journal as their size allows.
+ * An actor that uses {@code persistAsync} sends many, and each would cost a round trip.
+ */
+final class JoinedWrites {
+  private record Write(String id, long follows, List<EntityEvent> events) {}
+
+  private final JournalClient client;
+  private final List<Write> writes = new ArrayList<>(1);
+  private long bytesOfLast;
+
+  JoinedWrites(JournalClient client) {
+    this.client = client;
+  }
+
+  /**
+   * Adds an atomic write.
+   *
+   * @throws JournalRequestException if it is too large; it is then left out
+   */
+  void add(String id, long follows, List<EntityEvent> events) {
+    long bytes = 0;
+    for (EntityEvent event : events) {
+      bytes += event.sizeBound();
+    }
+    if (bytes > client.maxWriteBytes()) {
+      throw new JournalRequestException(
+          Reason.TOO_LARGE,
+          false,
+          ("The events of one write of '%s' take %d bytes, and the limit is %d. Persist fewer or"
+                  + " smaller events at once, or raise pekko-raft.max-command-bytes on all nodes.")
+              .formatted(id, bytes, client.maxWriteBytes()));
+    }
+    Write last = writes.isEmpty() ? null : writes.get(writes.size() - 1);
+    if (last != null && last.id().equals(id) && bytesOfLast + bytes <= client.maxWriteBytes()) {
+      last.events().addAll(events);
+      bytesOfLast += bytes;
+    } else {
+      writes.add(new Write(id, follows, new ArrayList<>(events)));
+      bytesOfLast = bytes;
+    }
+  }
+
+  /** Sends each write when the one before is stored, so that a failure leaves no hole. */
+  CompletionStage<Void> send() {
+    CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+    for (Write write : writes) {
+      all = all.thenCompose(before -> client.write(write.id(), write.follows(), write.events()));
+    }
+    return all;
+  }
+}

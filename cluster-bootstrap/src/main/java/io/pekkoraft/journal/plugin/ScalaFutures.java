@@ -1,0 +1,32 @@
+package io.pekkoraft.journal.plugin;
+
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.dispatch.Futures;
+import scala.concurrent.Future;
+import scala.concurrent.Promise;
+
+/** Converts stages for the parts of Pekko that take Scala's futures. */
+final class ScalaFutures {
+  private ScalaFutures() {}
+
+  /** The future fails with the cause itself, which entities then see in their signals. */
+  static <T> Future<T> of(CompletionStage<T> stage) {
+    Promise<T> promise = Futures.promise();
+    var unused =
+        stage.whenComplete(
+            (value, failure) -> {
+              if (failure == null) {
+                promise.success(value);
+              } else {
+                promise.failure(cause(failure));
+              }
+            });
+    return promise.future();
+  }
+
+  static Throwable cause(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? cause : failure;
+  }
+}

@@ -1,0 +1,37 @@
+package io.pekkoraft.journal.plugin;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Remembers the sequence numbers that a writer has used and the journal has not stored. Each write
+ * has to name the stored number that it follows, and a classic persistent actor goes on after a
+ * rejected event without using its number again. Thread-safe.
+ */
+final class SkippedNumbers {
+  /** If a gap is forgotten, the next write fails, and the entity recovers. */
+  private static final int MOST_GAPS = 10_000;
+
+  /** The numbers after {@code stored}, up to and including {@code last}. */
+  private record Gap(long stored, long last) {}
+
+  private final Map<String, Gap> gaps = new LinkedHashMap<>();
+
+  /** Returns the stored number that a write follows if it begins at {@code first}. */
+  synchronized long take(String id, long first) {
+    Gap gap = gaps.remove(id);
+    return gap != null && gap.last() == first - 1 ? gap.stored() : first - 1;
+  }
+
+  /** The writer will go on after {@code last}, and the highest stored number is {@code stored}. */
+  synchronized void skip(String id, long stored, long last) {
+    if (last <= stored) {
+      gaps.remove(id);
+      return;
+    }
+    gaps.put(id, new Gap(stored, last));
+    if (gaps.size() > MOST_GAPS) {
+      gaps.remove(gaps.keySet().iterator().next());
+    }
+  }
+}

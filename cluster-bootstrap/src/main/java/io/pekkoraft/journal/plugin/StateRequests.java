@@ -1,0 +1,174 @@
+package io.pekkoraft.journal.plugin;
+
+import io.pekkoraft.callback.Completions;
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalRequestException;
+import io.pekkoraft.journal.client.JournalRequestException.Reason;
+import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.persistence.state.exception.DeleteRevisionException;
+import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and changes durable states, for the Java and the Scala interface. A method never throws:
+ * its stage fails instead. Thread-safe.
+ */
+final class StateRequests<A> {
+  private static final Logger LOG = LoggerFactory.getLogger(StateRequests.class);
+
+  /** Instead of a revision: delete whatever is stored. */
+  private static final long ANY_REVISION = 0;
+
+  /** Failed deletions beyond this number are forgotten. */
+  private static final int MOST_DELETIONS = 10_000;
+
+  /**
+   * @param failed completes with false when the tombstone is stored
+   */
+  private record Deletion(long revision, CompletionStage<Boolean> failed) {}
+
+  private final ActorSystem<?> system;
+  private final Payloads payloads;
+  private final Completions completions;
+
+  /**
+   * The deletions that are under way or have failed, by id. A {@code DurableStateBehavior} goes on
+   * as if its deletion had succeeded. It must not find its old state if it recovers meanwhile, and
+   * its next update must not overwrite what another writer has stored in place of the tombstone.
+   */
+  private final Map<String, Deletion> deletions = new ConcurrentHashMap<>();
+
+  StateRequests(ExtendedActorSystem classic) {
+    this.system = Adapter.toTyped(classic);
+    this.payloads = new Payloads(classic);
+    this.completions = Completions.of(system);
+  }
+
+  CompletionStage<GetObjectResult<A>> get(String id) {
+    return request(
+            client -> {
+              Deletion deletion = deletions.get(id);
+              return deletion == null
+                  ? client.getState(id)
+                  : deletion.failed().thenCompose(ended -> client.getState(id));
+            })
+        .handleAsync(
+            (found, failure) -> {
+              if (failure != null) {
+                throw new CompletionException(ScalaFutures.cause(failure));
+              }
+              return found.map(this::convert).orElse(new GetObjectResult<>(Optional.empty(), 0));
+            },
+            completions.executor());
+  }
+
+  /** A deleted state keeps its revision, from which the entity goes on. */
+  @SuppressWarnings("unchecked") // the caller chooses A, as with every store
+  private GetObjectResult<A> convert(EntityState state) {
+    SerializedValue value = state.value();
+    return new GetObjectResult<>(
+        value == null ? Optional.empty() : Optional.of((A) payloads.deserialize(value)),
+        state.revision());
+  }
+
+  CompletionStage<Done> upsert(String id, long revision, A value, String tag) {
+    CompletionStage<Void> stored =
+        request(
+            client -> {
+              SerializedValue bytes = payloads.serialize(value);
+              return afterDeletion(id, revision)
+                  .thenCompose(ready -> client.upsertState(id, revision, bytes, tag));
+            });
+    return completions.handOver(stored.thenApply(nothing -> Done.done()));
+  }
+
+  /** Fails if the change with this revision builds on a deletion that has failed. */
+  private CompletionStage<Void> afterDeletion(String id, long revision) {
+    Deletion deletion = deletions.get(id);
+    if (deletion == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return deletion
+        .failed()
+        .thenAccept(
+            failed -> {
+              deletions.remove(id, deletion);
+              if (failed
+                  && deletion.revision() != ANY_REVISION
+                  && revision == deletion.revision() + 1) {
+                throw new JournalRequestException(
+                    Reason.CONFLICT,
+                    false,
+                    "The revision %d of '%s' follows a deletion that has failed. Read the state again."
+                        .formatted(revision, id));
+              }
+            });
+  }
+
+  CompletionStage<Done> deleteAnyRevision(String id) {
+    return tombstone(id, ANY_REVISION);
+  }
+
+  /**
+   * @param revision that of the tombstone, which is the stored one plus one. {@code
+   *     DurableStateBehavior} passes this, although Pekko's Javadoc speaks of the stored one
+   */
+  CompletionStage<Done> delete(String id, long revision) {
+    return revision > 0
+        ? tombstone(id, revision)
+        : CompletableFuture.failedFuture(
+            new DeleteRevisionException(
+                "The revision of a deletion is the stored one plus one, and cannot be "
+                    + revision
+                    + "."));
+  }
+
+  private CompletionStage<Done> tombstone(String id, long revision) {
+    CompletionStage<Void> deleted =
+        request(
+            client ->
+                afterDeletion(id, revision).thenCompose(ready -> client.deleteState(id, revision)));
+    Deletion deletion = new Deletion(revision, deleted.handle((done, failure) -> failure != null));
+    deletions.put(id, deletion);
+    return completions.handOver(
+        deleted.handle(
+            (done, failure) -> {
+              if (failure == null || deletions.size() > MOST_DELETIONS) {
+                deletions.remove(id, deletion);
+              }
+              if (failure != null) {
+                throw deletionFailed(id, ScalaFutures.cause(failure));
+              }
+              return Done.done();
+            }));
+  }
+
+  /** It is logged here, because a {@code DurableStateBehavior} ignores the result. */
+  private static CompletionException deletionFailed(String id, Throwable cause) {
+    LOG.warn("The deletion of the durable state '{}' failed: {}", id, cause.toString());
+    return new CompletionException(
+        cause instanceof JournalRequestException refused && refused.reason() == Reason.CONFLICT
+            ? new DeleteRevisionException(refused.getMessage())
+            : cause);
+  }
+
+  private <T> CompletionStage<T> request(Function<JournalClient, CompletionStage<T>> send) {
+    return UserCode.call(
+        () -> send.apply(JournalGroup.of(system).client()), CompletableFuture::failedFuture);
+  }
+}

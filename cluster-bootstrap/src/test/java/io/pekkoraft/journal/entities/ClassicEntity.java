@@ -1,0 +1,86 @@
+package io.pekkoraft.journal.entities;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.AbstractPersistentActor;
+import org.apache.pekko.persistence.RecoveryCompleted;
+import org.apache.pekko.persistence.SaveSnapshotFailure;
+import org.apache.pekko.persistence.SaveSnapshotSuccess;
+import org.apache.pekko.persistence.SnapshotOffer;
+
+/** A running classic persistent actor, which does what a test tells it and notes what happens. */
+final class ClassicEntity {
+  private record Run(Consumer<Actor> code) {}
+
+  private final List<String> notes = new ArrayList<>();
+  private final ActorRef actor;
+
+  ClassicEntity(ActorSystem<?> system) {
+    Props props = Props.create(Actor.class, () -> new Actor(notes));
+    actor =
+        ((ExtendedActorSystem) system.classicSystem())
+            .systemActorOf(props, SimulatedEntities.newName(system));
+  }
+
+  void run(Consumer<Actor> code) {
+    actor.tell(new Run(code), ActorRef.noSender());
+  }
+
+  List<String> notes() {
+    return notes;
+  }
+
+  static final class Actor extends AbstractPersistentActor {
+    private final List<String> notes;
+
+    private Actor(List<String> notes) {
+      this.notes = notes;
+    }
+
+    /** Persists each event by itself, all in one request to the journal. */
+    void write(Object... events) {
+      for (Object event : events) {
+        persistAsync(event, stored -> notes.add("stored " + lastSequenceNr()));
+      }
+    }
+
+    @Override
+    public String persistenceId() {
+      return "classic";
+    }
+
+    @Override
+    public Receive createReceiveRecover() {
+      return receiveBuilder()
+          .match(SnapshotOffer.class, offer -> notes.add("snapshot " + offer.snapshot()))
+          .match(RecoveryCompleted.class, done -> notes.add("recovered"))
+          .match(byte[].class, bytes -> notes.add(lastSequenceNr() + ": " + bytes.length + " B"))
+          .matchAny(event -> notes.add(lastSequenceNr() + ": " + event))
+          .build();
+    }
+
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder()
+          .match(Run.class, run -> run.code().accept(this))
+          .match(SaveSnapshotSuccess.class, saved -> notes.add("saved"))
+          .match(SaveSnapshotFailure.class, failed -> notes.add("not saved"))
+          .build();
+    }
+
+    @Override
+    public void onPersistRejected(Throwable cause, Object event, long sequenceNr) {
+      notes.add("rejected " + sequenceNr);
+    }
+
+    @Override
+    public void onPersistFailure(Throwable cause, Object event, long sequenceNr) {
+      notes.add("failed " + sequenceNr + ": " + cause.getClass().getSimpleName());
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
+import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Event-sourced entities and entities with durable state, on three simulated members. */
+class EntitiesUnderFaultsTest {
+  private final SimulatedEntities entities = SimulatedEntities.start(KIT);
+  private final ApplicationCluster cluster = entities.cluster();
+
+  @AfterEach
+  void stop() {
+    entities.close();
+  }
+
+  @Test
+  void the_loss_of_the_leader_at_any_moment_of_a_write_fails_no_entity_and_stores_it_once() {
+    String expected = "";
+    for (int round = 0; round < 8; round++) {
+      String leader = entities.leader();
+      String other = cluster.others(leader).get(0);
+      Diary diary = entities.diary(other, "1");
+      Note note = entities.note(other, "1");
+      assertThat(entities.await(diary.read())).isEqualTo(expected);
+      assertThat(entities.await(note.read())).isEqualTo(expected);
+
+      CompletableFuture<String> events = diary.append("x", String.valueOf(round));
+      CompletableFuture<String> state = note.append("x" + round);
+      cluster.elapse(Duration.ofNanos(600_000L * round));
+      cluster.crash(leader);
+      expected += "x" + round;
+      assertThat(entities.await(events)).isEqualTo(expected);
+      assertThat(entities.await(state)).isEqualTo(expected);
+      cluster.start(leader);
+      entities.awaitReady(leader);
+    }
+    assertThat(entities.await(entities.diary("a", "1").read())).isEqualTo(expected);
+  }
+
+  @Test
+  void a_recovery_deposes_the_earlier_writer_before_the_new_one_has_written() {
+    Diary first = entities.diary("a", "1");
+    entities.await(first.append("one"));
+    Diary second = entities.diary("b", "1");
+    assertThat(entities.await(second.read())).isEqualTo("one");
+
+    CompletableFuture<String> late = first.append(" late");
+    cluster.await("the first writer stops", LIMIT, first::isStopped);
+    assertThat(late).isNotDone();
+    assertThat(entities.await(second.append(" two"))).isEqualTo("one two");
+  }
+
+  @Test
+  void entities_in_the_minority_confirm_nothing_and_cannot_overwrite_their_successors() {
+    String cutOff = entities.leader();
+    String other = cluster.others(cutOff).get(0);
+    Diary diary = entities.diary(cutOff, "1");
+    Note note = entities.note(cutOff, "1");
+    entities.await(diary.append("one"));
+    entities.await(note.append("one"));
+
+    cluster.isolate(cutOff);
+    CompletableFuture<String> lateEvent = diary.append(" late");
+    CompletableFuture<String> lateState = note.append(" late");
+    assertThat(entities.await(entities.diary(other, "1").append(" two"))).isEqualTo("one two");
+    assertThat(entities.await(entities.note(other, "1").append(" two"))).isEqualTo("one two");
+    cluster.heal();
+
+    cluster.await("the earlier writers stop", LIMIT, () -> diary.isStopped() && note.isStopped());
+    assertThat(lateEvent).isNotDone();
+    assertThat(lateState).isNotDone();
+    assertThat(entities.await(entities.diary(cutOff, "1").read())).isEqualTo("one two");
+    assertThat(entities.await(entities.note(cutOff, "1").read())).isEqualTo("one two");
+  }
+
+  @Test
+  void without_a_majority_writes_and_recoveries_fail_by_their_deadline() {
+    Diary writing = entities.diary("a", "1");
+    entities.await(writing.append("one"));
+    cluster.crash("b");
+    cluster.crash("c");
+
+    CompletableFuture<String> unconfirmed = writing.append(" two");
+    Diary recovering = entities.diary("a", "2");
+    Note note = entities.note("a", "1");
+    cluster.await(
+        "all of them stop before Pekko's own timeout of 30 s",
+        Duration.ofSeconds(29),
+        () -> writing.isStopped() && recovering.isStopped() && note.isStopped());
+    assertThat(unconfirmed).isNotDone();
+
+    cluster.start("b");
+    assertThat(entities.await(entities.diary("a", "2").append("new"))).isEqualTo("new");
+  }
+
+  @Test
+  void everything_survives_a_power_loss_of_all_members_after_their_logs_were_shortened() {
+    Diary diary = entities.diary("a", "1");
+    entities.await(diary.append("stored"));
+    entities.await(entities.note("a", "1").append("stored"));
+    cluster.elapse(Duration.ofSeconds(1));
+    cluster.names().forEach(entities::commit);
+    entities.await(diary.append(" logged"));
+
+    cluster.names().forEach(cluster::losePower);
+    cluster.names().forEach(cluster::start);
+    assertThat(entities.await(entities.diary("c", "1").read())).isEqualTo("stored logged");
+    assertThat(entities.await(entities.note("c", "1").read())).isEqualTo("stored");
+  }
+
+  @Test
+  void a_member_that_returns_with_an_empty_disk_gets_the_history_from_the_others() {
+    entities.await(entities.diary("a", "1").append("one"));
+    cluster.elapse(Duration.ofSeconds(1));
+    cluster.names().forEach(entities::commit);
+
+    cluster.crash("c");
+    cluster.machine("c").disk().wipe();
+    cluster.start("c");
+    entities.awaitReady("c");
+    assertThat(entities.await(entities.diary("c", "1").append(" two"))).isEqualTo("one two");
+  }
+}

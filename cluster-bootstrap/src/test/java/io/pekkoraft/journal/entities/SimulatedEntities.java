@@ -1,0 +1,70 @@
+package io.pekkoraft.journal.entities;
+
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Simulated processes with the replicated journal, and shorthands for tests. */
+record SimulatedEntities(ApplicationCluster cluster) implements AutoCloseable {
+  static final Duration LIMIT = Duration.ofSeconds(60);
+  static final String INCLUDE = "include classpath(\"pekko-raft-journal.conf\")\n";
+  static final ApplicationTestKit KIT = ApplicationTestKit.of(system -> {}).config(INCLUDE);
+
+  static SimulatedEntities start(ApplicationTestKit kit) {
+    return new SimulatedEntities(kit.start());
+  }
+
+  /** A name for an actor, which follows from the seed in a simulation. */
+  static String newName(ActorSystem<?> system) {
+    return "entity" + TimeAndChance.of(system).newBootId();
+  }
+
+  Diary diary(String process, String id) {
+    return cluster.on(process, system -> new Diary(system, id));
+  }
+
+  Note note(String process, String id) {
+    return cluster.on(process, system -> new Note(system, id));
+  }
+
+  RaftMember member(String process) {
+    return RaftJournal.get(cluster.system(process)).member().orElseThrow();
+  }
+
+  /** Waits until a running process leads the journal's group. */
+  String leader() {
+    cluster.await("a leader", LIMIT, () -> cluster.names().stream().anyMatch(this::leads));
+    return cluster.names().stream().filter(this::leads).findFirst().orElseThrow();
+  }
+
+  private boolean leads(String process) {
+    return cluster.isRunning(process)
+        && RaftJournal.get(cluster.system(process))
+            .member()
+            .map(RaftMember::leadership)
+            .isPresent();
+  }
+
+  void awaitReady(String process) {
+    await(cluster.on(process, system -> RaftJournal.get(system).whenReady(LIMIT)));
+  }
+
+  /** Makes the member commit its store, and shorten its log. */
+  void commit(String process) {
+    await(cluster.on(process, system -> member(process).snapshot(LIMIT)));
+  }
+
+  <T> T await(CompletionStage<T> stage) {
+    return cluster.await("an answer", LIMIT, stage);
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

@@ -1,0 +1,34 @@
+package io.pekkoraft.persistence;
+
+import com.typesafe.config.Config;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.persistence.RecoveryPermitter;
+
+/**
+ * Lets the persistent actors of a member recover without waiting for one of Pekko's recovery
+ * permits. All plug-ins share those permits. Entities that wait for the replicated journal may hold
+ * all of them, and the journal's member could then not start until the entities give up.
+ *
+ * <p>The actor grants itself a permit. Pekko's count stays right, because the actor still asks for
+ * one permit and returns one. It only has to ignore the second grant.
+ */
+public final class RecoveryPermits {
+  /** The message with which Pekko lets an actor recover. */
+  public static final Object GRANTED = RecoveryPermitter.RecoveryPermitGranted$.MODULE$;
+
+  private static final String REPLICATED_JOURNAL = "pekko-raft.journal.enabled";
+
+  private RecoveryPermits() {}
+
+  /** Whether entities of this actor system may wait for a group while they hold a permit. */
+  public static boolean areSkipped(ActorSystem system) {
+    Config config = system.settings().config();
+    return config.hasPath(REPLICATED_JOURNAL) && config.getBoolean(REPLICATED_JOURNAL);
+  }
+
+  /** To be called once, when the actor starts. */
+  public static void grant(ActorRef actor) {
+    actor.tell(GRANTED, ActorRef.noSender());
+  }
+}
