@@ -163,7 +163,10 @@ final class ReplicatedStateTest {
       group.call("c", ref -> ref.member().stop(Duration.ofSeconds(5)));
       assertThat(group.thrown("c", ReplicatedRef::whenReady))
           .isInstanceOf(IllegalStateException.class);
-      assertThat(group.failure("c", new Add(1)).mayBeDone()).isFalse();
+      Duration stopped = group.cluster.now();
+      assertThat(group.failure("c", new Add(1)).outcome()).isInstanceOf(Outcome.MemberFailed.class);
+      assertThat(group.thrown("c", ReplicatedRef::state)).hasMessageContaining("stopped");
+      assertThat(group.cluster.now().minus(stopped)).isLessThan(Duration.ofSeconds(1));
     }
   }
 
