@@ -1,0 +1,4 @@
+package io.pekkoraft.actors.example;
+
+/** The application binds this interface to Jackson. */
+interface CborSerializable {}
