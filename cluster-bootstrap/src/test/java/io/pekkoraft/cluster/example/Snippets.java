@@ -4,13 +4,8 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.cluster.PekkoRaft;
-import io.pekkoraft.testkit.scenario.ScenarioTests;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.junit.jupiter.api.DynamicNode;
-import org.junit.jupiter.api.TestFactory;
 import org.slf4j.Logger;
 
 /**
@@ -33,13 +28,5 @@ final class Snippets {
 
     Runnable end = counter.subscribe(event -> log.info("{}", event));
     end.run();
-  }
-
-  /** Abstract, since this module has no scenarios to run. */
-  abstract static class Scenarios {
-    @TestFactory
-    Stream<DynamicNode> scenarios() {
-      return ScenarioTests.in(Path.of("src/test/resources/scenarios"));
-    }
   }
 }
