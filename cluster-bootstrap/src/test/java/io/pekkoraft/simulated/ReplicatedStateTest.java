@@ -15,6 +15,7 @@ import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Handlers;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedRef;
+import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.replicated.Update;
 import io.pekkoraft.simulated.Ledger.Add;
 import io.pekkoraft.simulated.Ledger.Amounts;
@@ -426,6 +427,49 @@ final class ReplicatedStateTest {
     assertThat(run.apply(kit.stateComparedBy(Tags.class, tags -> tags)).all()).isNotEmpty();
   }
 
+  /** Jackson reads a small number back as an Integer, as it does in Scala's Map[String, Long]. */
+  record Untyped(@JsonProperty("count") Object count) implements Ledger.Json {}
+
+  @Test
+  void a_member_stops_if_its_snapshot_has_changed_a_type() {
+    var definition =
+        Replicated.of(
+            "group",
+            new Untyped("none"),
+            Long.class,
+            (state, more) ->
+                new Untyped(state.count() instanceof String ? more : (Long) state.count() + more));
+    IdentityHashMap<ActorSystem<?>, ReplicatedValueRef<Long, Untyped>> refs =
+        new IdentityHashMap<>();
+    try (ThreeMembers group =
+        new ThreeMembers(
+            ApplicationTestKit.of(
+                    system -> refs.put(system, PekkoRaft.get(system).start(definition)))
+                .config(Ledger.BINDING))) {
+      ApplicationCluster cluster = group.cluster;
+      String leader = Objects.requireNonNull(group.status("a").leader()).value();
+      String follower = cluster.others(leader).get(0);
+      var ref = Objects.requireNonNull(refs.get(cluster.system(leader)));
+      group.ask(leader, member -> ref.ask(1L));
+      cluster.elapse(Duration.ofSeconds(1));
+      group.ask(follower, member -> member.snapshot(LIMIT));
+      cluster.elapse(Duration.ofSeconds(1));
+      cluster.crash(follower);
+      cluster.start(follower);
+      group.ask(follower, member -> member.whenReady(LIMIT));
+      long ownSnapshot = group.status(follower).snapshotIndex();
+      assertThat(ownSnapshot).isPositive();
+
+      group.ask(leader, member -> ref.ask(1L));
+      cluster.elapse(Duration.ofSeconds(5));
+      var restored = Objects.requireNonNull(refs.get(cluster.system(follower)));
+      assertThat(group.ask(follower, member -> restored.state()).count()).isEqualTo(2);
+      assertThat(group.status(follower).snapshotIndex())
+          .as("it stopped, and got a snapshot")
+          .isGreaterThan(ownSnapshot);
+    }
+  }
+
   @Test
   void a_state_of_one_function_can_be_upgraded() {
     var text =
@@ -464,7 +508,9 @@ final class ReplicatedStateTest {
     long sum = shared.ask("a", new Add(3));
     shared.call("a", ref -> ref.state(ReadConsistency.local())).all().clear();
     shared.call("a", ref -> ref.member().snapshot(LIMIT));
+    shared.cluster.elapse(Duration.ofSeconds(1));
     shared.restart("a");
+    assertThat(shared.status("a").snapshotIndex()).isPositive();
     assertThat(shared.sum()).isEqualTo(sum);
   }
 

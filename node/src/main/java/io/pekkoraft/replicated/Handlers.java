@@ -47,6 +47,10 @@ public final class Handlers<S> {
    * state in place must refuse before its first change. Any other exception counts as a bug: it is
    * logged, changes in place remain, and the caller is told that the command may be done.
    *
+   * <p>A failure that other members may not meet stops this member instead, so that it does not
+   * diverge. That is an {@link Error}, a missing class, an interrupt, or a {@link
+   * ClassCastException} after the state was read from a snapshot.
+   *
    * @throws IllegalArgumentException if the class has a handler in this version already
    */
   public <R, C extends Command<R>> Handlers<S> onCommand(

@@ -45,6 +45,9 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
   /** Whether the log has had a request of this API. It is a part of the replicated state. */
   private boolean isInUse;
 
+  /** Whether the result of earlier commands came from a snapshot. Other members' may not have. */
+  private boolean isRestored;
+
   ReplicatedMachine(Replicated<S> definition, ActorSystem<?> system) {
     name = definition.name();
     handlers = Objects.requireNonNull(definition.handlers(), "handlers() returned null");
@@ -130,6 +133,14 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
       update = Objects.requireNonNull(handler.function().apply(state, command), "it returned null");
     } catch (Exception e) {
       rethrowIfOfThisProcess(e);
+      if (isRestored && e instanceof ClassCastException) {
+        throw new IllegalStateException(
+            "This member has read its state from a snapshot, and a value may have come back with"
+                + " another type, so other members may not fail here. With Jackson, declare the"
+                + " type, or use @JsonDeserialize(contentAs = ...). The handler threw "
+                + e,
+            e);
+      }
       log(command, e);
       if (!isRefusal(e)) {
         return ReplyLayout.noReply(
@@ -276,6 +287,7 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
     try {
       state = asState(values.read(STATE, bytes));
       isInUse = wasInUse;
+      isRestored = wasInUse;
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }
