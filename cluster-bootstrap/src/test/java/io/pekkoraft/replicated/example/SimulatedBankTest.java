@@ -11,7 +11,6 @@ import io.pekkoraft.replicated.example.Bank.Deposit;
 import io.pekkoraft.replicated.example.Bank.Receipt;
 import io.pekkoraft.replicated.example.Bank.Withdraw;
 import io.pekkoraft.testkit.Cluster;
-import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.junit.RaftTest;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +41,7 @@ class SimulatedBankTest {
   private static final ActorSystem<?> SYSTEM = PEKKO.system();
 
   // docs: begin test
-  static final RaftTestKit KIT = RaftTestKit.replicating(new Bank(), SYSTEM);
-
-  @RaftTest(seeds = 3)
+  @RaftTest(replicated = Bank.class, seeds = 3)
   void a_deposit_survives_the_loss_of_the_leader(Cluster cluster) {
     String leader = cluster.awaitLeader();
     assertThat(cluster.ask(leader, new Deposit("ann", 100))).isEqualTo(100);
