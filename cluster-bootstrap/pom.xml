@@ -274,6 +274,45 @@
       </build>
     </profile>
     <profile>
+      <!-- The second tier also builds and tests the project of docs/tutorial.md, which TutorialIT then runs. -->
+      <id>ci</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-invoker-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>build-tutorial</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>install</goal>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <pomIncludes>
+                    <pomInclude>tutorial/pom.xml</pomInclude>
+                  </pomIncludes>
+                  <goals>
+                    <goal>package</goal>
+                  </goals>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <raft.tutorial>${project.build.directory}/it/tutorial</raft.tutorial>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Applications with a member in them, built from src/it and run as jars: see ApplicationsIT. -->
       <id>applications</id>
       <properties>

@@ -65,6 +65,11 @@ final class Tool implements AutoCloseable {
     return process.pid();
   }
 
+  /** Types a line into its standard input. */
+  void type(String line) throws IOException {
+    process.outputWriter().append(line).append('\n').flush();
+  }
+
   /** All that it has written so far. */
   String said() {
     return String.join("\n", said);
