@@ -75,8 +75,8 @@ class DocumentedBlocksTest {
 
   /** {@code DocumentedExamplesTest} compares the blocks that name their source. */
   @Test
-  void java_is_compiled() throws IOException {
-    assertQuoted("(?s)(?<!-->\n)```java\n(.*?)```", "/example/");
+  void every_block_of_java_names_its_source() throws IOException {
+    assertThat(onAllPages("(?s)(?<!-->\n)```java\n(.*?)```")).isEmpty();
   }
 
   @Test

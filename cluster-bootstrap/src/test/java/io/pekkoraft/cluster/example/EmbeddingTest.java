@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's example with three members: they form a group and count together. */
+/** Three members with real actor systems form a group and count together. */
 class EmbeddingTest {
   @TempDir Path temp;
   private final List<ActorSystem<Void>> systems = new ArrayList<>();

@@ -1,4 +1,4 @@
-/** What an application writes to embed a member: the README's example, compiled and run. */
+/** The manual's examples of an application with a member, compiled and run. */
 @NullMarked
 package io.pekkoraft.cluster.example;
 

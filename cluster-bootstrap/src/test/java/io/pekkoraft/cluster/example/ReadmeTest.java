@@ -1,0 +1,94 @@
+package io.pekkoraft.cluster.example;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedValue;
+import io.pekkoraft.replicated.ReplicatedValueRef;
+import io.pekkoraft.singleton.RaftSingleton;
+import io.pekkoraft.singleton.RaftSingletonActor;
+import io.pekkoraft.singleton.example.InvoiceNumbers;
+import io.pekkoraft.singleton.example.InvoiceTable;
+import io.pekkoraft.testkit.Cluster;
+import io.pekkoraft.testkit.RaftTestKit;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.junit.RaftTest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.Test;
+
+/** Runs the examples of the README. */
+class ReadmeTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final String CONFIG =
+      """
+      include classpath("pekko-raft-application.conf")
+      pekko.actor.serialization-bindings {
+        "io.pekkoraft.singleton.example.CborSerializable" = jackson-cbor
+      }
+      """;
+
+  // docs: begin counter
+  static final ReplicatedValue<Long, Long> COUNTER =
+      Replicated.of("counter", 0L, Long.class, (count, delta) -> count + delta);
+
+  static CompletionStage<Long> startAndAddOne(ActorSystem<?> system) {
+    ReplicatedValueRef<Long, Long> counter = PekkoRaft.get(system).start(COUNTER);
+    return counter.ask(1L); // the new count, as soon as a majority has the command on disk
+  }
+
+  // docs: end
+
+  // docs: begin test
+  static final RaftTestKit KIT = RaftTestKit.replicating(COUNTER);
+
+  @RaftTest(seeds = 20)
+  void the_count_survives_a_crash_of_the_leader(Cluster cluster) {
+    String leader = cluster.awaitLeader();
+    cluster.await(cluster.ref(leader, COUNTER).ask(5L));
+
+    cluster.crash(leader);
+    String survivor = cluster.others(leader).get(0);
+    assertThat(cluster.await(cluster.ref(survivor, COUNTER).ask(1L))).isEqualTo(6);
+  }
+
+  // docs: end
+
+  private static CompletionStage<InvoiceNumbers.Issued> startAndTakeNumber(
+      ActorSystem<?> system, InvoiceTable table) {
+    // docs: begin singleton
+    RaftSingletonActor<InvoiceNumbers.Command> actor =
+        RaftSingletonActor.of(token -> InvoiceNumbers.create(table, token), "invoice-numbers")
+            .withStopMessage(InvoiceNumbers.Stop.STOP);
+    ActorRef<InvoiceNumbers.Command> proxy = RaftSingleton.get(system).init(actor);
+    // docs: end
+    return AskPattern.ask(proxy, InvoiceNumbers.Next::new, LIMIT, system.scheduler());
+  }
+
+  @Test
+  void three_processes_share_the_counter_and_the_singleton_from_their_first_request() {
+    InvoiceTable table = new InvoiceTable();
+    List<CompletionStage<Long>> counts = new ArrayList<>();
+    List<CompletionStage<Long>> numbers = new ArrayList<>();
+    ApplicationTestKit kit =
+        ApplicationTestKit.of(
+            system -> {
+              counts.add(startAndAddOne(system));
+              numbers.add(
+                  startAndTakeNumber(system, table).thenApply(InvoiceNumbers.Issued::number));
+            });
+    try (ApplicationCluster cluster = kit.config(CONFIG).start()) {
+      for (List<CompletionStage<Long>> replies : List.of(counts, numbers)) {
+        assertThat(replies.stream().map(reply -> cluster.await("a reply", LIMIT, reply)))
+            .containsExactlyInAnyOrder(1L, 2L, 3L);
+      }
+    }
+  }
+}
