@@ -118,7 +118,9 @@ class DocumentedBlocksTest {
     List<Page> pages = new ArrayList<>(Page.all());
     pages.add(Page.of("CHANGELOG.md"));
     for (Page page : pages) {
-      for (String link : page.find("]\\((?!https?:)([^)]+)\\)")) {
+      // In a block of Scala, Type[A](b) is no link.
+      Page prose = new Page(page.name(), page.text().replaceAll("(?ms)^```scala\n.*?^```", ""));
+      for (String link : prose.find("]\\((?!https?:)([^)]+)\\)")) {
         String[] parts = link.split("#", -1);
         String target =
             parts[0].isEmpty()
