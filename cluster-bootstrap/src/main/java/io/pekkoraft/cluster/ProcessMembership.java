@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import com.typesafe.config.Config;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,17 +33,27 @@ final class ProcessMembership {
   /** After this time an attempt is repeated with the members as they are by then. */
   private static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(5);
 
+  /** The refusals that a leader gives after it has waited for members that may still come. */
+  private static final Set<String> WAITS_FOR_MEMBERS = Set.of("NotCaughtUp", "NoLiveMajority");
+
   private static final String NOT_JOINED =
       "has not asked to join this group. Start it with pekko-raft.node.join = true, on an empty"
           + " data directory if it was a member before, and let it start the group";
   private static final String NOT_STARTED =
-      "this process has data of the group, but has not started it. Start the group, or make the"
-          + " change in a process that runs it";
+      "this process has data of the group, but has not started it. Start the group"
+          + " (PekkoRaft.session() starts the coordination group), or make the change in a process"
+          + " that runs it";
 
   private final ProcessContext here;
   private final LocalGroups groups;
   private final List<String> held;
   private final TimeAndChance time;
+
+  /**
+   * A leader stops waiting at its first heartbeat in the last tenth of an attempt. In an attempt of
+   * this length, that tenth has two heartbeats, so the refusal arrives in time.
+   */
+  private final Duration shortestWaitForMembers;
 
   /**
    * @param held the groups in the data directory, whether they have been started or not
@@ -51,6 +63,9 @@ final class ProcessMembership {
     this.here = here;
     this.groups = groups;
     this.time = TimeAndChance.of(here.system());
+    Config config = here.system().settings().config();
+    this.shortestWaitForMembers =
+        config.getDuration("pekko-raft.heartbeat-interval").multipliedBy(20);
   }
 
   CompletionStage<MembershipReport> addLearner(NodeId id, Duration timeout) {
@@ -162,10 +177,7 @@ final class ProcessMembership {
         return;
       }
       mayBeDone |= response.done().equals(MembersResponse.MAY_BE_DONE);
-      // An attempt with almost no time would only replace the reason by a timeout.
-      if (MembersResponse.isTemporary(response.outcome(), response.done())
-          && left().compareTo(PAUSE.multipliedBy(2)) > 0
-          && !here.isEnding().getAsBoolean()) {
+      if (isWorthRepeating(response) && !here.isEnding().getAsBoolean()) {
         var unused =
             Deadlines.complete(here.system(), new CompletableFuture<>(), PAUSE, () -> true)
                 .thenRun(this::attempt);
@@ -173,6 +185,15 @@ final class ProcessMembership {
         result.complete(
             new GroupResult(mayBeDone ? Status.UNKNOWN : Status.NOT_DONE, response.detail()));
       }
+    }
+
+    /** An attempt with too little time would only replace the reason by an unknown outcome. */
+    private boolean isWorthRepeating(MembersResponse response) {
+      if (WAITS_FOR_MEMBERS.contains(response.outcome())) {
+        return left().minus(PAUSE).compareTo(shortestWaitForMembers) > 0;
+      }
+      return MembersResponse.isTemporary(response.outcome(), response.done())
+          && left().minus(PAUSE).compareTo(PAUSE) > 0;
     }
 
     private Duration left() {

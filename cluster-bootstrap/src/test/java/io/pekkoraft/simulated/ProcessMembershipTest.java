@@ -21,6 +21,8 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -155,6 +157,65 @@ class ProcessMembershipTest {
         .isSubsetOf(NOT_DONE, UNKNOWN);
     cluster.heal();
     assertThat(change("c", raft -> raft.removeMember("d"))).containsExactly(CHANGED, CHANGED);
+  }
+
+  @Test
+  void a_removal_waits_for_a_member_that_restarts_and_says_who_was_missing() {
+    GROUPS.forEach(this::leader);
+    cluster.crash("c");
+    cluster.elapse(Duration.ofSeconds(5));
+    MembershipReport refused = ask("a", raft -> raft.removeMember("b"));
+    assertThat(statuses(refused)).as("%s", refused).containsOnly(NOT_DONE);
+    assertThat(refused.toString()).contains("no majority would be left", "[c]");
+
+    CompletionStage<MembershipReport> report =
+        cluster.on("a", system -> PekkoRaft.get(system).removeMember("b", LIMIT));
+    cluster.elapse(Duration.ofSeconds(3));
+    cluster.start("c");
+    GROUPS.forEach(group -> start("c", group));
+    assertThat(statuses(cluster.await("the report", LIMIT, report))).containsOnly(CHANGED);
+  }
+
+  @Test
+  void a_learner_that_is_down_is_reported_as_not_caught_up_whatever_the_timeout() {
+    assertThat(change("a", raft -> raft.addLearner("d"))).containsOnly(CHANGED);
+    GROUPS.forEach(group -> start("d", group));
+    cluster.elapse(Duration.ofSeconds(3));
+    cluster.crash("d");
+    cluster.elapse(Duration.ofSeconds(3));
+    for (int millis : new int[] {4_950, 4_975, 5_000, 5_025, 10_000}) {
+      MembershipReport report =
+          ask("a", raft -> raft.promoteMember("d", Duration.ofMillis(millis)));
+      assertThat(statuses(report)).as("%d ms: %s", millis, report).containsOnly(NOT_DONE);
+      assertThat(report.toString()).contains("have not caught up");
+    }
+  }
+
+  @Test
+  void processes_that_all_remove_themselves_at_once_leave_one_voter_in_each_group() {
+    GROUPS.forEach(this::leader);
+    Map<String, CompletionStage<MembershipReport>> reports = new TreeMap<>();
+    for (String at : FOUNDERS) {
+      reports.put(at, cluster.on(at, system -> PekkoRaft.get(system).removeMember(at)));
+    }
+    Map<String, String> stays = new TreeMap<>();
+    reports.forEach(
+        (at, report) ->
+            cluster
+                .await("a report", LIMIT, report)
+                .groups()
+                .forEach(
+                    (group, result) -> {
+                      if (!result.isDone()) {
+                        assertThat(result.reason()).contains("at least one voter");
+                        assertThat(stays.put(group, at)).isNull();
+                      }
+                    }));
+    assertThat(stays).containsOnlyKeys(GROUPS);
+    stays.forEach(
+        (group, at) ->
+            assertThat(ask(at, raft -> member(at, group).status()).configuration().describe())
+                .isEqualTo(at));
   }
 
   @Test
