@@ -185,9 +185,9 @@ public abstract class PekkoRaft implements Extension {
 
   /**
    * Adds a learner to every group of this process. A learner receives the data, but does not vote
-   * until it is {@linkplain #promoteMember(String) promoted}. Call this before its process
-   * joins, or that process becomes a voter by itself. A group that already has a member of this id,
-   * voting or not, is left as it is.
+   * until it is {@linkplain #promoteMember(String) promoted}. Call this before its process joins,
+   * or that process becomes a voter by itself. A group that already has a member of this id, voting
+   * or not, is left as it is.
    *
    * @return as for {@link #promoteMember(String)}
    */

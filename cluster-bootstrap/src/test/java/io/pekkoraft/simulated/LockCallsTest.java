@@ -182,6 +182,20 @@ final class LockCallsTest {
   }
 
   @Test
+  void the_result_of_the_work_does_not_wait_for_the_end_of_an_outage() {
+    String worker = all.follower();
+    Duration ever = ChronoUnit.FOREVER.getDuration();
+    Work work = new Work();
+    var outcome = all.ask(worker, one -> one.lock("outage").withTimeout(ever).withLock(work));
+    work.awaitStart();
+    cluster.isolate(worker);
+    work.finish(worker);
+    assertThat(cluster.await("the result", TIME_TO_LIVE.plus(SECOND), outcome).answer())
+        .isEqualTo("done");
+    assertThat(acquire(cluster.others(worker).get(0), "outage").isHeld()).isTrue();
+  }
+
+  @Test
   void closing_the_structures_during_the_work_counts_as_a_loss() {
     RaftStructures remote = all.remote("b");
     Work work = new Work();

@@ -146,6 +146,24 @@ final class MapCallsTest {
   }
 
   @Test
+  @SuppressWarnings("NullAway") // as a JSON codec does for the text "null"
+  void an_update_replaces_a_value_that_the_codec_reads_as_null() {
+    all.done("a", one -> map(one).put("json", "null"));
+    Codec<String> blind = Codec.of(Codec.text()::toBytes, bytes -> null);
+    List<@Nullable String> seen = new ArrayList<>();
+    Function<@Nullable String, @Nullable String> replace =
+        before -> {
+          seen.add(before);
+          return "new";
+        };
+    var updated =
+        all.await(
+            all.ask("a", one -> one.map("map", blind).withTimeout(SECOND).update("json", replace)));
+    assertThat(seen.size()).as("attempts, which ended in %s", updated).isOne();
+    assertThat(read("json").value()).isEqualTo("new");
+  }
+
+  @Test
   void each_call_ends_at_the_configured_timeout_or_at_that_of_its_structure() {
     List<Function<RaftStructures, CompletionStage<?>>> configured =
         List.of(

@@ -4,6 +4,8 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.callback.UserCode;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -87,6 +89,8 @@ final class LockedWork<T> {
         failure == null
             ? () -> result.complete(outcome)
             : () -> result.completeExceptionally(failure);
-    var unused = granted.answer().release(timeout).thenRunAsync(tell, structures.callbacks());
+    // A longer wait would only hold the result back: the release goes on in the background.
+    Duration wait = Collections.min(List.of(timeout, structures.timeToLive()));
+    var unused = granted.answer().release(wait).thenRunAsync(tell, structures.callbacks());
   }
 }

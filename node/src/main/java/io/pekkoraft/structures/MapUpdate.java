@@ -2,6 +2,7 @@ package io.pekkoraft.structures;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
@@ -63,11 +64,13 @@ public final class MapUpdate<V> {
   }
 
   /**
-   * Brings a copy up to date: clears it if this is the first update, then puts and removes keys.
+   * Brings a copy up to date by putting and removing keys. The first update also removes all keys
+   * that it does not list. So if the entries fit into one update, a thread that reads a concurrent
+   * copy while the stream restarts never misses a key that stays.
    */
   public void applyTo(Map<String, ? super V> copy) {
     if (isFirst) {
-      copy.clear();
+      copy.keySet().retainAll(entries.stream().map(RaftEntry::key).collect(Collectors.toSet()));
     }
     for (RaftEntry<V> entry : entries) {
       V value = entry.value();

@@ -64,8 +64,9 @@ public final class RaftLock {
 
   /**
    * Waits for the lock, runs {@code work}, and releases the lock when the stage of the work is
-   * complete. The timeout limits the wait for the lock and the wait for its release, but not the
-   * work. The returned stage ends in one of four ways:
+   * complete. The timeout limits the wait for the lock, but not the work. If the group does not
+   * confirm the release within the timeout or the session's time to live, whichever is shorter, the
+   * release goes on in the background. The returned stage ends in one of four ways:
    *
    * <ul>
    *   <li>It is answered with the result of the work, if the lock was held from start to end. The

@@ -223,7 +223,8 @@ public final class RaftMap<V> {
     }
     RaftEntry<V> before = found.answer();
     V value = change.apply(before.value());
-    Step<V> step = step().ifUnchanged(before);
+    // Not ifUnchanged, which takes a stored value that the codec reads as null for an absent key.
+    Step<V> step = step().condition(before.key(), Condition.Test.REVISION, before.revision(), null);
     return (value == null ? step.remove(before.key()) : step.put(before.key(), value))
         .ask(structures.until(deadlineNanos))
         .thenCompose(

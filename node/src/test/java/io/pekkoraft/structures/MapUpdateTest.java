@@ -1,0 +1,35 @@
+package io.pekkoraft.structures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+
+class MapUpdateTest {
+
+  /** Shows what another thread could read just before each put. */
+  private static final class ObservedCopy extends ConcurrentHashMap<String, String> {
+    private static final long serialVersionUID = 1;
+
+    final HashMap<String, Boolean> wasPresent = new HashMap<>();
+
+    @Override
+    public String put(String key, String value) {
+      wasPresent.put(key, containsKey(key));
+      return super.put(key, value);
+    }
+  }
+
+  @Test
+  void a_new_listing_does_not_hide_the_keys_that_stay_from_readers_of_the_copy() {
+    ObservedCopy copy = new ObservedCopy();
+    copy.putAll(Map.of("stays", "old", "gone", "old"));
+    List<RaftEntry<String>> listed = List.of(new RaftEntry<>("stays", "new", 7));
+    new MapUpdate<>(listed, true, true, 1, 7).applyTo(copy);
+    assertThat(copy.wasPresent).containsEntry("stays", true);
+    assertThat(Map.copyOf(copy)).isEqualTo(Map.of("stays", "new"));
+  }
+}
