@@ -22,7 +22,7 @@ class BankTest {
 
   // docs: begin partition
   @RaftTest(stateMachine = Bank.class, seeds = 20)
-  void what_a_cut_off_leader_is_told_is_not_lost_twice(Cluster cluster) {
+  void an_isolated_leader_commits_nothing(Cluster cluster) {
     TypedClient<String, Long> bank =
         cluster.client(command -> command.getBytes(UTF_8), b -> Long.valueOf(new String(b, UTF_8)));
     String old = cluster.awaitLeader();
