@@ -122,6 +122,6 @@ class DocumentedExamplesTest {
         Pattern.compile("// docs: begin " + name + "\n(.*?)\\s*// docs: end\n", Pattern.DOTALL)
             .matcher(read(source));
     assertThat(marked.find()).as(source + " has an example " + name).isTrue();
-    return (marked.group(1) + "\n").stripIndent();
+    return marked.group(1).stripIndent() + "\n";
   }
 }

@@ -21,7 +21,6 @@ class StockTest {
   @TempDir Path directory;
   private final Map<String, Stock> open = new HashMap<>();
 
-  // docs: begin restart
   private Stock open(String member) {
     Stock before = open.remove(member);
     if (before != null) {
@@ -44,8 +43,6 @@ class StockTest {
     cluster.faults(Duration.ofSeconds(30));
     cluster.checkRecovery();
   }
-
-  // docs: end
 
   @AfterEach
   void close() {
