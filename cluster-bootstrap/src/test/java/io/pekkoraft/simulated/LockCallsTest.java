@@ -8,10 +8,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.structures.RaftHolding;
+import io.pekkoraft.structures.RaftLock;
 import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
@@ -144,6 +148,28 @@ final class LockCallsTest {
     cluster.elapse(TIME_TO_LIVE.multipliedBy(3));
     cluster.resume(cutOff);
     assertThat(why(all.await(waiting)).toString()).contains("Rejected", "session");
+  }
+
+  @Test
+  void tries_that_never_reached_the_group_leave_no_releases_behind() {
+    String cutOff = all.follower();
+    cluster.isolate(cutOff);
+    cluster.elapse(SECOND.multipliedBy(3));
+    RaftMember member = PekkoRaft.get(cluster.system(cutOff)).group("shared").orElseThrow();
+    RaftStructures fresh =
+        cluster.on(cutOff, system -> RaftStructures.of(system, member, TIME_TO_LIVE));
+    RaftLock lock = fresh.lock("tried").withTimeout(Duration.ofMillis(10));
+    int tries = 100;
+    for (int i = 0; i < tries; i++) {
+      assertThat(all.await(all.ask(cutOff, any -> lock.tryAcquire())).mayBeDone()).isFalse();
+    }
+    long before =
+        all.done(cluster.others(cutOff).get(0), one -> one.map("m", Codec.text()).put("k", "v"))
+            .revision();
+    all.recover();
+    cluster.elapse(TIME_TO_LIVE);
+    long after = all.done(cutOff, any -> fresh.map("m", Codec.text()).put("k", "v")).revision();
+    assertThat(after - before).as("entries after the outage").isLessThan(tries);
   }
 
   // --- withLock

@@ -9,6 +9,7 @@ import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.structures.RaftEntry;
 import io.pekkoraft.structures.RaftMap;
 import io.pekkoraft.structures.RaftReference;
@@ -110,6 +111,26 @@ final class MapCallsTest {
     assertThat(read("expires").value()).isNull();
     assertThat(read("stays").value()).isEqualTo("v");
     assertThat(read("ever").value()).isEqualTo("v");
+  }
+
+  @Test
+  void a_key_from_a_snapshot_expires_after_all_have_restarted_and_a_watch_sees_that() {
+    Duration timeToLive = Duration.ofSeconds(10);
+    Duration before = cluster.now();
+    all.done("a", one -> map(one).putExpiring("snapshot", "v", timeToLive));
+    all.recover();
+    for (String name : cluster.names()) {
+      all.await(
+          cluster.on(
+              name, system -> PekkoRaft.get(system).group("shared").orElseThrow().snapshot(LIMIT)));
+    }
+    cluster.names().forEach(cluster::crash);
+    cluster.names().forEach(cluster::start);
+    var watch = new StreamProbe<>(cluster, "b", all.on("b", one -> map(one).watch("snapshot")));
+    assertThat(watch.next().entries()).extracting(RaftEntry::value).containsExactly("v");
+    assertThat(watch.next().entries()).extracting(RaftEntry::value).containsOnlyNulls().hasSize(1);
+    assertThat(cluster.now().minus(before)).isBetween(timeToLive, timeToLive.plusSeconds(5));
+    watch.cancel();
   }
 
   @Test

@@ -215,10 +215,11 @@ public final class RaftLock {
     private void asked(RaftStructures.Said said) {
       TypedOutcome<Answer> answered = structures.result(said.outcome());
       if (!(answered instanceof TypedOutcome.Answered<Answer> done)) {
-        // Also if nobody knows: what is granted is given back.
         request.refuse(((TypedOutcome.Unanswered<Answer>) answered).why());
-        giveBackIfRefused(said.lease());
-        if (said.outcome() instanceof Outcome.Indeterminate) { // it may be granted only now
+        // Any other refusal has left nothing to release, and releases pile up during an outage.
+        if (said.outcome() instanceof Outcome.Indeterminate) {
+          giveBackIfRefused(said.lease());
+          // It may be granted only after that release.
           structures.schedule(structures.timeToLive(), () -> giveBackIfRefused(said.lease()));
         }
       } else if (done.answer().status() == Status.HELD) {

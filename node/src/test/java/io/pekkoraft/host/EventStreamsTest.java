@@ -7,10 +7,13 @@ import io.pekkoraft.api.GroupEvent;
 import io.pekkoraft.api.GroupEvent.LeaderChanged;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.BufferOverflowException;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
@@ -44,6 +47,27 @@ class EventStreamsTest {
     probe.expectMessage(LIMIT, new LeaderChanged(A, 2));
     awaitListeners(1);
     probe.stop();
+    awaitListeners(0);
+  }
+
+  @Test
+  void the_subscription_of_a_message_adapter_ends_with_its_actor() {
+    listeners.leaderKnown(A, 1);
+    ActorRef<Optional<GroupEvent>> actor =
+        KIT.spawn(
+            Behaviors.setup(
+                context -> {
+                  ActorRef<GroupEvent> adapter =
+                      context.messageAdapter(GroupEvent.class, Optional::of);
+                  var unused = EventStreams.subscribe(context.getSystem(), listeners, adapter);
+                  return Behaviors.receiveMessage(
+                      wrapped -> {
+                        wrapped.ifPresent(probe.ref()::tell);
+                        return Behaviors.same();
+                      });
+                }));
+    probe.expectMessage(LIMIT, new LeaderChanged(A, 1));
+    KIT.stop(actor, LIMIT);
     awaitListeners(0);
   }
 
