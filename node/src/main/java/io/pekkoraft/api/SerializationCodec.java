@@ -1,5 +1,7 @@
 package io.pekkoraft.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.esotericsoftware.kryo.kryo5.io.Input;
 import com.esotericsoftware.kryo.kryo5.io.Output;
 import io.pekkoraft.layout.Fields;
@@ -51,12 +53,15 @@ final class SerializationCodec<T> implements Codec<T> {
   @Override
   public byte[] toBytes(T value) {
     Serializer serializer = serialization.findSerializerFor(value);
-    Output output = new Output(256, -1);
+    byte[] manifest = Serializers.manifestFor(serializer, value).getBytes(UTF_8);
+    byte[] written = serialization.serialize(value).get();
+    int header = Integer.BYTES + Output.varIntLength(manifest.length, true) + manifest.length;
+    byte[] bytes = new byte[header + written.length];
+    Output output = new Output(bytes);
     output.writeInt(serializer.identifier());
-    Fields.writeText(
-        output, MANIFEST, Serializers.manifestFor(serializer, value), Limits.MAX_REASON_BYTES);
-    output.writeBytes(serialization.serialize(value).get());
-    return output.toBytes();
+    Fields.writeBytes(output, MANIFEST, manifest, Limits.MAX_REASON_BYTES);
+    output.writeBytes(written);
+    return bytes;
   }
 
   @Override

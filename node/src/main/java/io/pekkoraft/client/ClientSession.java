@@ -34,7 +34,7 @@ public final class ClientSession implements RaftSession {
   private long id;
 
   /** The epoch of that entry. */
-  private EpochBinding epoch = EpochBinding.NONE;
+  private volatile EpochBinding epoch = EpochBinding.NONE;
 
   private @Nullable CompletableFuture<Outcome> opening;
   private boolean closed;
@@ -113,6 +113,10 @@ public final class ClientSession implements RaftSession {
 
   private CompletionStage<Outcome> ask(
       long number, byte[] command, EpochBinding ofCommand, Duration left) {
+    SessionRequest request = requestIfSendable(number, command);
+    if (request != null) {
+      return send(number, request, ofCommand, left);
+    }
     CompletableFuture<Outcome> ready;
     synchronized (this) {
       Outcome refusal = over;
@@ -121,7 +125,7 @@ public final class ClientSession implements RaftSession {
       } else if (id == 0) {
         ready = open(left).copy();
       } else if (window.maySend(number)) {
-        return send(number, command, ofCommand, left);
+        ready = CompletableFuture.completedFuture(READY); // its turn has just come
       } else {
         ready = window.turn(number).thenApply(turn -> READY);
       }
@@ -148,10 +152,16 @@ public final class ClientSession implements RaftSession {
                                 : outcome)));
   }
 
+  private synchronized @Nullable SessionRequest requestIfSendable(long number, byte[] command) {
+    if (over != null || id == 0 || !window.maySend(number)) {
+      return null;
+    }
+    return new SessionRequest.Command(id, number, window.firstUnanswered(), command);
+  }
+
+  /** Runs without the lock, because the member's thread needs that for every answer. */
   private CompletionStage<Outcome> send(
-      long number, byte[] command, EpochBinding ofCommand, Duration left) {
-    SessionRequest request =
-        new SessionRequest.Command(id, number, window.firstUnanswered(), command);
+      long number, SessionRequest request, EpochBinding ofCommand, Duration left) {
     return channel
         .submitOnce(request, left, inOwnEpoch().and(ofCommand::admits))
         .thenApply(

@@ -31,8 +31,8 @@ abstract class RetriedRequest<R> {
   /** Why the outcome of an earlier attempt is unknown; null if none can have taken effect. */
   private volatile @Nullable String doubt;
 
-  /** What is known of the latest attempt. */
-  private volatile Outcome latest;
+  /** How the latest attempt failed; null while it is under way. */
+  private volatile @Nullable Outcome latest;
 
   private long attemptNanos = FIRST_ATTEMPT_NANOS;
   private long attemptEndNanos;
@@ -49,7 +49,6 @@ abstract class RetriedRequest<R> {
     this.type = type;
     this.timeout = timeout;
     this.attempt = attempt;
-    this.latest = new Outcome.TimedOut(timeout);
     this.deadlineNanos = clock.getAsLong() + RequestQueue.bounded(timeout).toNanos();
   }
 
@@ -74,13 +73,12 @@ abstract class RetriedRequest<R> {
     }
     // Set before the clock is read: if the deadline has already given the former outcome, no time
     // is left, and the attempt does nothing.
-    latest =
-        new Outcome.Indeterminate(
-            "no answer within " + RequestQueue.bounded(timeout).toMillis() + " ms");
-    long leftNanos = Math.max(0, leftNanos());
+    latest = null;
+    long nowNanos = clock.getAsLong();
+    long leftNanos = Math.max(0, deadlineNanos - nowNanos);
     boolean isLast = !isIdempotent() || leftNanos < 2 * attemptNanos;
     Duration left = Duration.ofNanos(isLast ? leftNanos : attemptNanos);
-    attemptEndNanos = clock.getAsLong() + attemptNanos;
+    attemptEndNanos = nowNanos + attemptNanos;
     failWith(attempt.apply(left).thenAccept(this::answered));
   }
 
@@ -126,6 +124,10 @@ abstract class RetriedRequest<R> {
   /** The result if no further attempt is made. */
   final R failureOfAll() {
     Outcome last = latest;
+    if (last == null) {
+      long millis = RequestQueue.bounded(timeout).toMillis();
+      return type.failed(new Outcome.Indeterminate("no answer within " + millis + " ms"));
+    }
     String unknown = doubt;
     if (unknown == null || last instanceof Outcome.Indeterminate) {
       return type.failed(last);

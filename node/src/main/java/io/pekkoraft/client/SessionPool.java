@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ final class SessionPool {
 
   private static final class Slot {
     final RaftSession session;
-    int outstanding;
+    final AtomicInteger outstanding = new AtomicInteger();
 
     Slot(RaftSession session) {
       this.session = session;
@@ -95,19 +96,19 @@ final class SessionPool {
       return null;
     }
     for (Slot slot : slots) {
-      if (slot.outstanding < COMMANDS_PER_SESSION) {
-        slot.outstanding++;
+      if (slot.outstanding.get() < COMMANDS_PER_SESSION) {
+        slot.outstanding.incrementAndGet();
         return slot;
       }
     }
     Slot another = new Slot(client.session(TIME_TO_LIVE));
-    another.outstanding++;
+    another.outstanding.incrementAndGet();
     slots.add(another);
     return another;
   }
 
-  private synchronized void release(Slot slot) {
-    slot.outstanding--;
+  private static void release(Slot slot) {
+    slot.outstanding.decrementAndGet();
   }
 
   private void retire(Slot slot) {

@@ -1,10 +1,11 @@
 package io.pekkoraft.client;
 
 import io.pekkoraft.machine.SessionTable;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -18,9 +19,10 @@ final class SessionWindow {
   /** A window that was narrowed grows by one with so many answers. */
   private static final int ANSWERS_TO_GROW = 4;
 
-  private final TreeSet<Long> unanswered = new TreeSet<>();
+  private final Set<Long> unanswered = new HashSet<>();
   private final NavigableMap<Long, CompletableFuture<Void>> held = new TreeMap<>();
   private long nextNumber = 1;
+  private long firstUnanswered = 1;
   private long width = SessionTable.MAX_ANSWERS;
   private long answers;
 
@@ -45,7 +47,7 @@ final class SessionWindow {
   }
 
   long firstUnanswered() {
-    return unanswered.isEmpty() ? nextNumber : unanswered.first();
+    return firstUnanswered;
   }
 
   boolean maySend(long number) {
@@ -69,6 +71,9 @@ final class SessionWindow {
    */
   List<CompletableFuture<Void>> answered(long number) {
     unanswered.remove(number);
+    while (firstUnanswered < nextNumber && !unanswered.contains(firstUnanswered)) {
+      firstUnanswered++;
+    }
     held.remove(number);
     if (++answers % ANSWERS_TO_GROW == 0 && width < SessionTable.MAX_ANSWERS) {
       width++;

@@ -263,10 +263,12 @@ public final class SessionTable {
   }
 
   private void confirm(Session session, long unanswered) {
-    session.unanswered = Math.max(session.unanswered, unanswered);
-    NavigableMap<Long, Answer> confirmed = session.answers.headMap(session.unanswered, false);
-    confirmed.values().forEach(answer -> count(session, answer, -1));
-    confirmed.clear();
+    if (unanswered > session.unanswered) {
+      session.unanswered = unanswered;
+      while (!session.answers.isEmpty() && session.answers.firstKey() < unanswered) {
+        count(session, session.answers.pollFirstEntry().getValue(), -1);
+      }
+    }
   }
 
   private Outcome answer(
