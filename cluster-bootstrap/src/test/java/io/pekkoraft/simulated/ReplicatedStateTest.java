@@ -4,16 +4,25 @@ import static java.util.stream.Collectors.partitioningBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.Readiness;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Handlers;
 import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedInternals;
 import io.pekkoraft.replicated.ReplicatedRef;
 import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.replicated.Update;
@@ -28,6 +37,10 @@ import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -50,6 +63,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.slf4j.LoggerFactory;
 
 /** The typed API in whole processes with Jackson, on virtual time. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -169,6 +183,47 @@ final class ReplicatedStateTest {
       assertThat(group.thrown("c", ReplicatedRef::state)).hasMessageContaining("stopped");
       assertThat(group.cluster.now().minus(stopped)).isLessThan(Duration.ofSeconds(1));
     }
+  }
+
+  @Test
+  void ends_the_requests_that_wait_while_their_member_stops() {
+    try (Processes group = new Processes()) {
+      String leader = group.leader();
+      String follower = group.cluster.others(leader).get(0);
+      group.ask(follower, new Add(1));
+      group.cluster.isolate(follower);
+      group.cluster.elapse(Duration.ofSeconds(5));
+      Duration forever = ChronoUnit.FOREVER.getDuration();
+      var command = group.begin(follower, ref -> ref.withTimeout(forever).ask(new Add(1)));
+      var read = group.begin(follower, ref -> ref.withTimeout(forever).read(new Sum()));
+      group.cluster.elapse(Duration.ofSeconds(1));
+      group.call(follower, ref -> ref.member().stop(Duration.ofSeconds(5)));
+      group.cluster.elapse(Duration.ofSeconds(1));
+      assertThat(read).isCompletedExceptionally();
+      assertThat(command).isCompletedExceptionally();
+      assertThatThrownBy(command::join).hasMessageContainingAll("not done", "stopped");
+    }
+  }
+
+  @Test
+  void ends_the_wait_for_readiness_in_time_although_the_member_is_slow_to_answer() {
+    var ready =
+        shared.cluster.on(
+            "a",
+            system -> {
+              ClientScheduler scheduler = ClientScheduler.of(system);
+              return Readiness.await(
+                  scheduler,
+                  Duration.ofMillis(200),
+                  () ->
+                      scheduler
+                          .sleep(Duration.ofSeconds(1))
+                          .thenApply(slept -> new RaftHealth(true, false, "it is silent")));
+            });
+    shared.cluster.elapse(Duration.ofMillis(300));
+    assertThat(ready).isCompletedExceptionally();
+    assertThatThrownBy(ready.toCompletableFuture()::join)
+        .hasCauseInstanceOf(TimeoutException.class);
   }
 
   @Test
@@ -429,6 +484,56 @@ final class ReplicatedStateTest {
 
   /** Jackson reads a small number back as an Integer, as it does in Scala's Map[String, Long]. */
   record Untyped(@JsonProperty("count") Object count) implements Ledger.Json {}
+
+  /** Two of these are never equal. */
+  @SuppressWarnings("ArrayRecordComponent")
+  record Raw(@JsonProperty("bytes") byte[] bytes) implements Ledger.Json {}
+
+  @Test
+  void warns_once_of_a_state_that_comes_back_changed() {
+    assertThat(warningsOf(new Untyped("none"), new Untyped(1L)))
+        .singleElement()
+        .asString()
+        .contains("Untyped", "is not equal");
+    assertThat(warningsOf(new Untyped("none"), new Untyped(1))).isEmpty();
+    assertThat(warningsOf(new Raw(new byte[0]), new Raw(new byte[1]))).isEmpty();
+  }
+
+  /** Of a member that starts, changes its state, and writes two snapshots. */
+  private <S> List<String> warningsOf(S empty, S next) {
+    var definition = Replicated.of("x", empty, Long.class, (state, command) -> next);
+    Logger log = (Logger) LoggerFactory.getLogger(Replicated.class);
+    ListAppender<ILoggingEvent> events = new ListAppender<>();
+    events.start();
+    log.addAppender(events);
+    log.setLevel(Level.WARN);
+    log.setAdditive(false);
+    try {
+      ActorSystem<?> system = shared.cluster.system("a");
+      StateMachine machine = definition.stateMachine(system);
+      machine.apply(
+          unusedContext(), ReplicatedInternals.commandWriter(definition, system).apply(1L));
+      machine.writeSnapshot(OutputStream.nullOutputStream());
+      machine.writeSnapshot(OutputStream.nullOutputStream());
+      return events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      log.setAdditive(true);
+      log.setLevel(null);
+      log.detachAppender(events);
+    }
+  }
+
+  private static CommandContext unusedContext() {
+    return (CommandContext)
+        Proxy.newProxyInstance(
+            CommandContext.class.getClassLoader(),
+            new Class<?>[] {CommandContext.class},
+            (context, method, arguments) -> {
+              throw new UnsupportedOperationException(method.getName());
+            });
+  }
 
   @Test
   void a_member_stops_if_its_snapshot_has_changed_a_type() {

@@ -117,6 +117,9 @@ public interface RaftGroup extends RaftClient {
    * requests, the writing of a {@linkplain StateMachine#capture captured} state is throttled for
    * the first quarter of {@code timeout}.
    *
+   * <p>The log on disk is cut shortly after the stage completes. If the process crashes in between,
+   * the next start uses the previous snapshot and the log, so no command is lost.
+   *
    * @return a stage with the index of the last entry in the snapshot, which includes everything
    *     that this member had applied at the time of the call. If no snapshot is written, the stage
    *     fails with the reason within {@code timeout}, or at once if the member has stopped

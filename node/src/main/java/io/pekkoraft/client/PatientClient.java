@@ -7,15 +7,12 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.layout.SessionRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the defaults of the typed API to any {@link RaftClient}: each command goes through a
@@ -30,6 +27,7 @@ public final class PatientClient {
   private final ClientScheduler scheduler;
   private final SessionPool sessions;
   private final LeaderWait leaderWait;
+  private final MemberEnd memberEnd;
   private final int maxRequests;
   private final AtomicInteger outstanding = new AtomicInteger();
   private volatile boolean closed;
@@ -45,6 +43,7 @@ public final class PatientClient {
     this.maxRequests = maxRequests;
     this.sessions = new SessionPool(client, scheduler::monotonicNanos, probe);
     this.leaderWait = new LeaderWait(scheduler::monotonicNanos, scheduler::sleep);
+    this.memberEnd = new MemberEnd(client, scheduler::monotonicNanos);
   }
 
   public RaftClient underlying() {
@@ -159,10 +158,9 @@ public final class PatientClient {
     if (!(refusal instanceof Outcome.NoLeader || refusal instanceof Outcome.NotLeader)) {
       return CompletableFuture.completedFuture(first);
     }
-    AtomicReference<@Nullable Outcome> ended = watchForEnd();
     Function<Duration, CompletionStage<R>> unlessEnded =
         left -> {
-          Outcome end = ended.get();
+          Outcome end = memberEnd.ifKnown();
           return end == null
               ? attempt.apply(left)
               : CompletableFuture.completedFuture(type.failed(end));
@@ -172,26 +170,6 @@ public final class PatientClient {
         .thenApply(
             result ->
                 type.mapFailure(result, last -> last instanceof Outcome.TimedOut ? refusal : last));
-  }
-
-  /**
-   * A stopped member says {@code NoLeader} too, but waiting does not help there. The result is set
-   * if that is the case. No request waits for it, because a busy member is slow to tell.
-   */
-  private AtomicReference<@Nullable Outcome> watchForEnd() {
-    AtomicReference<@Nullable Outcome> ended = new AtomicReference<>();
-    var unused =
-        client
-            .whenReady(Duration.ZERO)
-            .whenComplete(
-                (ready, thrown) -> {
-                  Throwable why =
-                      thrown instanceof CompletionException ? thrown.getCause() : thrown;
-                  if (why instanceof IllegalStateException) {
-                    ended.set(new Outcome.MemberFailed(String.valueOf(why.getMessage())));
-                  }
-                });
-    return ended;
   }
 
   /** Refuses further requests. It closes the sessions, and the client if that can be closed. */

@@ -17,6 +17,9 @@ public final class Readiness {
   private final long endNanos;
   private final CompletableFuture<Done> ready = new CompletableFuture<>();
 
+  /** Takes the place of an answer that is not there by the deadline. */
+  private volatile RaftHealth latest = new RaftHealth(true, false, "the member has not answered");
+
   private Readiness(
       ClientScheduler scheduler, Duration timeout, Supplier<CompletionStage<RaftHealth>> health) {
     this.scheduler = scheduler;
@@ -25,7 +28,7 @@ public final class Readiness {
   }
 
   /**
-   * @param health must be completed soon, and by a thread on which the application may block
+   * @param health has a moment to answer even if the timeout is zero
    * @return a stage for the application; cancelling it ends the polling
    */
   public static CompletionStage<Done> await(
@@ -36,9 +39,14 @@ public final class Readiness {
   }
 
   private void poll() {
+    CompletableFuture<RaftHealth> answer = health.get().toCompletableFuture().copy();
+    if (!answer.isDone()) {
+      long patienceNanos = Math.max(endNanos - scheduler.monotonicNanos(), PAUSE.toNanos());
+      scheduler.completeAfter(answer, Duration.ofNanos(patienceNanos), () -> latest);
+    }
     var unused =
-        health
-            .get()
+        scheduler
+            .handOver(answer)
             .whenComplete(
                 (now, failure) -> {
                   if (failure == null) {
@@ -50,6 +58,7 @@ public final class Readiness {
   }
 
   private void decide(RaftHealth now) {
+    latest = now;
     long leftNanos = endNanos - scheduler.monotonicNanos();
     if (now.ready()) {
       ready.complete(Done.done());

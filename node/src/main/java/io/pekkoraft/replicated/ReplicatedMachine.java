@@ -38,6 +38,7 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
   private final Handlers<S> handlers;
   private final boolean appliesQuickly;
   private final SerializedValues values;
+  private final RoundTripCheck roundTrip;
   private boolean checksRefusals;
   private S state;
   private int version = 1;
@@ -53,6 +54,7 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
     handlers = Objects.requireNonNull(definition.handlers(), "handlers() returned null");
     appliesQuickly = definition.appliesQuickly();
     values = new SerializedValues(system);
+    roundTrip = new RoundTripCheck(name, values);
     S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
     String start = "'" + name + "' cannot start: ";
     state = asState(values.read(STATE, values.writeReadable(start + STATE, empty)));
@@ -260,7 +262,7 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
   public void writeSnapshot(OutputStream to) throws IOException {
     byte[] bytes;
     try {
-      bytes = values.writeReadable(STATE, state);
+      bytes = roundTrip.write(state);
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }
