@@ -38,7 +38,8 @@ class ApplicationClusterTest {
     other.join();
     assertThatThrownBy(() -> cluster.elapse(SECOND))
         .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("another thread than the test's");
+        .hasMessageContaining("a thread outside the simulation")
+        .hasMessageContaining("askWithStatus");
   }
 
   @Test

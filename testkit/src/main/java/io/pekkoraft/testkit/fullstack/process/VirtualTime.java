@@ -18,9 +18,11 @@ public final class VirtualTime {
   private static final long MOST_AT_ONE_INSTANT = 2_000_000;
 
   private static final String ELSEWHERE =
-      "another thread than the test's told an actor something, so this is not the run of a seed:"
-          + " code that starts threads, or a callback behind a CompletionStage that Pekko made of a"
-          + " Scala future (an ask in Java's words), which runs on a thread of the JVM";
+      "an actor got a message from a thread outside the simulation, so the seed cannot repeat this"
+          + " run. Either the application starts a thread, or it uses the result of Pekko's ask in"
+          + " Java (AskPattern, or ask and askWithStatus of an ActorContext), which arrives on a"
+          + " thread of the JDK. Replace the ask with tell and a message adapter, or with"
+          + " pipeToSelf of a stage from pekko-raft";
 
   /** Something that happens at an instant; those of one instant keep their order. */
   private record Due(long nanos, long sequence, Runnable what) {}
