@@ -398,7 +398,8 @@ public final class Cluster extends MessagesInHand {
   /**
    * Returns the handle that an application has on a member. Its requests make progress while
    * virtual time passes, for example in {@link #await(CompletionStage)}. The handle outlives
-   * crashes of the member. Use it only in the test's thread.
+   * crashes of the member. Use it only in the test's thread. For an actor, create a handle with
+   * {@link Replicated#ref} and {@link #group}.
    *
    * @param definition gives the handle its type; of the same class and name as the kit's
    * @throws IllegalStateException if this cluster runs another definition, or none
