@@ -75,8 +75,8 @@ class DocumentedBlocksTest {
 
   /** {@code DocumentedExamplesTest} compares the blocks that name their source. */
   @Test
-  void java_is_compiled() throws IOException {
-    assertQuoted("(?s)(?<!-->\n)```java\n(.*?)```", "/example/");
+  void every_block_of_java_names_its_source() throws IOException {
+    assertThat(onAllPages("(?s)(?<!-->\n)```java\n(.*?)```")).isEmpty();
   }
 
   @Test
@@ -118,7 +118,9 @@ class DocumentedBlocksTest {
     List<Page> pages = new ArrayList<>(Page.all());
     pages.add(Page.of("CHANGELOG.md"));
     for (Page page : pages) {
-      for (String link : page.find("]\\((?!https?:)([^)]+)\\)")) {
+      // In a block of Scala, Type[A](b) is no link.
+      Page prose = new Page(page.name(), page.text().replaceAll("(?ms)^```scala\n.*?^```", ""));
+      for (String link : prose.find("]\\((?!https?:)([^)]+)\\)")) {
         String[] parts = link.split("#", -1);
         String target =
             parts[0].isEmpty()

@@ -9,6 +9,7 @@ import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.structures.RaftEntry;
 import io.pekkoraft.structures.RaftMap;
 import io.pekkoraft.structures.RaftReference;
@@ -113,6 +114,26 @@ final class MapCallsTest {
   }
 
   @Test
+  void a_key_from_a_snapshot_expires_after_all_have_restarted_and_a_watch_sees_that() {
+    Duration timeToLive = Duration.ofSeconds(10);
+    Duration before = cluster.now();
+    all.done("a", one -> map(one).putExpiring("snapshot", "v", timeToLive));
+    all.recover();
+    for (String name : cluster.names()) {
+      all.await(
+          cluster.on(
+              name, system -> PekkoRaft.get(system).group("shared").orElseThrow().snapshot(LIMIT)));
+    }
+    cluster.names().forEach(cluster::crash);
+    cluster.names().forEach(cluster::start);
+    var watch = new StreamProbe<>(cluster, "b", all.on("b", one -> map(one).watch("snapshot")));
+    assertThat(watch.next().entries()).extracting(RaftEntry::value).containsExactly("v");
+    assertThat(watch.next().entries()).extracting(RaftEntry::value).containsOnlyNulls().hasSize(1);
+    assertThat(cluster.now().minus(before)).isBetween(timeToLive, timeToLive.plusSeconds(5));
+    watch.cancel();
+  }
+
+  @Test
   void a_time_to_live_that_is_over_already_does_not_mean_for_ever() {
     for (Duration over : List.of(Duration.ZERO, Duration.ofSeconds(Long.MIN_VALUE))) {
       assertThat(why(all.await(all.ask("a", one -> map(one).putExpiring("over", "v", over)))))
@@ -143,6 +164,24 @@ final class MapCallsTest {
     assertThat(seen).containsExactly("old", "newer");
     assertThat(List.of(removed, read("null"))).containsOnly(absent);
     assertThat(all.done("a", one -> map(one).update("null", before -> null)).value()).isNull();
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // as a JSON codec does for the text "null"
+  void an_update_replaces_a_value_that_the_codec_reads_as_null() {
+    all.done("a", one -> map(one).put("json", "null"));
+    Codec<String> blind = Codec.of(Codec.text()::toBytes, bytes -> null);
+    List<@Nullable String> seen = new ArrayList<>();
+    Function<@Nullable String, @Nullable String> replace =
+        before -> {
+          seen.add(before);
+          return "new";
+        };
+    var updated =
+        all.await(
+            all.ask("a", one -> one.map("map", blind).withTimeout(SECOND).update("json", replace)));
+    assertThat(seen.size()).as("attempts, which ended in %s", updated).isOne();
+    assertThat(read("json").value()).isEqualTo("new");
   }
 
   @Test

@@ -27,6 +27,7 @@ public final class PatientClient {
   private final ClientScheduler scheduler;
   private final SessionPool sessions;
   private final LeaderWait leaderWait;
+  private final MemberEnd memberEnd;
   private final int maxRequests;
   private final AtomicInteger outstanding = new AtomicInteger();
   private volatile boolean closed;
@@ -42,6 +43,7 @@ public final class PatientClient {
     this.maxRequests = maxRequests;
     this.sessions = new SessionPool(client, scheduler::monotonicNanos, probe);
     this.leaderWait = new LeaderWait(scheduler::monotonicNanos, scheduler::sleep);
+    this.memberEnd = new MemberEnd(client, scheduler::monotonicNanos);
   }
 
   public RaftClient underlying() {
@@ -156,8 +158,15 @@ public final class PatientClient {
     if (!(refusal instanceof Outcome.NoLeader || refusal instanceof Outcome.NotLeader)) {
       return CompletableFuture.completedFuture(first);
     }
+    Function<Duration, CompletionStage<R>> unlessEnded =
+        left -> {
+          Outcome end = memberEnd.ifKnown();
+          return end == null
+              ? attempt.apply(left)
+              : CompletableFuture.completedFuture(type.failed(end));
+        };
     return leaderWait
-        .retry(type, Duration.ofNanos(endNanos - scheduler.monotonicNanos()), attempt)
+        .retry(type, Duration.ofNanos(endNanos - scheduler.monotonicNanos()), unlessEnded)
         .thenApply(
             result ->
                 type.mapFailure(result, last -> last instanceof Outcome.TimedOut ? refusal : last));

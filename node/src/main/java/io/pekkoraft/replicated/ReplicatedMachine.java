@@ -38,6 +38,7 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
   private final Handlers<S> handlers;
   private final boolean appliesQuickly;
   private final SerializedValues values;
+  private final RoundTripCheck roundTrip;
   private boolean checksRefusals;
   private S state;
   private int version = 1;
@@ -45,11 +46,15 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
   /** Whether the log has had a request of this API. It is a part of the replicated state. */
   private boolean isInUse;
 
+  /** Whether the result of earlier commands came from a snapshot. Other members' may not have. */
+  private boolean isRestored;
+
   ReplicatedMachine(Replicated<S> definition, ActorSystem<?> system) {
     name = definition.name();
     handlers = Objects.requireNonNull(definition.handlers(), "handlers() returned null");
     appliesQuickly = definition.appliesQuickly();
     values = new SerializedValues(system);
+    roundTrip = new RoundTripCheck(name, values);
     S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
     String start = "'" + name + "' cannot start: ";
     state = asState(values.read(STATE, values.writeReadable(start + STATE, empty)));
@@ -130,6 +135,14 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
       update = Objects.requireNonNull(handler.function().apply(state, command), "it returned null");
     } catch (Exception e) {
       rethrowIfOfThisProcess(e);
+      if (isRestored && e instanceof ClassCastException) {
+        throw new IllegalStateException(
+            "This member has read its state from a snapshot, and a value may have come back with"
+                + " another type, so other members may not fail here. With Jackson, declare the"
+                + " type, or use @JsonDeserialize(contentAs = ...). The handler threw "
+                + e,
+            e);
+      }
       log(command, e);
       if (!isRefusal(e)) {
         return ReplyLayout.noReply(
@@ -249,7 +262,7 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
   public void writeSnapshot(OutputStream to) throws IOException {
     byte[] bytes;
     try {
-      bytes = values.writeReadable(STATE, state);
+      bytes = roundTrip.write(state);
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -276,6 +289,7 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
     try {
       state = asState(values.read(STATE, bytes));
       isInUse = wasInUse;
+      isRestored = wasInUse;
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }
