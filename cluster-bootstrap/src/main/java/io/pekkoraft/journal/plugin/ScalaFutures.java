@@ -7,11 +7,11 @@ import scala.concurrent.Future;
 import scala.concurrent.Promise;
 
 /** Converts stages for the parts of Pekko that take Scala's futures. */
-final class ScalaFutures {
+public final class ScalaFutures {
   private ScalaFutures() {}
 
   /** The future fails with the cause itself, which entities then see in their signals. */
-  static <T> Future<T> of(CompletionStage<T> stage) {
+  public static <T> Future<T> of(CompletionStage<T> stage) {
     Promise<T> promise = Futures.promise();
     var unused =
         stage.whenComplete(
@@ -25,7 +25,7 @@ final class ScalaFutures {
     return promise.future();
   }
 
-  static Throwable cause(Throwable failure) {
+  public static Throwable cause(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof CompletionException && cause != null ? cause : failure;
   }

@@ -1,0 +1,60 @@
+package io.pekkoraft.journal.projection;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
+import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
+import org.apache.pekko.projection.ProjectionId;
+
+/**
+ * The durable state that holds a projection's offset. Call {@link #load} first, and make one call
+ * at a time. A change fails if somebody else has changed the state since it was loaded.
+ */
+public final class OffsetRecord<O> {
+  private static final String STORE = "pekko-raft.journal.state";
+  private static final String ENTITY_TYPE = "pekko-raft-projection";
+
+  private final DurableStateUpdateStore<O> store;
+  private final String persistenceId;
+  private volatile long revision;
+
+  @SuppressWarnings("unchecked") // The store holds objects of any type.
+  public OffsetRecord(ActorSystem<?> system, ProjectionId id) {
+    this.store =
+        DurableStateStoreRegistry.get(system)
+            .getDurableStateStoreFor(DurableStateUpdateStore.class, STORE);
+    // The encoded name has no separator, so two projections never share a state.
+    this.persistenceId =
+        String.join(
+            "|", ENTITY_TYPE, URLEncoder.encode(id.name(), StandardCharsets.UTF_8), id.key());
+  }
+
+  public CompletionStage<Optional<O>> load() {
+    return store
+        .getObject(persistenceId)
+        .thenApply(
+            stored -> {
+              revision = stored.revision();
+              return stored.value();
+            });
+  }
+
+  public CompletionStage<Done> save(O offset) {
+    long next = revision + 1;
+    return store.upsertObject(persistenceId, next, offset, "").thenApply(done -> reached(next));
+  }
+
+  public CompletionStage<Done> clear() {
+    long next = revision + 1;
+    return store.deleteObject(persistenceId, next).thenApply(done -> reached(next));
+  }
+
+  private Done reached(long next) {
+    revision = next;
+    return Done.getInstance();
+  }
+}

@@ -1,0 +1,141 @@
+package io.pekkoraft.journal.projection;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.journal.plugin.ScalaFutures;
+import io.pekkoraft.journal.projection.ProjectionPlan.Saving;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.projection.javadsl.Handler;
+import org.apache.pekko.projection.javadsl.SourceProvider;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A projection from one start until it stops or fails. Callbacks name their executor, because those
+ * of a stage that wraps a Scala future would otherwise run on the JVM's common pool.
+ */
+final class ProjectionRun<O, E> {
+  private final ActorSystem<?> system;
+  private final Executor executor;
+  private final SourceProvider<O, E> provider;
+  private final Handler<E> handler;
+  private final Saving saving;
+  private final OffsetRecord<O> record;
+  private final SharedKillSwitch stopSwitch = KillSwitches.shared("stop");
+  private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
+  private volatile CompletionStage<?> processing = completedFuture(Done.getInstance());
+  private volatile boolean hasSaved;
+
+  ProjectionRun(
+      ActorSystem<?> system, ProjectionPlan<O, E> plan, Handler<E> handler, Saving saving) {
+    this.system = system;
+    this.executor = system.executionContext();
+    this.provider = plan.source();
+    this.handler = handler;
+    this.saving = saving;
+    this.record = new OffsetRecord<>(system, plan.id());
+  }
+
+  /** Completes with the first failure, if there was one, when the handler is no longer in use. */
+  CompletionStage<Optional<Throwable>> start() {
+    return noted(record.load().thenComposeAsync(this::runHandler, executor))
+        .thenApply(ended -> Optional.ofNullable(firstFailure.get()));
+  }
+
+  void stop() {
+    stopSwitch.shutdown();
+  }
+
+  boolean hasSaved() {
+    return hasSaved;
+  }
+
+  private CompletionStage<Done> runHandler(Optional<O> offset) {
+    return noted(call(handler::start).thenComposeAsync(started -> runStream(offset), executor))
+        .thenCompose(ended -> noted(processing))
+        .thenComposeAsync(idle -> call(handler::stop), executor);
+  }
+
+  private CompletionStage<Done> runStream(Optional<O> offset) {
+    Source<E, NotUsed> envelopes =
+        Source.completionStageSource(call(() -> provider.source(() -> completedFuture(offset))))
+            .via(stopSwitch.flow())
+            .mapMaterializedValue(started -> NotUsed.getInstance());
+    return untilFailure(untilFailure(envelopes).mapAsync(1, this::process))
+        .groupedWithin(saving.afterEnvelopes(), saving.afterDuration())
+        .mapAsync(1, this::saveLast)
+        .runWith(Sink.ignore(), system);
+  }
+
+  /** Completes instead of failing, so that the offset of the work already done is stored. */
+  private <T> Source<T, NotUsed> untilFailure(Source<T, NotUsed> source) {
+    return source.recoverWithRetries(
+        1,
+        new PFBuilder<Throwable, Source<T, NotUsed>>()
+            .matchAny(
+                failure -> {
+                  note(failure);
+                  return Source.empty();
+                })
+            .build());
+  }
+
+  private CompletionStage<O> process(E envelope) {
+    CompletionStage<Done> processed = call(() -> handler.process(envelope));
+    processing = processed;
+    return processed.thenApplyAsync(done -> provider.extractOffset(envelope), executor);
+  }
+
+  private CompletionStage<Done> saveLast(List<O> offsets) {
+    return record
+        .save(offsets.get(offsets.size() - 1))
+        .thenApply(
+            done -> {
+              hasSaved = true;
+              return done;
+            });
+  }
+
+  /** Returns a stage that completes normally, after it has noted a failure of the given one. */
+  private CompletionStage<Done> noted(CompletionStage<?> stage) {
+    return stage.handleAsync(
+        (result, failure) -> {
+          if (failure != null) {
+            note(failure);
+          }
+          return Done.getInstance();
+        },
+        executor);
+  }
+
+  private void note(Throwable failure) {
+    firstFailure.compareAndSet(null, ScalaFutures.cause(failure));
+  }
+
+  private static <T> CompletionStage<T> call(Callable<CompletionStage<T>> userCode) {
+    try {
+      CompletionStage<T> stage = userCode.call();
+      return stage != null
+          ? stage
+          : CompletableFuture.failedFuture(
+              new NullPointerException("the handler or source returned null instead of a stage"));
+    } catch (Throwable thrown) {
+      UserCode.rethrowIfFatal(thrown);
+      return CompletableFuture.failedFuture(thrown);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.pekkoraft.journal.query;
+
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.journal.plugin.Payloads;
+import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.journal.protocol.StampedEvent;
+import io.pekkoraft.journal.protocol.Stamps;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.persistence.journal.EventAdapters;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** Deserializes stored events, applies the journal's event adapters, and makes envelopes. */
+final class EventDecoder {
+  private final Payloads payloads;
+  private final EventAdapters adapters;
+  private final OffsetFormat offsets;
+
+  EventDecoder(Payloads payloads, EventAdapters adapters, OffsetFormat offsets) {
+    this.payloads = payloads;
+    this.adapters = adapters;
+    this.offsets = offsets;
+  }
+
+  /**
+   * Returns one envelope for each event that the adapter makes of a stored one. Only the last has
+   * the offset that lies after the stored event, so that a reader which stops between them misses
+   * none.
+   */
+  List<EventEnvelope> envelopes(String query, StampedEvent stored) {
+    EntityEvent event = stored.event();
+    String id = stored.persistenceId();
+    List<Object> adapted;
+    Option<Object> metadata;
+    try {
+      Object payload = payloads.deserialize(event.payload());
+      adapted =
+          CollectionConverters.asJava(
+              adapters
+                  .get(payload.getClass())
+                  .fromJournal(payload, event.adapterManifest())
+                  .events());
+      SerializedValue meta = event.metadata();
+      metadata = meta == null ? Option.empty() : Option.apply(payloads.deserialize(meta));
+    } catch (Throwable thrown) {
+      UserCode.rethrowIfFatal(thrown);
+      throw QueryFailures.unreadable(query, id, event.sequenceNr(), thrown);
+    }
+    int count = adapted.size();
+    List<EventEnvelope> envelopes = new ArrayList<>(count);
+    for (Object part : adapted) {
+      Offset offset =
+          envelopes.size() == count - 1
+              ? offsets.after(stored.stamp(), id, event.sequenceNr())
+              : offsets.before(stored.stamp());
+      envelopes.add(
+          new EventEnvelope(offset, id, event.sequenceNr(), part, event.timestamp(), metadata));
+    }
+    return envelopes;
+  }
+
+  @SuppressWarnings("unchecked") // Pekko's interface lets the caller choose the type of the events.
+  static <E> org.apache.pekko.persistence.query.typed.EventEnvelope<E> typed(
+      EventEnvelope envelope) {
+    String id = envelope.persistenceId();
+    return new org.apache.pekko.persistence.query.typed.EventEnvelope<>(
+        envelope.offset(),
+        id,
+        envelope.sequenceNr(),
+        Option.apply((E) envelope.event()),
+        envelope.timestamp(),
+        envelope.eventMetadata(),
+        Stamps.entityTypeOf(id),
+        Stamps.sliceOf(id));
+  }
+}

@@ -1,0 +1,121 @@
+package io.pekkoraft.journal.query;
+
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.StampedEvent;
+import io.pekkoraft.journal.protocol.StampedId;
+import java.time.Instant;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.typed.EventEnvelope;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** The queries of events, which the read journals for Java and for Scala share. */
+public final class EventQueries {
+  private final JournalClient client;
+  private final JournalPages pages;
+  private final EventDecoder decoder;
+
+  EventQueries(JournalClient client, JournalPages pages, EventDecoder decoder) {
+    this.client = client;
+    this.pages = pages;
+    this.decoder = decoder;
+  }
+
+  public Source<org.apache.pekko.persistence.query.EventEnvelope, NotUsed> byPersistenceId(
+      String id, long from, long to, QueryMode mode) {
+    var checked = new PageQuery.EventsOf(id, Math.max(1, from), to, 0);
+    if (checked.from() > to) {
+      return Source.empty();
+    }
+    String name = eventsOf(id);
+    PagedQuery.Reader<StampedEvent> reader =
+        (position, end, max, consistency) -> client.eventsOf(id, position, end, max, consistency);
+    return pages
+        .items(new PagedQuery<>(name, reader, checked.from(), to, 0), mode)
+        .mapConcat(stored -> decoder.envelopes(name, stored));
+  }
+
+  public Source<org.apache.pekko.persistence.query.EventEnvelope, NotUsed> byTag(
+      String tag, Offset offset, QueryMode mode) {
+    return selected(StampSelection.tag(tag), offset, mode);
+  }
+
+  public <E> Source<EventEnvelope<E>, NotUsed> bySlices(
+      String entityType, int minSlice, int maxSlice, Offset offset, QueryMode mode) {
+    return selected(StampSelection.slices(entityType, minSlice, maxSlice), offset, mode)
+        .map(EventDecoder::typed);
+  }
+
+  private Source<org.apache.pekko.persistence.query.EventEnvelope, NotUsed> selected(
+      StampSelection selection, Offset offset, QueryMode mode) {
+    String name = "the events " + JournalPages.describe(selection);
+    QueryStart start = QueryStart.of(offset);
+    PagedQuery.Reader<StampedEvent> reader =
+        (after, upTo, max, consistency) -> client.events(selection, after, upTo, max, consistency);
+    return pages
+        .items(PagedQuery.byStamps(name, start, reader), mode)
+        .filterNot(
+            stored ->
+                start.wasDelivered(
+                    stored.stamp(), stored.persistenceId(), stored.event().sequenceNr()))
+        .mapConcat(stored -> decoder.envelopes(name, stored));
+  }
+
+  public Source<String, NotUsed> persistenceIds(QueryMode mode) {
+    PagedQuery<StampedId> query =
+        PagedQuery.byStamps("the persistence ids", QueryStart.BEGINNING, client::persistenceIds);
+    return pages.items(query, mode).map(StampedId::persistenceId);
+  }
+
+  public CompletionStage<Optional<Long>> lastSequenceNr(String id) {
+    return read(id, 1, 0)
+        .thenApply(page -> page.last() == 0 ? Optional.empty() : Optional.of(page.last()));
+  }
+
+  /** Returns the time of the event's stamp, because callers compare it with offsets. */
+  public CompletionStage<Optional<Instant>> timestampOf(String id, long sequenceNr) {
+    return read(id, sequenceNr, 1)
+        .thenApply(
+            page ->
+                page.items().stream().findFirst().map(event -> OffsetFormat.timeOf(event.stamp())));
+  }
+
+  public <E> CompletionStage<EventEnvelope<E>> load(String id, long sequenceNr) {
+    return read(id, sequenceNr, 1)
+        .thenApply(
+            page -> {
+              if (page.items().isEmpty()) {
+                throw new NoSuchElementException(
+                    "'%s' has no event with the number %d".formatted(id, sequenceNr));
+              }
+              List<org.apache.pekko.persistence.query.EventEnvelope> adapted =
+                  decoder.envelopes(eventsOf(id), page.items().get(0));
+              if (adapted.size() != 1) {
+                throw new IllegalStateException(
+                    "the event adapter makes %d events of number %d of '%s'. Read them by id"
+                        .formatted(adapted.size(), sequenceNr, id));
+              }
+              return EventDecoder.typed(adapted.get(0));
+            });
+  }
+
+  private CompletionStage<JournalPage<StampedEvent>> read(String id, long sequenceNr, int max) {
+    var checked = new PageQuery.EventsOf(id, sequenceNr, sequenceNr, max);
+    return pages.once(
+        eventsOf(id),
+        () ->
+            client.eventsOf(id, checked.from(), checked.to(), max, ReadConsistency.linearizable()));
+  }
+
+  private static String eventsOf(String id) {
+    return "the events of '" + id + "'";
+  }
+}

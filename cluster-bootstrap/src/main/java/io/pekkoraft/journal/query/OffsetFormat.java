@@ -1,0 +1,32 @@
+package io.pekkoraft.journal.query;
+
+import io.pekkoraft.journal.protocol.Stamps;
+import java.time.Instant;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.TimestampOffset;
+import scala.collection.immutable.Map;
+
+/** How a stamp is presented as an offset. {@link QueryStart} is the way back. */
+enum OffsetFormat {
+  SEQUENCE,
+  TIMESTAMP;
+
+  /** Returns the offset at which a query continues with the next item. */
+  Offset after(long stamp, String persistenceId, long number) {
+    if (this == SEQUENCE) {
+      return Offset.sequence(stamp);
+    }
+    Instant time = timeOf(stamp);
+    return new TimestampOffset(time, time, new Map.Map1<String, Object>(persistenceId, number));
+  }
+
+  /** Returns the offset at which a query delivers this item again. */
+  Offset before(long stamp) {
+    return this == SEQUENCE ? Offset.sequence(stamp - 1) : Offset.timestamp(timeOf(stamp));
+  }
+
+  static Instant timeOf(long stamp) {
+    long micros = Stamps.micros(stamp);
+    return Instant.ofEpochSecond(micros / 1_000_000, micros % 1_000_000 * 1000);
+  }
+}

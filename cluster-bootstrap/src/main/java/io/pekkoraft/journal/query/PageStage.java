@@ -1,0 +1,206 @@
+package io.pekkoraft.journal.query;
+
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.journal.JournalQueryException;
+import io.pekkoraft.journal.JournalQueryException.Reason;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalRequestException;
+import io.pekkoraft.journal.plugin.ScalaFutures;
+import io.pekkoraft.journal.protocol.JournalPage;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.SourceShape;
+import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Emits the pages of a query. It reads only on demand, one page at a time, so a slow consumer costs
+ * no memory. The position moves only with an answer, so a read can be repeated at any member.
+ */
+final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
+  private static final Logger LOG = LoggerFactory.getLogger(PageStage.class);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+  private static final String TIMER = "pause";
+
+  private final Outlet<List<T>> out = Outlet.create("PageStage.out");
+  private final SourceShape<List<T>> shape = SourceShape.of(out);
+  private final JournalClient client;
+  private final ReadSlots slots;
+  private final QuerySettings settings;
+  private final PagedQuery<T> query;
+  private final QueryMode mode;
+
+  PageStage(
+      JournalClient client,
+      ReadSlots slots,
+      QuerySettings settings,
+      PagedQuery<T> query,
+      QueryMode mode) {
+    this.client = client;
+    this.slots = slots;
+    this.settings = settings;
+    this.query = query;
+    this.mode = mode;
+  }
+
+  @Override
+  public SourceShape<List<T>> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new Cursor();
+  }
+
+  /** The state of one materialization. */
+  private final class Cursor extends TimerGraphStageLogic {
+    private final AsyncCallback<Runnable> inStage = createAsyncCallback(Runnable::run);
+    private long position = query.start();
+    private long end = query.end();
+    private boolean hasAnswer;
+    private long epoch;
+    private boolean hasWarned;
+
+    /** The read, or the wait for a new log entry, that is under way. */
+    private @Nullable CompletableFuture<?> pending;
+
+    Cursor() {
+      super(shape);
+      setHandler(
+          out,
+          new AbstractOutHandler() {
+            @Override
+            public void onPull() {
+              readIfDue();
+            }
+          });
+    }
+
+    @Override
+    public void onTimer(Object key) {
+      readIfDue();
+    }
+
+    @Override
+    public void postStop() {
+      if (pending != null) {
+        pending.cancel(false);
+      }
+    }
+
+    private void readIfDue() {
+      if (pending != null || isTimerActive(TIMER) || !isAvailable(out)) {
+        return;
+      }
+      long from = position;
+      long to = end;
+      boolean isFirst = !hasAnswer;
+      // Only the current end of the journal can bound a query, or tell that an offset is wrong.
+      await(
+          slots.run(
+              () -> {
+                ReadConsistency consistency =
+                    isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
+                return query.reader().read(from, to, settings.pageSize(), consistency);
+              }),
+          this::onPage);
+    }
+
+    private <R> void await(CompletableFuture<R> future, Consumer<R> onResult) {
+      pending = future;
+      var unused =
+          future.whenComplete(
+              (result, failure) -> {
+                if (future.isCancelled()) {
+                  return;
+                }
+                inStage.invoke(
+                    () -> {
+                      pending = null;
+                      if (failure == null) {
+                        onResult.accept(result);
+                      } else {
+                        onFailure(failure);
+                      }
+                    });
+              });
+    }
+
+    private void onPage(JournalPage<T> page) {
+      if (!hasAnswer) {
+        begin(page);
+      } else if (page.epoch() != epoch) {
+        throw QueryFailures.epochChanged(query.name());
+      }
+      hasWarned = false;
+      position = page.next();
+      if (!page.items().isEmpty()) {
+        push(out, page.items());
+      }
+      if (!page.atEnd()) {
+        readIfDue();
+      } else if (page.last() >= end) {
+        completeStage();
+      } else {
+        awaitNews(page);
+      }
+    }
+
+    private void begin(JournalPage<T> first) {
+      if (first.last() < query.reached()) {
+        throw new JournalQueryException(
+            Reason.UNKNOWN_OFFSET,
+            query.name(),
+            ("the offset is %d, but the journal ends at %d. The offset comes from another journal,"
+                    + " or from events that were lost in a restore. Check the read model, and"
+                    + " then reset its offset")
+                .formatted(query.reached(), first.last()),
+            null);
+      }
+      hasAnswer = true;
+      epoch = first.epoch();
+      if (mode == QueryMode.CURRENT) {
+        end = Math.min(end, first.last());
+      }
+    }
+
+    private void awaitNews(JournalPage<T> page) {
+      if (page.items().isEmpty() && !settings.pauseAfterEmptyRead().isZero()) {
+        scheduleOnce(TIMER, settings.pauseAfterEmptyRead());
+      }
+      await(client.awaitNews(page.index(), page.epoch()), news -> readIfDue());
+    }
+
+    private void onFailure(Throwable failure) {
+      Throwable cause = ScalaFutures.cause(failure);
+      if (!(cause instanceof JournalRequestException refusal && isTemporary(refusal))) {
+        failStage(QueryFailures.of(query.name(), cause));
+        return;
+      }
+      if (!hasWarned) {
+        hasWarned = true;
+        LOG.warn("The query of {} waits for the journal: {}", query.name(), cause.getMessage());
+      }
+      scheduleOnce(TIMER, RETRY_DELAY);
+    }
+
+    private boolean isTemporary(JournalRequestException refusal) {
+      return switch (refusal.reason()) {
+        case UNAVAILABLE, OVERLOADED -> true;
+        case EPOCH_CHANGED -> !hasAnswer;
+        default -> false;
+      };
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.pekkoraft.journal.query;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.time.Duration;
+
+/** The section {@code pekko-raft.journal.query}, or a copy of it. */
+record QuerySettings(
+    OffsetFormat offsets, int pageSize, int concurrentReads, Duration pauseAfterEmptyRead) {
+  static final String PATH = "pekko-raft.journal.query";
+
+  static QuerySettings of(Config section) {
+    OffsetFormat offsets =
+        switch (section.getString("offsets")) {
+          case "sequence" -> OffsetFormat.SEQUENCE;
+          case "timestamp" -> OffsetFormat.TIMESTAMP;
+          default -> throw bad(section, "offsets", "it must be sequence or timestamp");
+        };
+    Duration pause = section.getDuration("pause-after-empty-read");
+    if (pause.isNegative() || pause.compareTo(Duration.ofMinutes(1)) > 0) {
+      throw bad(section, "pause-after-empty-read", "it must be from 0 to 1 minute");
+    }
+    return new QuerySettings(
+        offsets, positive(section, "page-size"), positive(section, "concurrent-reads"), pause);
+  }
+
+  private static int positive(Config section, String key) {
+    int value = section.getInt(key);
+    if (value < 1) {
+      throw bad(section, key, "it must be at least 1");
+    }
+    return value;
+  }
+
+  private static ConfigException bad(Config section, String key, String rule) {
+    return new ConfigException.BadValue(section.getValue(key).origin(), PATH + "." + key, rule);
+  }
+}

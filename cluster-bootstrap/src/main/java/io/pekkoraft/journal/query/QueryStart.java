@@ -1,0 +1,62 @@
+package io.pekkoraft.journal.query;
+
+import io.pekkoraft.journal.protocol.Stamps;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.Sequence;
+import org.apache.pekko.persistence.query.TimestampOffset;
+
+/**
+ * An offset in terms of stamps.
+ *
+ * @param after the query reads the stamps above this one
+ * @param reached a stamp that the journal must have reached if the offset is one of its own
+ * @param seen the numbers that were already delivered in the microsecond that follows {@code after}
+ */
+record QueryStart(long after, long reached, Map<String, Long> seen) {
+  static final QueryStart BEGINNING = new QueryStart(0, 0, Map.of());
+
+  private static final Instant LATEST = OffsetFormat.timeOf(Long.MAX_VALUE);
+
+  /**
+   * Reads an offset of either format.
+   *
+   * @throws IllegalArgumentException if the journal never gives out such an offset
+   */
+  static QueryStart of(Offset offset) {
+    Objects.requireNonNull(offset, "the offset is null; use Offset.noOffset() for the beginning");
+    if (offset.equals(Offset.noOffset())) {
+      return BEGINNING;
+    }
+    if (offset instanceof Sequence sequence && sequence.value() >= 0) {
+      return new QueryStart(sequence.value(), sequence.value(), Map.of());
+    }
+    if (offset instanceof TimestampOffset timestamp && !timestamp.timestamp().isAfter(LATEST)) {
+      return at(timestamp);
+    }
+    throw new IllegalArgumentException(
+        "the journal cannot continue from %s. Pass Offset.noOffset(), or the offset of an envelope"
+                .formatted(offset)
+            + " that it has delivered");
+  }
+
+  private static QueryStart at(TimestampOffset offset) {
+    Instant time = offset.timestamp();
+    if (!time.isAfter(Instant.EPOCH)) {
+      return BEGINNING;
+    }
+    long first = Stamps.of(time.getEpochSecond() * 1_000_000 + time.getNano() / 1000, 0);
+    Map<String, Long> seen = offset.getSeen();
+    // A plain time is the caller's own choice, and may lie after the latest event.
+    return new QueryStart(Math.max(0, first - 1), seen.isEmpty() ? 0 : first, seen);
+  }
+
+  boolean wasDelivered(long stamp, String persistenceId, long number) {
+    Long delivered = seen.get(persistenceId);
+    return delivered != null
+        && number <= delivered
+        && Stamps.micros(stamp) == Stamps.micros(reached);
+  }
+}

@@ -1,0 +1,126 @@
+package io.pekkoraft.journal.query;
+
+import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.plugin.Payloads;
+import io.pekkoraft.journal.plugin.ScalaFutures;
+import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/** A journal on the simulated processes a, b and c, whose pages have at most three items. */
+final class QueryCluster implements AutoCloseable {
+  static final Duration LIMIT = Duration.ofSeconds(60);
+  static final List<String> MEMBERS = List.of("a", "b", "c");
+
+  /** What a running stream has delivered, and how it has ended. */
+  record Running<T>(List<T> items, CompletableFuture<Done> ended) {}
+
+  final ApplicationCluster cluster;
+
+  QueryCluster(ApplicationTestKit kit) {
+    cluster = kit.start();
+    ask("a", system -> RaftJournal.get(system).whenReady(LIMIT));
+  }
+
+  static ApplicationTestKit configured(ApplicationTestKit kit) {
+    return kit.config(
+        """
+        include classpath("pekko-raft-journal.conf")
+        pekko.loglevel = OFF
+        pekko-raft.journal.query.page-size = 3
+        """);
+  }
+
+  static ApplicationTestKit kit() {
+    return configured(ApplicationTestKit.of(system -> {}));
+  }
+
+  <T> T ask(String at, Function<ActorSystem<?>, CompletionStage<T>> request) {
+    return cluster.await("an answer", LIMIT, cluster.on(at, request));
+  }
+
+  <T> Optional<T> find(String at, Function<ActorSystem<?>, CompletionStage<Optional<T>>> request) {
+    return ask(at, request);
+  }
+
+  Throwable failureOf(CompletionStage<?> stage) {
+    Throwable failure =
+        cluster.await(
+            "a failure",
+            LIMIT,
+            stage.handleAsync(
+                (result, thrown) ->
+                    Objects.requireNonNullElse(thrown, new AssertionError("it has succeeded")),
+                Runnable::run));
+    return ScalaFutures.cause(failure);
+  }
+
+  RaftReadJournal journal(String at) {
+    return cluster.on(at, RaftReadJournal::get);
+  }
+
+  <T> List<T> all(String at, Source<T, ?> source) {
+    return ask(at, system -> source.runWith(Sink.seq(), system));
+  }
+
+  <T> Running<T> run(String at, Source<T, ?> source) {
+    List<T> items = new ArrayList<>();
+    CompletionStage<Done> ended = cluster.on(at, system -> source.runForeach(items::add, system));
+    return new Running<>(items, ended.toCompletableFuture());
+  }
+
+  void awaitSize(List<?> items, int size) {
+    cluster.await(size + " items", LIMIT, () -> items.size() >= size);
+  }
+
+  static JournalClient client(ActorSystem<?> system) {
+    return JournalGroup.of(system).client();
+  }
+
+  SerializedValue serialize(Object value) {
+    return new Payloads((ExtendedActorSystem) cluster.system("b").classicSystem()).serialize(value);
+  }
+
+  /** Stores events at b, in one write. */
+  void store(String id, String tag, String... events) {
+    store(id, tag, "", null, List.of(events).stream().map(this::serialize).toList());
+  }
+
+  void store(
+      String id,
+      String tag,
+      String adapterManifest,
+      @Nullable SerializedValue metadata,
+      List<SerializedValue> payloads) {
+    long highest = ask("b", system -> client(system).open(id));
+    List<EntityEvent> events = new ArrayList<>();
+    for (SerializedValue payload : payloads) {
+      long number = highest + events.size() + 1;
+      events.add(new EntityEvent(number, "w", adapterManifest, payload, metadata, List.of(tag), 7));
+    }
+    ask("b", system -> client(system).write(id, highest, events).thenApply(stored -> true));
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}
