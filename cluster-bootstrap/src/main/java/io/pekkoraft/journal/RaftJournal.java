@@ -18,9 +18,9 @@ import org.apache.pekko.annotation.DoNotInherit;
 
 /**
  * The Pekko extension of the replicated journal, which stores the events, snapshots and durable
- * states of persistent entities in a Raft group. The included file {@code pekko-raft-journal.conf}
- * loads it with the actor system. Entities do not need this class: it is for waiting until the
- * journal works, and for operating it. It is thread-safe.
+ * states of persistent entities in a Raft group. The journal starts with an actor system whose
+ * configuration includes {@code pekko-raft-journal.conf}. Entities do not need this class: it is
+ * for waiting until the journal works, and for operating it. It is thread-safe.
  *
  * <pre>{@code
  * RaftJournal.get(system).whenReady(Duration.ofMinutes(2)).thenRun(() -> startHttpServer(system));
@@ -37,7 +37,7 @@ public final class RaftJournal implements Extension {
   /** The plug-in id of the durable-state store, for {@code durableStateStorePluginId}. */
   public static final String STATE_PLUGIN_ID = "pekko-raft.journal.state";
 
-  /** The id of the extension, with which Pekko loads it. */
+  /** The id of the extension. */
   public static final class Id extends ExtensionId<RaftJournal> {
     private static final Id INSTANCE = new Id();
 

@@ -65,6 +65,7 @@ class DocumentedSettingsTest {
             .flatMap(file -> ConfigFactory.parseFile(file.toFile()).entrySet().stream())
             .map(Map.Entry::getKey)
             .filter(path -> !path.startsWith("pekko.actor.serializ"))
+            .filter(path -> !path.equals("pekko.actor.typed.library-extensions"))
             .toList();
     assertThat(generate().described())
         .as("the settings that stand on one line, below a \"##\" heading and a comment")

@@ -11,6 +11,7 @@ import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.log.NodeId;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ class EntitiesOnRocksDbTest {
   private static final String PATIENT = INCLUDE + "pekko-raft.election-timeout = 2 s\n";
 
   @Test
-  void entities_survive_a_restart_a_recovery_and_a_restore(@TempDir Path directory)
+  void entities_survive_a_restart_a_lost_store_a_recovery_and_a_restore(@TempDir Path directory)
       throws Exception {
     Path backup = directory.resolve("journal.backup");
     try (Systems systems = new Systems(directory, "a", "b")) {
@@ -46,8 +47,14 @@ class EntitiesOnRocksDbTest {
       systems.kill("a");
       systems.kill("b");
       a = systems.start("a", PATIENT);
-      systems.start("b", PATIENT);
+      ActorSystem<?> b = systems.start("b", PATIENT);
       assertEntities(a, "stored committed logged");
+
+      assertEntities(b, "stored committed logged");
+      await(member(b).snapshot(LIMIT));
+      systems.kill("b");
+      Files.move(systems.data("b").resolve("group-journal/store"), directory.resolve("damaged"));
+      assertEntities(systems.start("b", PATIENT), "stored committed logged");
 
       systems.kill("a");
       systems.kill("b");

@@ -5,6 +5,7 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.Disk;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -113,6 +114,35 @@ class EntitiesUnderFaultsTest {
     cluster.names().forEach(cluster::start);
     assertThat(entities.await(entities.diary("c", "1").read())).isEqualTo("stored logged");
     assertThat(entities.await(entities.note("c", "1").read())).isEqualTo("stored");
+  }
+
+  @Test
+  void a_member_on_an_outdated_disk_sets_its_open_store_aside_and_gets_a_new_one() {
+    String outdated = cluster.others(entities.leader()).get(0);
+    Diary diary = entities.diary(entities.leader(), "1");
+    entities.await(diary.append("one"));
+    cluster.elapse(Duration.ofSeconds(1));
+    entities.commit(outdated);
+    Disk disk = cluster.machine(outdated).disk();
+    cluster.crash(outdated);
+    Disk.Copy earlier = disk.copy();
+    cluster.start(outdated);
+    entities.await(diary.append(" two"));
+    entities.awaitReady(outdated);
+    entities.await(diary.append(" three"));
+    cluster.elapse(Duration.ofSeconds(1));
+
+    cluster.crash(outdated);
+    disk.putBack(earlier);
+    cluster.start(outdated);
+    cluster.await(
+        "the member sets its files aside",
+        LIMIT,
+        () -> disk.directories("/data").stream().anyMatch(name -> name.startsWith("set-aside-")));
+    entities.awaitReady(outdated);
+    entities.commit(outdated);
+    assertThat(disk.directories("/data/group-journal")).contains("store");
+    assertThat(entities.await(entities.diary(outdated, "1").read())).isEqualTo("one two three");
   }
 
   @Test
