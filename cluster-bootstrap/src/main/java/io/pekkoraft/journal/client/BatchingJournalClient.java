@@ -7,7 +7,6 @@ import io.pekkoraft.journal.client.PendingChange.Kind;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
 import io.pekkoraft.journal.protocol.EntityState;
-import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalLimits;
 import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.JournalPage;
@@ -24,8 +23,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -70,18 +67,8 @@ public final class BatchingJournalClient implements JournalClient {
     if (!settings.fenceByRecovery()) {
       return eventsOf(id, 1, 0, 0, ReadConsistency.linearizable()).thenApply(JournalPage::last);
     }
-    // A recovery depends on nothing from the earlier epoch, so it can go on in the new one.
-    return openOnce(id)
-        .exceptionallyCompose(
-            failure ->
-                failure instanceof JournalRequestException request
-                        && request.reason() == JournalRequestException.Reason.EPOCH_CHANGED
-                    ? openOnce(id)
-                    : CompletableFuture.failedFuture(failure));
-  }
-
-  private CompletableFuture<Long> openOnce(String id) {
-    return sender.submit(Kind.EVENTS, id, 0, (count, none) -> new JournalOperation.Open(id, count));
+    return sender.submit(
+        Kind.EVENTS, id, 0, 0, (count, none) -> new JournalOperation.Open(id, count));
   }
 
   @Override
@@ -101,8 +88,12 @@ public final class BatchingJournalClient implements JournalClient {
 
   @Override
   public CompletionStage<Void> deleteTo(String id, long sequenceNr) {
+    boolean asOwner = settings.fenceByRecovery();
     return change(
-        Kind.DELETION, id, sequenceNr, (count, to) -> new JournalOperation.DeleteEvents(id, to));
+        Kind.DELETION,
+        id,
+        sequenceNr,
+        (count, to) -> new JournalOperation.DeleteEvents(id, asOwner, to));
   }
 
   @Override
@@ -128,10 +119,7 @@ public final class BatchingJournalClient implements JournalClient {
               "The snapshot of '%s' has too many parts of %d bytes. Raise max-command-bytes."
                   .formatted(id, partBytes)));
     }
-    return change(
-        Kind.SNAPSHOTS,
-        id,
-        0,
+    ChangeSender.Steps parts =
         (count, next) -> {
           int part = (int) Math.min(next, last);
           int from = part * partBytes;
@@ -140,7 +128,8 @@ public final class BatchingJournalClient implements JournalClient {
           return part < last
               ? new JournalOperation.AddPart(id, count, part, bytes)
               : new JournalOperation.SaveSnapshot(id, count, sequenceNr, timestamp, part, bytes);
-        });
+        };
+    return sender.submit(Kind.SNAPSHOTS, id, 0, content.length, parts).thenAccept(value -> {});
   }
 
   @Override
@@ -179,7 +168,7 @@ public final class BatchingJournalClient implements JournalClient {
 
   private CompletionStage<Void> putState(
       String id, long revision, @Nullable SerializedValue value, String tag) {
-    long now = link.timeOfDayMillis();
+    long now = link.timeOfDayMicros() / 1000;
     return change(
         Kind.STATE,
         id,
@@ -188,13 +177,13 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   private CompletionStage<Void> change(Kind kind, String id, long first, ChangeSender.Steps steps) {
-    return sender.submit(kind, id, first, steps).thenAccept(value -> {});
+    return sender.submit(kind, id, first, 0, steps).thenAccept(value -> {});
   }
 
   @Override
   public CompletionStage<JournalPage<StampedEvent>> events(
       StampSelection selection, long after, long upTo, int max, ReadConsistency consistency) {
-    return byStamps(
+    return reader.read(
         () -> new PageQuery.EventsAfter(selection, new PageQuery.Window(after, upTo, max)),
         consistency,
         StampedEvent::read);
@@ -203,7 +192,7 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletionStage<JournalPage<StampedId>> persistenceIds(
       long after, long upTo, int max, ReadConsistency consistency) {
-    return byStamps(
+    return reader.read(
         () -> new PageQuery.IdsAfter(new PageQuery.Window(after, upTo, max)),
         consistency,
         StampedId::read);
@@ -212,21 +201,10 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletionStage<JournalPage<EntityState>> stateChanges(
       StampSelection selection, long after, long upTo, int max, ReadConsistency consistency) {
-    return byStamps(
+    return reader.read(
         () -> new PageQuery.StatesAfter(selection, new PageQuery.Window(after, upTo, max)),
         consistency,
         EntityState::read);
-  }
-
-  private <T> CompletionStage<JournalPage<T>> byStamps(
-      Supplier<PageQuery> query, ReadConsistency consistency, Function<FieldInput, T> item) {
-    return reader
-        .read(query, consistency, item)
-        .thenApply(
-            page -> {
-              link.sawStamp(page.last());
-              return page;
-            });
   }
 
   @Override

@@ -24,6 +24,7 @@ final class ChangeQueue {
   private final Deque<PendingChange> ready = new ArrayDeque<>();
 
   private long bytes;
+  private long snapshotBytes;
 
   boolean isEmpty() {
     return all.isEmpty();
@@ -34,12 +35,18 @@ final class ChangeQueue {
     return bytes;
   }
 
+  /** The whole size of the snapshots that are being saved. */
+  long snapshotBytes() {
+    return snapshotBytes;
+  }
+
   List<PendingChange> matching(Predicate<PendingChange> condition) {
     return all.stream().filter(condition).toList();
   }
 
   void add(PendingChange change) {
     all.add(change);
+    snapshotBytes += change.snapshotBytes;
     bytes += change.operation.length;
     PendingChange predecessor = lastOfLane.put(change.lane, change);
     if (predecessor == null) {
@@ -87,10 +94,10 @@ final class ChangeQueue {
 
   /** Ends a change. It keeps its place in its lane until it is taken or {@link #release}d. */
   void end(PendingChange change) {
-    change.hasEnded = true;
     all.remove(change);
     bytes -= change.operation.length;
-    change.operation = new byte[0];
+    snapshotBytes -= change.snapshotBytes;
+    change.end();
   }
 
   /** Lets the next change of a lane follow one that has ended and is not in flight. */

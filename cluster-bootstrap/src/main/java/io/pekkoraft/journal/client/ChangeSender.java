@@ -50,15 +50,24 @@ final class ChangeSender {
     JournalOperation make(long count, long value);
   }
 
-  /** Returns a stage with the value of the change's last result. */
-  CompletableFuture<Long> submit(PendingChange.Kind kind, String id, long first, Steps steps) {
+  /**
+   * Returns a stage with the value of the change's last result.
+   *
+   * @param snapshotBytes the size of the snapshot that {@code steps} holds, or 0
+   */
+  CompletableFuture<Long> submit(
+      PendingChange.Kind kind, String id, long first, int snapshotBytes, Steps steps) {
     PendingChange change;
     boolean startsTicking;
     synchronized (this) {
+      GroupEpoch epoch = link.epoch(); // first, so that the count is above its first count
       long count = link.nextCount(); // under the lock, so that counts grow within a lane
       change =
           new PendingChange(
-              new PendingChange.Lane(kind, id), link.epoch(), value -> steps.make(count, value));
+              new PendingChange.Lane(kind, id),
+              epoch,
+              snapshotBytes,
+              value -> steps.make(count, value));
       JournalRequestException refusal = admit(change, first);
       if (refusal != null) {
         return CompletableFuture.failedFuture(refusal);
@@ -95,6 +104,13 @@ final class ChangeSender {
       return failure(
           change, Reason.TOO_LARGE, "It has too many events and tags. Write fewer at once.");
     }
+    if (change.snapshotBytes > 0 && queue.snapshotBytes() >= settings.maxWaitingBytes()) {
+      return failure(
+          change,
+          Reason.OVERLOADED,
+          "Snapshots of %d bytes are waiting in this process. Try again later."
+              .formatted(queue.snapshotBytes()));
+    }
     // A failed write stops its entity and a failed snapshot does not, so snapshots give way first.
     boolean isSnapshot = change.lane.kind() == PendingChange.Kind.SNAPSHOTS;
     long limit = isSnapshot ? settings.maxWaitingBytes() / 2 : settings.maxWaitingBytes();
@@ -130,7 +146,8 @@ final class ChangeSender {
       }
       GroupEpoch epoch = batch.get(0).epoch;
       byte[] command =
-          JournalBatch.encode(bootId, link.proposedMicros(), epoch.firstCount(), operations);
+          JournalBatch.encode(
+              bootId, link.timeOfDayMicros(), epoch.number(), epoch.firstCount(), operations);
       CompletionStage<Outcome> outcome;
       try {
         outcome = epoch.view().propose(command, link.attemptTimeout(deadline));
@@ -221,7 +238,10 @@ final class ChangeSender {
       }
       case FENCED -> {
         String why =
-            "The id was recovered elsewhere. Only one entity may write to an id at a time.";
+            change.epoch.firstCount() == 0
+                ? "The id was recovered elsewhere. Only one entity may write to an id at a time."
+                : "The id was recovered elsewhere, or not since the journal was restored. Restart"
+                    + " the entity or this node.";
         fail(change, failure(change, Reason.FENCED, why), completions);
       }
     }

@@ -3,7 +3,6 @@ package io.pekkoraft.journal.client;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.client.ClientScheduler;
-import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,7 +21,6 @@ final class GroupLink {
   private final ClientScheduler scheduler;
   private final Duration timeout;
   private final AtomicLong count = new AtomicLong();
-  private final AtomicLong seenMicros = new AtomicLong();
   private volatile GroupEpoch epoch;
   private volatile boolean closed;
 
@@ -51,20 +49,8 @@ final class GroupLink {
     return !used.equals(epoch);
   }
 
-  /**
-   * The time to propose. It is not below any stamp that this client has read, so that its writes
-   * come after its queries' offsets even when a restore has set the journal's clock back.
-   */
-  long proposedMicros() {
-    return Math.max(time.timeOfDayMicros(), seenMicros.get());
-  }
-
-  void sawStamp(long stamp) {
-    seenMicros.accumulateAndGet(Stamps.micros(stamp), Math::max);
-  }
-
-  long timeOfDayMillis() {
-    return time.timeOfDayMicros() / 1000;
+  long timeOfDayMicros() {
+    return time.timeOfDayMicros();
   }
 
   /** Returns the deadline of a request that begins now. */

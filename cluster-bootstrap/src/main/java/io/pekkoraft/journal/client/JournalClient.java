@@ -25,6 +25,9 @@ import java.util.concurrent.CompletionStage;
  * <p>For one persistence id, the calls of {@link #open} and {@link #write} take effect in the order
  * in which they were made, each in a round trip of its own. The same holds among the deletions of
  * events, among the changes of snapshots, and among the changes of durable state.
+ *
+ * <p>Once the client has seen the epoch change, it can change the snapshots of an id or delete its
+ * events only after it has opened or written that id again.
  */
 public interface JournalClient extends AutoCloseable {
 
@@ -46,7 +49,10 @@ public interface JournalClient extends AutoCloseable {
   /** A write fits into a command if its {@link EntityEvent#sizeBound}s add up to at most this. */
   int maxWriteBytes();
 
-  /** Deletes the events up to and including a number. The highest sequence number is kept. */
+  /**
+   * Deletes the events up to and including a number. The highest sequence number is kept. It fails
+   * if another process owns the id.
+   */
   CompletionStage<Void> deleteTo(String persistenceId, long sequenceNr);
 
   /** Reads at most {@code max} events with {@code from <= sequenceNr <= to}. */

@@ -10,7 +10,8 @@ import java.util.List;
  * @param timeout how long a request is retried. A request of several steps has it for each step
  * @param maxCommandBytes the size of the largest command that the group takes
  * @param maxWaitingBytes how many bytes of writes may be unanswered before further ones fail.
- *     Changes of snapshots fail at half of it
+ *     Changes of snapshots fail at half of it. The snapshots that are being saved have a second
+ *     limit of this size, which the last one may exceed
  * @param commandsInFlight how many commands may be unanswered. Further writes gather meanwhile
  * @param fenceByRecovery whether {@link JournalClient#open} takes an id away from its last writer
  */

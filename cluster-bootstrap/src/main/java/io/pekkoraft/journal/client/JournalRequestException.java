@@ -8,7 +8,7 @@ public final class JournalRequestException extends RuntimeException {
   public enum Reason {
     /** The sequence number or the revision does not follow the stored one. */
     CONFLICT,
-    /** The id was opened again, by this process or by another one. */
+    /** Since the entity opened its id, the id was opened again or the journal was restored. */
     FENCED,
     /** The request does not fit into one command. */
     TOO_LARGE,

@@ -1,6 +1,7 @@
 package io.pekkoraft.journal.client;
 
 import io.pekkoraft.journal.protocol.JournalOperation;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,11 @@ final class PendingChange {
   final Lane lane;
   final GroupEpoch epoch;
   final CompletableFuture<Long> result = new CompletableFuture<>();
-  private final LongFunction<JournalOperation> steps;
+
+  /** The size of the snapshot that the change holds until its last part is stored, or 0. */
+  final int snapshotBytes;
+
+  private @Nullable LongFunction<JournalOperation> steps;
 
   /** The operation to send, its {@link JournalOperation#keyBytes}, and its deadline. */
   byte[] operation = {};
@@ -42,9 +47,11 @@ final class PendingChange {
   @Nullable PendingChange successor;
 
   /** {@code steps} makes an operation from the value of a {@code CONTINUE}. */
-  PendingChange(Lane lane, GroupEpoch epoch, LongFunction<JournalOperation> steps) {
+  PendingChange(
+      Lane lane, GroupEpoch epoch, int snapshotBytes, LongFunction<JournalOperation> steps) {
     this.lane = lane;
     this.epoch = epoch;
+    this.snapshotBytes = snapshotBytes;
     this.steps = steps;
   }
 
@@ -54,9 +61,16 @@ final class PendingChange {
    * @throws IllegalArgumentException if it is not valid
    */
   void prepare(long value, long newDeadline) {
-    JournalOperation step = steps.apply(value);
+    JournalOperation step = Objects.requireNonNull(steps).apply(value);
     operation = step.encode();
     keyBytes = step.keyBytes();
     deadline = newDeadline;
+  }
+
+  /** Lets go of the data, because an ended change can stay in its lane behind a slow one. */
+  void end() {
+    hasEnded = true;
+    operation = new byte[0];
+    steps = null;
   }
 }

@@ -103,12 +103,16 @@ final class EventTable {
     return OperationResult.DONE;
   }
 
-  OperationResult delete(JournalOperation.DeleteEvents deletion, DeletionBudget budget) {
+  OperationResult delete(
+      JournalBatch batch, JournalOperation.DeleteEvents deletion, DeletionBudget budget) {
     String id = deletion.persistenceId();
     EntityHead head = heads.get(id);
     long to = Math.min(deletion.to(), head.highest);
     if (to <= head.deletedTo) {
       return OperationResult.DONE;
+    }
+    if (!WriteFences.mayDelete(head, batch, deletion)) {
+      return WriteFences.fenced(head);
     }
     // A late copy of "delete everything" would delete newer events, so the sender has to name the
     // highest number instead.

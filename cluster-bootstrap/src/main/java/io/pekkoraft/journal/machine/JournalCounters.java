@@ -9,6 +9,10 @@ import io.pekkoraft.journal.store.StoreView;
 
 /** The numbers that belong to the whole journal. They reach the store when it is committed. */
 final class JournalCounters {
+
+  /** No epoch begins later, which leaves room for 2^51 stamps before they would overflow. */
+  private static final long LATEST_EPOCH_MICROS = Stamps.LATEST_MICROS / 2 * 3;
+
   /** The journal's clock. No stamp has a later microsecond, and every future stamp has one. */
   long micros;
 
@@ -21,8 +25,27 @@ final class JournalCounters {
   /** When to look for abandoned uploads next, or 0 if there are no uploads. */
   long sweepMicros;
 
-  void advanceTo(long proposedMicros) {
-    micros = Math.max(micros, Math.min(proposedMicros, Stamps.LATEST_MICROS));
+  /** The latest epoch that a command has named, and how far the clock was ahead of that sender. */
+  private long epoch;
+
+  private long leadMicros;
+
+  /**
+   * Advances the clock to a sender's time of day.
+   *
+   * <p>A clock that is ahead moves only with each stamp, so after a restore it would give out the
+   * lost stamps again, and readers would skip the new events. It therefore begins a new epoch with
+   * the lead that it had.
+   */
+  void advanceTo(long proposedMicros, long ofEpoch) {
+    long now = Math.max(0, Math.min(proposedMicros, Stamps.LATEST_MICROS));
+    boolean isNewEpoch = ofEpoch != 0 && ofEpoch != epoch;
+    long target = isNewEpoch ? Math.min(now + leadMicros, LATEST_EPOCH_MICROS) : now;
+    micros = Math.max(micros, target);
+    if (ofEpoch != 0) {
+      epoch = ofEpoch;
+      leadMicros = micros - now;
+    }
   }
 
   long nextStamp(int slice) {
@@ -33,19 +56,26 @@ final class JournalCounters {
     return Stamps.lastOf(micros);
   }
 
+  long hash() {
+    return (micros * 31 + emptyOpens) * 31 + blobs;
+  }
+
   void save(OrderedStore store) {
-    FieldOutput out = new FieldOutput(33).putByte(JournalLimits.VERSION);
+    FieldOutput out = new FieldOutput(49).putByte(JournalLimits.VERSION);
     out.putLong(micros).putLong(emptyOpens).putLong(blobs).putLong(sweepMicros);
+    out.putLong(epoch).putLong(leadMicros);
     store.put(StoreKeys.COUNTERS, out.toBytes());
   }
 
   void load(StoreView store) {
     byte[] stored = store.get(StoreKeys.COUNTERS);
-    FieldInput in = stored == null ? new FieldInput(new byte[32]) : versioned(stored);
+    FieldInput in = stored == null ? new FieldInput(new byte[48]) : versioned(stored);
     micros = in.getLong();
     emptyOpens = in.getLong();
     blobs = in.getLong();
     sweepMicros = in.getLong();
+    epoch = in.getLong();
+    leadMicros = in.getLong();
   }
 
   private static FieldInput versioned(byte[] stored) {

@@ -76,7 +76,7 @@ public final class JournalMachine implements StateMachine, DurableState {
       return OperationResult.malformed();
     }
     isWhole = false;
-    counters.advanceTo(batch.micros());
+    counters.advanceTo(batch.micros(), batch.epoch());
     uploads.removeAbandoned();
     DeletionBudget budget = new DeletionBudget(deletionUnits);
     List<OperationResult> results = new ArrayList<>(batch.operations().size());
@@ -94,15 +94,24 @@ public final class JournalMachine implements StateMachine, DurableState {
     } else if (operation instanceof JournalOperation.Open open) {
       return events.open(batch.bootId(), open);
     } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
-      return events.delete(deletion, budget);
+      return events.delete(batch, deletion, budget);
+    } else if (operation instanceof JournalOperation.PutState put) {
+      return states.put(batch.bootId(), put);
+    }
+    return changeSnapshots(batch, operation, budget);
+  }
+
+  private OperationResult changeSnapshots(
+      JournalBatch batch, JournalOperation operation, DeletionBudget budget) {
+    EntityHead head = heads.get(operation.persistenceId());
+    if (WriteFences.mayBeOutdated(head, batch)) {
+      return WriteFences.fenced(head);
     } else if (operation instanceof JournalOperation.AddPart add) {
       return snapshots.addPart(batch.bootId(), add);
     } else if (operation instanceof JournalOperation.SaveSnapshot save) {
       return snapshots.save(batch.bootId(), save);
-    } else if (operation instanceof JournalOperation.DeleteSnapshots deletion) {
-      return snapshots.delete(batch.bootId(), deletion, budget);
     }
-    return states.put(batch.bootId(), (JournalOperation.PutState) operation);
+    return snapshots.delete(batch.bootId(), (JournalOperation.DeleteSnapshots) operation, budget);
   }
 
   /** A malformed query throws an exception, which refuses only that read. */
@@ -126,6 +135,12 @@ public final class JournalMachine implements StateMachine, DurableState {
       return uploads.partOf(part);
     }
     return new PageBuilder(0, 0).encode(counters.lastStamp());
+  }
+
+  /** Results do not contain stamps, so only this shows a member that gives out different ones. */
+  @Override
+  public long hashOfState() {
+    return counters.hash();
   }
 
   @Override

@@ -6,12 +6,14 @@ import io.pekkoraft.journal.protocol.OperationResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which writes of events are stored. No clock is involved.
+ * Decides which changes of an entity take effect. No clock is involved.
  *
  * <ol>
  *   <li>A write has to follow the highest sequence number, so a history never forks.
  *   <li>An open makes its process the owner, and only the owner's later writes are stored. So a
  *       write is either included in what a recovery replays, or never stored.
+ *   <li>Only the owner deletes events, so none disappears while the owner replays them.
+ *   <li>After a restore, a process that kept running has to show that its entity is up to date.
  *   <li>A repetition of the latest write succeeds without being stored again.
  * </ol>
  */
@@ -30,9 +32,9 @@ final class WriteFences {
       return OperationResult.DONE;
     }
     if (write.asOwner() && !isLaterWriteOfOwner(head, batch.bootId(), write.count())) {
-      return new OperationResult(OperationResult.Code.FENCED, head.highest);
+      return fenced(head);
     }
-    if (write.follows() != head.highest && !mayBeginAnywhere(head, batch, write)) {
+    if (write.follows() != head.highest && !mayBeginAnywhere(head, batch)) {
       return new OperationResult(OperationResult.Code.CONFLICT, head.highest);
     }
     return null;
@@ -44,12 +46,29 @@ final class WriteFences {
 
   /**
    * An id without events may begin at any number, as it does after a snapshot that was moved in.
-   * But a restore may have lost the events of a running entity, so a process that has seen the
-   * epoch change has to open the id again first.
    */
-  private static boolean mayBeginAnywhere(
-      EntityHead head, JournalBatch batch, JournalOperation.Append write) {
-    boolean mayBeOutdated = write.asOwner() && batch.epochCount() != 0;
-    return head.highest == 0 && (!mayBeOutdated || head.ownerCount > batch.epochCount());
+  private static boolean mayBeginAnywhere(EntityHead head, JournalBatch batch) {
+    return head.highest == 0 && !mayBeOutdated(head, batch);
+  }
+
+  static boolean mayDelete(
+      EntityHead head, JournalBatch batch, JournalOperation.DeleteEvents deletion) {
+    boolean isDeposed = deletion.asOwner() && head.owner != 0 && head.owner != batch.bootId();
+    return !isDeposed && !mayBeOutdated(head, batch);
+  }
+
+  /**
+   * Returns whether the sender's entity may have a state that a restore has lost. That is so from a
+   * change of the epoch until the process opens the id again, or stores a write of it.
+   */
+  static boolean mayBeOutdated(EntityHead head, JournalBatch batch) {
+    long changed = batch.epochCount();
+    boolean hasOpened = head.owner == batch.bootId() && head.ownerCount > changed;
+    boolean hasWritten = head.writer == batch.bootId() && head.writerCount > changed;
+    return changed != 0 && !hasOpened && !hasWritten;
+  }
+
+  static OperationResult fenced(EntityHead head) {
+    return new OperationResult(OperationResult.Code.FENCED, head.highest);
   }
 }

@@ -8,13 +8,14 @@ import java.util.List;
  *
  * @param bootId identifies this start of the sending process. It is never 0
  * @param micros the sender's time of day, in microseconds since 1970
+ * @param epoch the only epoch in which the command can be appended, or 0 if the sender knows none
  * @param epochCount the sender's count when it last saw the epoch change, or 0 if it never did
  */
 public record JournalBatch(
-    long bootId, long micros, long epochCount, List<JournalOperation> operations) {
+    long bootId, long micros, long epoch, long epochCount, List<JournalOperation> operations) {
 
   /** The most bytes that a command has besides its operations. */
-  public static final int HEADER_BYTES = 27;
+  public static final int HEADER_BYTES = 35;
 
   public JournalBatch {
     JournalLimits.require(bootId != 0, "the boot id is 0");
@@ -29,17 +30,23 @@ public record JournalBatch(
 
   public byte[] encode() {
     return encode(
-        bootId, micros, epochCount, operations.stream().map(JournalOperation::encode).toList());
+        bootId,
+        micros,
+        epoch,
+        epochCount,
+        operations.stream().map(JournalOperation::encode).toList());
   }
 
   /** Joins operations that are encoded already. */
-  public static byte[] encode(long bootId, long micros, long epochCount, List<byte[]> operations) {
+  public static byte[] encode(
+      long bootId, long micros, long epoch, long epochCount, List<byte[]> operations) {
     int bytes = HEADER_BYTES - (operations.size() < 0x80 ? 1 : 0);
     for (byte[] operation : operations) {
       bytes += operation.length;
     }
     FieldOutput out = new FieldOutput(bytes).putByte(JournalLimits.VERSION);
-    out.putLong(bootId).putLong(micros).putLong(epochCount).putVarint(operations.size());
+    out.putLong(bootId).putLong(micros).putLong(epoch).putLong(epochCount);
+    out.putVarint(operations.size());
     operations.forEach(out::putRaw);
     return out.toBytes();
   }
@@ -53,7 +60,11 @@ public record JournalBatch(
     FieldInput in = new FieldInput(command).expectVersion();
     JournalBatch batch =
         new JournalBatch(
-            in.getLong(), in.getLong(), in.getLong(), in.getList(JournalOperation::read));
+            in.getLong(),
+            in.getLong(),
+            in.getLong(),
+            in.getLong(),
+            in.getList(JournalOperation::read));
     in.expectEnd();
     return batch;
   }

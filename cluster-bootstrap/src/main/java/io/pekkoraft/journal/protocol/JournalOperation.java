@@ -36,7 +36,7 @@ public sealed interface JournalOperation {
       case 1 -> new Open(id, in.getLong());
       case 2 ->
           new Append(id, in.getLong(), in.getFlag(), in.getLong(), in.getList(EntityEvent::read));
-      case 3 -> new DeleteEvents(id, in.getLong());
+      case 3 -> new DeleteEvents(id, in.getFlag(), in.getLong());
       case 4 -> new AddPart(id, in.getLong(), in.getVarint(), in.getBytes());
       case 5 ->
           new SaveSnapshot(
@@ -111,15 +111,19 @@ public sealed interface JournalOperation {
     }
   }
 
-  /** Deletes the events up to and including a sequence number, or some of the oldest of them. */
-  record DeleteEvents(String persistenceId, long to) implements JournalOperation {
+  /**
+   * Deletes the events up to and including a sequence number, or some of the oldest of them.
+   *
+   * @param asOwner whether the deletion is refused if another process owns the id
+   */
+  record DeleteEvents(String persistenceId, boolean asOwner, long to) implements JournalOperation {
     public DeleteEvents {
       JournalLimits.checkId(persistenceId);
     }
 
     @Override
     public void write(FieldOutput out) {
-      out.putByte(3).putText(persistenceId).putLong(to);
+      out.putByte(3).putText(persistenceId).putFlag(asOwner).putLong(to);
     }
   }
 

@@ -22,7 +22,7 @@ public record OperationResult(Code code, long value) {
     CONTINUE(1),
     /** It does not follow the stored sequence number or revision, which is the value. */
     CONFLICT(2),
-    /** The id was opened again after the writer had opened it. */
+    /** The id was opened again, or the journal was restored, after the sender had opened it. */
     FENCED(3);
 
     private final int number;

@@ -217,6 +217,28 @@ class BatchingJournalClientTest {
   }
 
   @Test
+  void waiting_snapshots_count_with_their_whole_size_and_hold_up_no_write() {
+    int limit = 10 * COMMAND_BYTES;
+    Caller caller =
+        group.new Caller("a", new JournalClientSettings(TIMEOUT, COMMAND_BYTES, limit, 2, true));
+    EntitySnapshot large = new EntitySnapshot(1, 0, value(limit), null);
+    JournalRequestException second =
+        caller.failure(
+            c ->
+                write(c, "held|1", 1)
+                    .thenAcceptBoth(c.saveSnapshot("held|1", large), (x, y) -> {})
+                    .thenAcceptBoth(c.saveSnapshot("held|2", large), (x, y) -> {})
+                    .thenAcceptBoth(write(c, "held|2", 1), (x, y) -> {}));
+
+    assertThat(second.reason()).isEqualTo(Reason.OVERLOADED);
+    assertThat(numbers(caller, "held|2")).containsExactly(1L);
+    Optional<EntitySnapshot> first =
+        caller.call(c -> c.loadSnapshot("held|1", SnapshotCriteria.ALL));
+    assertThat(first).contains(large);
+    caller.call(c -> c.saveSnapshot("held|2", large));
+  }
+
+  @Test
   void invalid_and_oversized_requests_fail_alone() {
     Caller caller = in("a");
     int room = caller.client.maxWriteBytes() - event(1, 0).get(0).sizeBound();
@@ -278,9 +300,16 @@ class BatchingJournalClientTest {
     group.await(news);
     assertThat(waiting.call(c -> c.persistenceIds(0, 0, 1, c.seenSoFar())).epoch())
         .isNotEqualTo(page.epoch());
+    // The entity may have loaded a snapshot of the earlier epoch, so it has to begin again.
+    assertThat(group.failureOf(recovering.start(c -> c.open("other"))).reason())
+        .isEqualTo(Reason.EPOCH_CHANGED);
     assertThat(recovering.<Long>call(c -> c.open("other"))).isZero();
+    assertThat(recovering.traffic.epochOfLastCommand).isEqualTo(group.member("a").epoch());
     assertThat(writing.failure(c -> write(c, "epoch", 2)).reason()).isEqualTo(Reason.EPOCH_CHANGED);
     assertThat(writing.failure(c -> write(c, "epoch", 2)).reason()).isEqualTo(Reason.CONFLICT);
+    EntitySnapshot lost = new EntitySnapshot(1, 0, value(1), null);
+    assertThat(writing.failure(c -> c.saveSnapshot("epoch", lost)).reason())
+        .isEqualTo(Reason.FENCED);
     writing.call(c -> c.open("epoch").thenCompose(n -> write(c, "epoch", n + 1)));
     assertThat(numbers(writing, "epoch")).containsExactly(1L);
   }

@@ -8,6 +8,7 @@ import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.journal.machine.JournalMachine;
+import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.store.MemoryStore;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
@@ -49,6 +50,7 @@ final class JournalProcesses {
   static final class Traffic {
     final List<Integer> commandSizes = new ArrayList<>();
     int reads;
+    long epochOfLastCommand;
     boolean losesEveryOtherOutcome;
 
     RaftClient around(RaftClient group) {
@@ -56,6 +58,7 @@ final class JournalProcesses {
         @Override
         public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
           commandSizes.add(command.length);
+          epochOfLastCommand = JournalBatch.decode(command).epoch();
           boolean isLost = losesEveryOtherOutcome && commandSizes.size() % 2 == 1;
           return group
               .propose(command, timeout)

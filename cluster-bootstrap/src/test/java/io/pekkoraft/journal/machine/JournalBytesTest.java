@@ -24,10 +24,10 @@ class JournalBytesTest {
   private static final String EVENT =
       "L1 0177 00 07 016d 026531 00 01 0174 L9 "; // number, writer, adapter, payload, ...
   private static final String COMMAND =
-      "01 La L3e8 L0 07 "
+      "01 La L3e8 Le L0 07 "
           + ("01" + ID + "L1 ")
           + ("02" + ID + "L2 01 L0 01 " + EVENT)
-          + ("03" + ID + "L5 ")
+          + ("03" + ID + "01 L5 ")
           + ("05" + ID + "L3 L1 L8 00 01aa ")
           + ("06" + ID + "L4 L0 L0 L5 L6 ")
           + ("04" + ID + "L5 00 01bb ")
@@ -36,7 +36,7 @@ class JournalBytesTest {
   private static final String STATE = ID + "Lfab87 L1 01 " + VALUE + "0174 L8 ";
   private static final String IMAGE =
       "01 0000 03ff "
-          + entry("63", "01 L3ea L1 L2 L23c349e9")
+          + entry("63", "01 L3ea L1 L2 L23c349e9 Le L0")
           + entry("64" + ID, "La L6 " + STATE)
           + entry("65" + ID + "L1", STAMP + EVENT)
           + entry("67 0174 Lfab87", "64" + ID)
@@ -75,12 +75,12 @@ class JournalBytesTest {
         List.of(
             new JournalOperation.Open("a|b", 1),
             new JournalOperation.Append("a|b", 2, true, 0, List.of(event(1, "t"))),
-            new JournalOperation.DeleteEvents("a|b", 5),
+            new JournalOperation.DeleteEvents("a|b", true, 5),
             new JournalOperation.SaveSnapshot("a|b", 3, 1, 8, 0, bytes("aa")),
             new JournalOperation.DeleteSnapshots("a|b", 4, new SnapshotCriteria(0, 0, 5, 6)),
             new JournalOperation.AddPart("a|b", 5, 0, bytes("bb")),
             new JournalOperation.PutState("a|b", 6, 1, value("x"), "t", 8));
-    assertThat(new JournalBatch(10, 1000, 0, operations).encode()).isEqualTo(bytes(COMMAND));
+    assertThat(new JournalBatch(10, 1000, 14, 0, operations).encode()).isEqualTo(bytes(COMMAND));
 
     assertThat(journal.machine.apply(1, bytes(COMMAND)))
         .isEqualTo(bytes("01 01 07 00 L0 00 L0 01 L1 00 L0 00 L0 01 L1 00 L0"));

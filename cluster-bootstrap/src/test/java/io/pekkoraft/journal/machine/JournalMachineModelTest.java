@@ -19,10 +19,14 @@ import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.StampedId;
 import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.RocksStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;
@@ -34,7 +38,9 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Two processes, with clocks an hour apart, write to the same ids. Their commands arrive late, out
@@ -53,7 +59,7 @@ class JournalMachineModelTest {
   void the_machine_agrees_with_its_model_and_with_a_member_that_restarts() throws IOException {
     for (int seed = 1; seed <= SEEDS; seed++) {
       try {
-        new Run(seed).run();
+        new Run(seed, MachineUnderTest.newStore()).run();
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("seed " + seed, e);
       }
@@ -63,11 +69,20 @@ class JournalMachineModelTest {
         .allSatisfy((c, n) -> assertThat(n).isGreaterThan(SEEDS));
   }
 
+  @Test
+  @Tag("slow")
+  void a_member_on_rocksdb_agrees_with_one_in_memory(@TempDir Path directory) throws IOException {
+    RocksStore.Settings settings = new RocksStore.Settings(1 << 20, 1 << 20, Duration.ofDays(7));
+    try (RocksStore store = RocksStore.open(directory, settings)) {
+      new Run(1, store).run();
+    }
+  }
+
   private final class Run {
     private final Random random;
     private final JournalModel model = new JournalModel();
     private final MachineUnderTest steady = new MachineUnderTest(100);
-    private final MachineUnderTest troubled = new MachineUnderTest(1);
+    private final MachineUnderTest troubled;
     private final List<JournalBatch> network = new ArrayList<>();
     private final List<Map.Entry<byte[], byte[]>> log = new ArrayList<>();
     private final long[] counts = new long[2];
@@ -77,8 +92,9 @@ class JournalMachineModelTest {
 
     private long offset;
 
-    Run(long seed) {
+    Run(long seed, OrderedStore store) {
       random = new Random(seed);
+      troubled = new MachineUnderTest(store, 1);
     }
 
     private <T> T any(List<T> items) {
@@ -110,6 +126,7 @@ class JournalMachineModelTest {
       assertThat(delivered)
           .containsAll(model.events.stream().filter(e -> e.event().tags().contains("t")).toList());
       assertThat(troubled.image()).isEqualTo(steady.image());
+      assertThat(troubled.machine.hashOfState()).isEqualTo(steady.machine.hashOfState());
     }
 
     private JournalBatch newBatch(int process, int step) {
@@ -119,7 +136,7 @@ class JournalMachineModelTest {
       }
       // The second process's clock jumps an hour ahead in the middle of the run.
       long skew = process == 0 ? 0 : TimeUnit.HOURS.toMicros(step < 150 ? -1 : 1);
-      return new JournalBatch(process + 1, 10_000_000_000L + step * 5L + skew, 0, operations);
+      return new JournalBatch(process + 1, 10_000_000_000L + step * 5L + skew, 1, 0, operations);
     }
 
     private void addOperation(List<JournalOperation> to, String id, long count) {
@@ -144,7 +161,9 @@ class JournalMachineModelTest {
         }
         case 6 -> {
           if (to.isEmpty() && random.nextBoolean()) {
-            to.add(new JournalOperation.DeleteEvents(id, random.nextLong(highest + 2)));
+            to.add(
+                new JournalOperation.DeleteEvents(
+                    id, count % 2 == 0, random.nextLong(highest + 2)));
           } else {
             SnapshotCriteria older = SnapshotCriteria.ALL.withMaxSequenceNr(highest - 1);
             to.add(new JournalOperation.DeleteSnapshots(id, count, older));
@@ -183,7 +202,11 @@ class JournalMachineModelTest {
         } else if (operation instanceof JournalOperation.PutState put) {
           assertThat(result).isEqualTo(model.put(batch.bootId(), put));
         } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
-          deleted(deletion.persistenceId(), deletion.to(), result);
+          if (model.mayDelete(batch.bootId(), deletion)) {
+            deleted(deletion.persistenceId(), deletion.to(), result);
+          } else {
+            assertThat(result.code()).isIn(Code.FENCED, Code.DONE);
+          }
         }
       }
     }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalOperation.AddPart;
 import io.pekkoraft.journal.protocol.JournalOperation.Append;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -111,6 +113,102 @@ class JournalMachineTest {
   }
 
   @Test
+  void an_entity_that_has_outlived_a_restore_neither_saves_a_snapshot_nor_deletes() {
+    journal.applyAll(A, new Open(ID, 1), write(2, 0, 1, 2), save(3, 1, 0));
+    journal.epochCount = 10;
+    assertThat(
+            journal.applyAll(
+                A,
+                part(11, 0),
+                save(12, 7, 0),
+                new DeleteSnapshots(ID, 13, SnapshotCriteria.exactly(1)),
+                new DeleteEvents(ID, true, 2),
+                new DeleteEvents(ID, false, 2)))
+        .extracting(OperationResult::code)
+        .containsOnly(Code.FENCED);
+    assertThat(newestSnapshot()).isEqualTo("3.0");
+    assertThat(journal.numbersOf(ID)).containsExactly(1L, 2L);
+
+    journal.apply(B, new Open(ID, 20));
+    assertThat(journal.apply(A, save(14, 2, 0)).code()).isEqualTo(Code.FENCED);
+    journal.apply(A, new Open(ID, 15));
+    assertThat(journal.applyAll(A, save(16, 2, 0), new DeleteEvents(ID, true, 2)))
+        .containsOnly(DONE);
+  }
+
+  @Test
+  void without_owners_only_a_write_that_follows_shows_that_a_restore_has_lost_nothing() {
+    journal.epochCount = 10;
+    assertThat(journal.apply(A, new Append(ID, 11, false, 7, List.of(event(8)))).code())
+        .isEqualTo(Code.CONFLICT);
+    assertThat(journal.apply(A, save(12, 7, 0)).code()).isEqualTo(Code.FENCED);
+    assertThat(journal.applyAll(A, new Append(ID, 13, false, 0, List.of(event(1))), save(14, 1, 0)))
+        .containsOnly(DONE);
+  }
+
+  @Test
+  void a_deposed_writer_cannot_delete_the_events_that_the_new_owner_is_replaying() {
+    journal.applyAll(A, new Open(ID, 1), write(2, 0, 1, 2));
+    journal.apply(B, new Open(ID, 1));
+    journal.apply(A, save(3, 2, 0));
+    assertThat(journal.apply(A, new DeleteEvents(ID, true, 2)).code()).isEqualTo(Code.FENCED);
+    assertThat(journal.numbersOf(ID)).containsExactly(1L, 2L);
+    assertThat(journal.apply(B, new DeleteEvents(ID, true, 1))).isEqualTo(DONE);
+    assertThat(journal.apply(A, new DeleteEvents(ID, false, 2))).isEqualTo(DONE);
+  }
+
+  @Test
+  void new_stamps_exceed_those_that_a_restore_has_lost_although_a_clock_was_once_far_ahead()
+      throws IOException {
+    for (long wrong : new long[] {TimeUnit.DAYS.toMicros(999), Long.MAX_VALUE}) {
+      MachineUnderTest member = new MachineUnderTest(2);
+      member.micros = wrong;
+      member.apply(B, new Open("other", 1));
+      member.micros = 1000;
+      member.apply(A, write(1, 0, 1));
+      byte[] backup = member.image();
+
+      for (int restore = 1; restore <= 2; restore++) {
+        member.micros += 1000;
+        member.apply(A, write(9, member.apply(A, new Open(ID, 8)).value(), 3, 4, 5));
+        long offset = member.page(new PageQuery.LastStamp(), FieldInput::getByte).last();
+
+        member.machine.restore(new ByteArrayInputStream(backup));
+        member.micros += 1000;
+        member.epoch = 0;
+        member.apply(A, new Open(ID, 2));
+        member.epoch = 1L + restore;
+        member.apply(A, write(3, 1, 2));
+        assertThat(member.eventsOf(ID, 9).get(1).stamp()).isGreaterThan(offset);
+      }
+    }
+  }
+
+  @Test
+  void new_epochs_cannot_make_the_stamps_overflow() {
+    for (long n = 1; n <= 9; n++) {
+      journal.epoch = n;
+      journal.micros = Long.MAX_VALUE;
+      journal.apply(A, write(n, n - 1, n));
+      journal.micros = Long.MIN_VALUE;
+      journal.applyAll(A);
+    }
+    assertThat(journal.eventsOf(ID, 9))
+        .extracting(StampedEvent::stamp)
+        .isSorted()
+        .doesNotHaveDuplicates()
+        .allMatch(stamp -> stamp > 0);
+  }
+
+  @Test
+  void members_with_equal_results_and_different_stamps_have_different_hashes() {
+    MachineUnderTest other = new MachineUnderTest(2);
+    other.micros++;
+    assertThat(other.apply(A, write(1, 0, 1))).isEqualTo(journal.apply(A, write(1, 0, 1)));
+    assertThat(other.machine.hashOfState()).isNotEqualTo(journal.machine.hashOfState());
+  }
+
+  @Test
   void heads_without_events_expire_and_others_stay() {
     journal.applyAll(A, new Open(ID, 1), write(2, 0, 1));
     for (int i = 0; i < 20; i++) {
@@ -123,10 +221,10 @@ class JournalMachineTest {
   @Test
   void events_are_deleted_in_steps_and_leave_only_the_head_and_the_id() {
     journal.apply(A, write(1, 0, LongStream.rangeClosed(1, 10).toArray()));
-    assertThat(journal.apply(A, new DeleteEvents(ID, Long.MAX_VALUE))).isEqualTo(next(10));
+    assertThat(journal.apply(A, new DeleteEvents(ID, true, Long.MAX_VALUE))).isEqualTo(next(10));
     assertThat(journal.numbersOf(ID)).hasSize(10);
 
-    DeleteEvents all = new DeleteEvents(ID, 10);
+    DeleteEvents all = new DeleteEvents(ID, true, 10);
     assertThat(journal.applyAll(A, all, all, all)).containsOnly(next(10));
     assertThat(journal.numbersOf(ID)).containsExactly(5L, 6L, 7L, 8L, 9L, 10L);
     assertThat(journal.apply(A, all)).isEqualTo(next(10));
@@ -267,11 +365,12 @@ class JournalMachineTest {
         new JournalBatch(
                 A,
                 5,
+                1,
                 0,
                 List.of(
                     new Open(ID, 1),
                     write(2, 0, 1, 2),
-                    new DeleteEvents(ID, 1),
+                    new DeleteEvents(ID, true, 1),
                     part(3, 0),
                     save(3, 1, 1),
                     new DeleteSnapshots(ID, 4, SnapshotCriteria.exactly(1)),
@@ -303,7 +402,7 @@ class JournalMachineTest {
   void a_small_command_cannot_store_a_huge_number_of_keys() {
     EntityEvent tagged = event(1, Collections.nCopies(40_000, "").toArray(new String[0]));
     byte[] write = new Append("x".repeat(1024), 1, true, 0, List.of(tagged)).encode();
-    assertThat(journal.machine.apply(1, JournalBatch.encode(A, 0, 0, List.of(write))))
+    assertThat(journal.machine.apply(1, JournalBatch.encode(A, 0, 0, 0, List.of(write))))
         .isEqualTo(OperationResult.malformed());
   }
 

@@ -83,6 +83,11 @@ final class JournalModel {
     return OperationResult.DONE;
   }
 
+  boolean mayDelete(long bootId, JournalOperation.DeleteEvents deletion) {
+    Request owner = owners.get(deletion.persistenceId());
+    return !deletion.asOwner() || owner == null || owner.bootId == bootId;
+  }
+
   void deleteTo(String id, long sequenceNr) {
     events.removeIf(e -> e.persistenceId().equals(id) && e.event().sequenceNr() <= sequenceNr);
   }

@@ -36,9 +36,10 @@ final class MachineUnderTest {
   final OrderedStore store;
   final JournalMachine machine;
 
-  /** The time of day and the epoch count of the next commands. */
+  /** The time of day, the epoch and the epoch count of the next commands. */
   long micros = 1000;
 
+  long epoch = 1;
   long epochCount;
 
   MachineUnderTest(int cachedHeads) {
@@ -69,7 +70,8 @@ final class MachineUnderTest {
   }
 
   List<OperationResult> applyAll(long bootId, JournalOperation... operations) {
-    byte[] command = new JournalBatch(bootId, micros, epochCount, List.of(operations)).encode();
+    byte[] command =
+        new JournalBatch(bootId, micros, epoch, epochCount, List.of(operations)).encode();
     return Objects.requireNonNull(OperationResult.decode(machine.apply(1, command)));
   }
 
