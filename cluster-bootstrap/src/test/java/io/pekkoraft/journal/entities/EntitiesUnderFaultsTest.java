@@ -123,6 +123,7 @@ class EntitiesUnderFaultsTest {
     entities.await(diary.append("one"));
     cluster.elapse(Duration.ofSeconds(1));
     entities.commit(outdated);
+    cluster.elapse(Duration.ofSeconds(1)); // until its log records the commit
     Disk disk = cluster.machine(outdated).disk();
     cluster.crash(outdated);
     Disk.Copy earlier = disk.copy();
@@ -134,7 +135,10 @@ class EntitiesUnderFaultsTest {
 
     cluster.crash(outdated);
     disk.putBack(earlier);
+    cluster.isolate(outdated);
     cluster.start(outdated);
+    cluster.elapse(Duration.ofSeconds(1)); // it opens the store before it learns of the loss
+    cluster.heal();
     cluster.await(
         "the member sets its files aside",
         LIMIT,
