@@ -1,5 +1,10 @@
 package io.pekkoraft.journal.projection;
 
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.protocol.JournalPage;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -12,21 +17,24 @@ import org.apache.pekko.projection.ProjectionId;
 
 /**
  * The durable state that holds a projection's offset. Call {@link #load} first, and make one call
- * at a time. A change fails if somebody else has changed the state since it was loaded.
+ * at a time. A change fails if somebody else has changed the state since it was loaded, or if the
+ * journal was restored since then.
  */
 public final class OffsetRecord<O> {
-  private static final String STORE = "pekko-raft.journal.state";
   private static final String ENTITY_TYPE = "pekko-raft-projection";
 
   private final DurableStateUpdateStore<O> store;
   private final String persistenceId;
+  private final JournalClient client;
   private volatile long revision;
+  private volatile long epoch;
 
   @SuppressWarnings("unchecked") // The store holds objects of any type.
   public OffsetRecord(ActorSystem<?> system, ProjectionId id) {
+    this.client = JournalGroup.of(system).client();
     this.store =
         DurableStateStoreRegistry.get(system)
-            .getDurableStateStoreFor(DurableStateUpdateStore.class, STORE);
+            .getDurableStateStoreFor(DurableStateUpdateStore.class, RaftJournal.STATE_PLUGIN_ID);
     // The encoded name has no separator, so two projections never share a state.
     this.persistenceId =
         String.join(
@@ -34,8 +42,12 @@ public final class OffsetRecord<O> {
   }
 
   public CompletionStage<Optional<O>> load() {
-    return store
-        .getObject(persistenceId)
+    return readEpoch(ReadConsistency.linearizable())
+        .thenCompose(
+            present -> {
+              epoch = present;
+              return store.getObject(persistenceId);
+            })
         .thenApply(
             stored -> {
               revision = stored.revision();
@@ -45,12 +57,26 @@ public final class OffsetRecord<O> {
 
   public CompletionStage<Done> save(O offset) {
     long next = revision + 1;
-    return store.upsertObject(persistenceId, next, offset, "").thenApply(done -> reached(next));
+    return readEpoch(client.seenSoFar())
+        .thenCompose(
+            present -> {
+              if (present != epoch) {
+                throw new IllegalStateException(
+                    "the offset is not stored, because the journal was recovered, restored or"
+                        + " formed again, and may have lost its event");
+              }
+              return store.upsertObject(persistenceId, next, offset, "");
+            })
+        .thenApply(done -> reached(next));
   }
 
   public CompletionStage<Done> clear() {
     long next = revision + 1;
     return store.deleteObject(persistenceId, next).thenApply(done -> reached(next));
+  }
+
+  private CompletionStage<Long> readEpoch(ReadConsistency consistency) {
+    return client.persistenceIds(0, 0, 1, consistency).thenApply(JournalPage::epoch);
   }
 
   private Done reached(long next) {

@@ -116,6 +116,17 @@ class QueryDemandTest {
   }
 
   @Test
+  void a_query_at_a_member_that_is_behind_waits_for_the_confirmed_events() {
+    cluster.isolate("a");
+    store("behind", 2);
+    Running<Long> stream = world.run("a", numbers("behind", QueryMode.CURRENT));
+    cluster.elapse(Duration.ofSeconds(1));
+    cluster.heal();
+    cluster.await("the end", LIMIT, stream.ended());
+    assertThat(stream.items()).containsExactly(1L, 2L);
+  }
+
+  @Test
   void an_idle_query_reads_nothing_and_a_cancelled_one_leaves_no_wait_behind() {
     Running<Long> stream = world.run("a", numbers("idle", QueryMode.LIVE));
     cluster.elapse(Duration.ofSeconds(15));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.JournalQueryException.Reason;
+import io.pekkoraft.journal.RaftProjection;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.query.QueryCluster.Running;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -18,10 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.query.EventEnvelope;
@@ -30,6 +34,9 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+import org.apache.pekko.projection.ProjectionId;
+import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
+import org.apache.pekko.projection.javadsl.Handler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -188,6 +195,9 @@ class QueryFaultsTest {
       world.store("id", TAG, "1");
       Running<EventEnvelope> live = world.run("d", remote.eventsByTag(TAG, noOffset()));
       world.awaitSize(live.items(), 1);
+      RaftProjection<Offset, ?> projection = cluster.on("d", QueryFaultsTest::seldomSaving);
+      cluster.on("d", system -> system.systemActorOf(projection.behavior(), "p", Props.empty()));
+      cluster.elapse(Duration.ofSeconds(1));
 
       MEMBERS.forEach(cluster::crash);
       Running<EventEnvelope> current = world.run("d", remote.currentEventsByTag(TAG, noOffset()));
@@ -202,6 +212,7 @@ class QueryFaultsTest {
       MEMBERS.forEach(cluster::crash);
       MEMBERS.forEach(name -> cluster.machine(name).disk().wipe());
       MEMBERS.forEach(cluster::start);
+      cluster.elapse(Duration.ofSeconds(10));
       Throwable running = world.failureOf(live.ended());
       Offset lost = live.items().get(1).offset();
       Throwable resumed = world.failureOf(world.run("d", remote.eventsByTag(TAG, lost)).ended());
@@ -209,6 +220,15 @@ class QueryFaultsTest {
           .map(failure -> ((JournalQueryException) failure).reason())
           .containsExactly(Reason.UNAVAILABLE, Reason.EPOCH_CHANGED, Reason.UNKNOWN_OFFSET);
       assertThat(live.items()).map(EventEnvelope::event).containsExactly("1", "2");
+      assertThat(world.find("d", projection::storedOffset)).as("a lost offset").isEmpty();
     }
+  }
+
+  private static RaftProjection<Offset, ?> seldomSaving(ActorSystem<?> system) {
+    return RaftProjection.atLeastOnce(
+            ProjectionId.of("test", TAG),
+            EventSourcedProvider.eventsByTag(system, RaftReadJournal.IDENTIFIER, TAG),
+            () -> Handler.fromFunction(next -> CompletableFuture.completedFuture(Done.done())))
+        .withSaveOffset(100, Duration.ofHours(1));
   }
 }
