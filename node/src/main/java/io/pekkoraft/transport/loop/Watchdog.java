@@ -44,7 +44,8 @@ final class Watchdog {
       LOG.warn(
           "The thread {} has been blocked for {} ms, and all members of this process stand still"
               + " with it. Nothing may block in a state machine that appliesQuickly, or in a"
-              + " callback while pekko-raft.direct-completion is on. Its stack:{}",
+              + " callback while pekko-raft.direct-completion is on. If the stack shows no code of"
+              + " yours, the machine is probably overloaded. Its stack:{}",
           blocked.getName(),
           missed * INTERVAL.toMillis(),
           Arrays.stream(blocked.getStackTrace())
