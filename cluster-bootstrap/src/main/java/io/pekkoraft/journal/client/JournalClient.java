@@ -74,7 +74,8 @@ public interface JournalClient extends AutoCloseable {
   /**
    * Stores a durable state.
    *
-   * @param revision the stored revision plus one. An id without a state takes any positive one
+   * @param revision the stored revision plus one. An id without a state takes any positive one,
+   *     unless the client has seen the epoch change
    * @param tag the empty text for none
    */
   CompletionStage<Void> upsertState(

@@ -96,7 +96,7 @@ public final class JournalMachine implements StateMachine, DurableState {
     } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
       return events.delete(batch, deletion, budget);
     } else if (operation instanceof JournalOperation.PutState put) {
-      return states.put(batch.bootId(), put);
+      return states.put(batch, put);
     }
     return changeSnapshots(batch, operation, budget);
   }

@@ -3,6 +3,7 @@ package io.pekkoraft.journal.machine;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.FieldOutput;
+import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.protocol.PageQuery;
@@ -36,7 +37,8 @@ final class StateTable {
     this.scan = scan;
   }
 
-  OperationResult put(long bootId, JournalOperation.PutState put) {
+  OperationResult put(JournalBatch batch, JournalOperation.PutState put) {
+    long bootId = batch.bootId();
     String id = put.persistenceId();
     byte[] key = StoreKeys.state(id);
     byte[] value = store.get(key);
@@ -51,6 +53,9 @@ final class StateTable {
       tag = put.value() == null ? stored.state.tag() : tag;
     } else if (put.revision() == 0) {
       return OperationResult.DONE;
+    } else if (put.revision() > 1 && batch.epochCount() != 0) {
+      // The sender has outlived a restore, which has lost the earlier revisions.
+      return new OperationResult(OperationResult.Code.CONFLICT, 0);
     }
     long stamp = counters.nextStamp(Stamps.sliceOf(id));
     EntityState state =

@@ -5,6 +5,7 @@ import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One replay of an entity's events. Pekko gives a replay no deadline, so each page has the
  * client's. Other requests are served between two pages.
+ *
+ * <p>Deleted events are left out, but the replay fails if they were deleted after the recovery had
+ * begun to rely on them. The entity would otherwise go on with a state that it never had.
  */
 final class PagedReplay {
   private static final int PAGE_EVENTS = 1000;
@@ -23,19 +27,27 @@ final class PagedReplay {
   private final Executor executor;
   private final String id;
   private final long to;
+  private final @Nullable SnapshotCriteria snapshots;
   private final Consumer<EntityEvent> receiver;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   /**
    * @param executor runs the receiver
    * @param to at most the highest sequence number that the journal has reported for this id
+   * @param snapshots those of which the recovery has loaded the newest, or null if that is unknown
    */
   PagedReplay(
-      JournalClient client, Executor executor, String id, long to, Consumer<EntityEvent> receiver) {
+      JournalClient client,
+      Executor executor,
+      String id,
+      long to,
+      @Nullable SnapshotCriteria snapshots,
+      Consumer<EntityEvent> receiver) {
     this.client = client;
     this.executor = executor;
     this.id = id;
     this.to = to;
+    this.snapshots = snapshots;
     this.receiver = receiver;
   }
 
@@ -53,7 +65,8 @@ final class PagedReplay {
     var unused =
         client
             .eventsOf(id, from, to, (int) Math.min(max, PAGE_EVENTS), client.seenSoFar())
-            .thenAcceptAsync(page -> deliver(page, max, epoch), executor)
+            .thenCompose(page -> check(page, from, epoch).thenApply(sound -> page))
+            .thenAcceptAsync(page -> deliver(page, max), executor)
             .exceptionally(
                 failure -> {
                   done.completeExceptionally(failure);
@@ -61,13 +74,47 @@ final class PagedReplay {
                 });
   }
 
-  private void deliver(JournalPage<StampedEvent> page, long max, @Nullable Long epoch) {
+  /**
+   * @param epoch that of the previous page, or null if this is the first one
+   */
+  private CompletionStage<Void> check(
+      JournalPage<StampedEvent> page, long from, @Nullable Long epoch) {
     if (page.last() < to || (epoch != null && epoch != page.epoch())) {
       throw new JournalRequestException(
           Reason.EPOCH_CHANGED,
           false,
           "The journal was recovered or restored while '" + id + "' replayed its events.");
     }
+    boolean isComplete =
+        !page.items().isEmpty() && page.items().get(0).event().sequenceNr() == from;
+    if (!isComplete && epoch != null) {
+      throw overtaken(); // the previous page has seen an event with this number
+    }
+    if (isComplete || snapshots == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    // Pekko loads the snapshot before the id is opened. In between, the previous owner may have
+    // saved a newer one and deleted the events that it replaces.
+    return client
+        .loadSnapshot(id, snapshots.notBelow(from))
+        .thenAccept(
+            newer -> {
+              if (newer.isPresent()) {
+                throw overtaken();
+              }
+            });
+  }
+
+  private JournalRequestException overtaken() {
+    return new JournalRequestException(
+        Reason.CONFLICT,
+        false,
+        "Another instance of '"
+            + id
+            + "' has deleted events while this one recovered. Start the entity again.");
+  }
+
+  private void deliver(JournalPage<StampedEvent> page, long max) {
     for (StampedEvent stored : page.items()) {
       receiver.accept(stored.event());
     }

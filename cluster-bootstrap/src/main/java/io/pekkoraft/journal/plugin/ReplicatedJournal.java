@@ -5,6 +5,7 @@ import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   private final EventConversion conversion;
   private final TimeAndChance time;
   private final Executor replays;
+  private final LoadedSnapshots loaded;
   private final SkippedNumbers skipped = new SkippedNumbers();
 
   /** Called by Pekko Persistence with the plug-in's section of the configuration. */
@@ -43,6 +45,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     this.conversion = new EventConversion(classic);
     this.time = TimeAndChance.of(system);
     this.replays = classic.dispatchers().lookup(config.getString("replay-dispatcher"));
+    this.loaded = LoadedSnapshots.of(system);
   }
 
   /** Looked up for each request, so that a wrong configuration fails the entity with its reason. */
@@ -95,11 +98,15 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   }
 
   private long follows(AtomicWrite write) {
-    return skipped.take(write.persistenceId(), write.lowestSequenceNr());
+    return skipped.take(write.persistenceId(), writerOf(write), write.lowestSequenceNr());
   }
 
   private void skip(AtomicWrite write, long follows) {
-    skipped.skip(write.persistenceId(), follows, write.highestSequenceNr());
+    skipped.skip(write.persistenceId(), writerOf(write), follows, write.highestSequenceNr());
+  }
+
+  private static String writerOf(AtomicWrite write) {
+    return write.payload().head().writerUuid();
   }
 
   /**
@@ -113,10 +120,14 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     return ScalaFutures.of(
         client()
             .open(persistenceId)
-            .thenApply(
-                highest -> {
-                  skipped.skip(persistenceId, highest, ofSnapshot);
-                  return highest;
+            .whenComplete(
+                (highest, failure) -> {
+                  if (failure == null) {
+                    skipped.skip(persistenceId, SkippedNumbers.NEXT_WRITER, highest, ofSnapshot);
+                  }
+                  if (failure != null || highest <= ofSnapshot) {
+                    loaded.take(persistenceId, ofSnapshot); // no replay follows
+                  }
                 }));
   }
 
@@ -125,8 +136,10 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> receiver) {
     Consumer<EntityEvent> converted =
         event -> receiver.accept(conversion.toPersistent(persistenceId, event));
+    SnapshotCriteria snapshots = loaded.take(persistenceId, from - 1);
     return ScalaFutures.of(
-        new PagedReplay(client(), replays, persistenceId, to, converted).start(from, max));
+        new PagedReplay(client(), replays, persistenceId, to, snapshots, converted)
+            .start(from, max));
   }
 
   @Override

@@ -24,6 +24,7 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
   private final ActorSystem<?> system;
   private final Payloads payloads;
   private final Executor loads;
+  private final LoadedSnapshots loaded;
 
   /** Called by Pekko Persistence with the plug-in's section of the configuration. */
   public ReplicatedSnapshotStore(Config config) {
@@ -31,6 +32,7 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
     this.system = Adapter.toTyped(classic);
     this.payloads = new Payloads(classic);
     this.loads = classic.dispatchers().lookup(config.getString("load-dispatcher"));
+    this.loaded = LoadedSnapshots.of(system);
   }
 
   private JournalClient client() {
@@ -53,10 +55,18 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
+    SnapshotCriteria wanted = convert(criteria);
     return ScalaFutures.of(
         client()
-            .loadSnapshot(persistenceId, convert(criteria))
-            .thenApplyAsync(found -> found.map(stored -> convert(persistenceId, stored)), loads));
+            .loadSnapshot(persistenceId, wanted)
+            .thenApplyAsync(found -> offer(persistenceId, wanted, found), loads));
+  }
+
+  private Optional<SelectedSnapshot> offer(
+      String id, SnapshotCriteria wanted, Optional<EntitySnapshot> found) {
+    Optional<SelectedSnapshot> selected = found.map(stored -> convert(id, stored));
+    loaded.add(id, found.map(EntitySnapshot::sequenceNr).orElse(0L), wanted);
+    return selected;
   }
 
   @Override

@@ -16,6 +16,12 @@ public record SnapshotCriteria(
     return new SnapshotCriteria(minSequenceNr, max, minTimestamp, maxTimestamp);
   }
 
+  /** Leaves out the snapshots with a lower sequence number. */
+  public SnapshotCriteria notBelow(long sequenceNr) {
+    return new SnapshotCriteria(
+        Math.max(minSequenceNr, sequenceNr), maxSequenceNr, minTimestamp, maxTimestamp);
+  }
+
   public boolean includesTimestamp(long timestamp) {
     return minTimestamp <= timestamp && timestamp <= maxTimestamp;
   }

@@ -1,5 +1,8 @@
 package io.pekkoraft.journal.entities;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -8,10 +11,13 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.AbstractPersistentActor;
+import org.apache.pekko.persistence.DeleteMessagesSuccess;
+import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
+import scala.Option;
 
 /** A running classic persistent actor, which does what a test tells it and notes what happens. */
 final class ClassicEntity {
@@ -21,7 +27,11 @@ final class ClassicEntity {
   private final ActorRef actor;
 
   ClassicEntity(ActorSystem<?> system) {
-    Props props = Props.create(Actor.class, () -> new Actor(notes));
+    this(system, Recovery.create());
+  }
+
+  ClassicEntity(ActorSystem<?> system, Recovery recovery) {
+    Props props = Props.create(Actor.class, () -> new Actor(notes, recovery));
     actor =
         ((ExtendedActorSystem) system.classicSystem())
             .systemActorOf(props, SimulatedEntities.newName(system));
@@ -31,15 +41,21 @@ final class ClassicEntity {
     actor.tell(new Run(code), ActorRef.noSender());
   }
 
-  List<String> notes() {
-    return notes;
+  /** Waits for so many notes, checks them and forgets them. */
+  void expect(ApplicationCluster cluster, String... expected) {
+    cluster.await(
+        "the actor's notes", SimulatedEntities.LIMIT, () -> notes.size() >= expected.length);
+    assertThat(notes).containsExactly(expected);
+    notes.clear();
   }
 
   static final class Actor extends AbstractPersistentActor {
     private final List<String> notes;
+    private final Recovery recovery;
 
-    private Actor(List<String> notes) {
+    private Actor(List<String> notes, Recovery recovery) {
       this.notes = notes;
+      this.recovery = recovery;
     }
 
     /** Persists each event by itself, all in one request to the journal. */
@@ -52,6 +68,16 @@ final class ClassicEntity {
     @Override
     public String persistenceId() {
       return "classic";
+    }
+
+    @Override
+    public Recovery recovery() {
+      return recovery;
+    }
+
+    @Override
+    public void onRecoveryFailure(Throwable cause, Option<Object> event) {
+      notes.add("not recovered: " + cause.getClass().getSimpleName());
     }
 
     @Override
@@ -70,6 +96,7 @@ final class ClassicEntity {
           .match(Run.class, run -> run.code().accept(this))
           .match(SaveSnapshotSuccess.class, saved -> notes.add("saved"))
           .match(SaveSnapshotFailure.class, failed -> notes.add("not saved"))
+          .match(DeleteMessagesSuccess.class, deleted -> notes.add("deleted"))
           .build();
     }
 

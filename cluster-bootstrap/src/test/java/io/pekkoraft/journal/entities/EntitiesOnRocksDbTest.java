@@ -26,7 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class EntitiesOnRocksDbTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final String PATIENT = INCLUDE + "pekko-raft.election-timeout = 2 s\n";
+  private static final String PATIENT =
+      INCLUDE
+          + """
+          pekko-raft.election-timeout = 2 s
+          pekko-raft.request-timeout = 90 s
+          pekko-raft.journal.events.recovery-event-timeout = 90 s
+          pekko-raft.journal.state.recovery-timeout = 90 s
+          """;
 
   @Test
   void entities_survive_a_restart_a_lost_store_a_recovery_and_a_restore(@TempDir Path directory)

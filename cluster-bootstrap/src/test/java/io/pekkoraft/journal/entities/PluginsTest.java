@@ -76,9 +76,7 @@ class PluginsTest {
   }
 
   private void expect(ClassicEntity entity, String... notes) {
-    cluster.await("the actor's notes", LIMIT, () -> entity.notes().size() >= notes.length);
-    assertThat(entity.notes()).containsExactly(notes);
-    entity.notes().clear();
+    entity.expect(cluster, notes);
   }
 
   @Test
@@ -102,6 +100,19 @@ class PluginsTest {
     expect(second, "stored 1");
     first.run(actor -> actor.write("late"));
     expect(first, "failed 1: JournalRequestException");
+  }
+
+  @Test
+  void a_rejected_number_that_another_writer_has_used_does_not_let_the_first_go_on() {
+    ClassicEntity first = recover("recovered");
+    first.run(actor -> actor.write("one", UNSERIALIZABLE));
+    expect(first, "stored 1", "rejected 2");
+    ClassicEntity second = recover("1: one", "recovered");
+    second.run(actor -> actor.write("two"));
+    expect(second, "stored 2");
+
+    first.run(actor -> actor.write("three"));
+    expect(first, "failed 3: JournalRequestException");
   }
 
   @Test

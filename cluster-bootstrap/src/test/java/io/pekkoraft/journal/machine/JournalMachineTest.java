@@ -137,6 +137,14 @@ class JournalMachineTest {
   }
 
   @Test
+  void an_entity_that_has_outlived_a_restore_does_not_bring_its_lost_durable_state_back() {
+    journal.epochCount = 10;
+    assertThat(journal.apply(A, new PutState(ID, 11, 8, value("lost"), "", 0)).code())
+        .isEqualTo(Code.CONFLICT);
+    assertThat(journal.apply(A, new PutState(ID, 12, 1, value("new"), "", 0))).isEqualTo(DONE);
+  }
+
+  @Test
   void without_owners_only_a_write_that_follows_shows_that_a_restore_has_lost_nothing() {
     journal.epochCount = 10;
     assertThat(journal.apply(A, new Append(ID, 11, false, 7, List.of(event(8)))).code())

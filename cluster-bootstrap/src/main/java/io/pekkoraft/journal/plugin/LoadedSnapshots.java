@@ -1,0 +1,65 @@
+package io.pekkoraft.journal.plugin;
+
+import io.pekkoraft.journal.protocol.SnapshotCriteria;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the criteria with which a recovery has loaded its snapshot, until it replays its
+ * events. Pekko tells them only to the snapshot store, but a {@link PagedReplay} needs them to tell
+ * whether it may leave out deleted events. Thread-safe.
+ */
+final class LoadedSnapshots implements Extension {
+  /** No replay follows if the entity stops or has another journal, so old loads are forgotten. */
+  private static final int MOST_LOADS = 10_000;
+
+  private static final ExtensionId<LoadedSnapshots> ID =
+      new ExtensionId<>() {
+        @Override
+        public LoadedSnapshots createExtension(ActorSystem<?> system) {
+          return new LoadedSnapshots();
+        }
+      };
+
+  private record Load(String id, long sequenceNr) {}
+
+  /** Two instances of an entity can recover at the same time. */
+  private record Recoveries(SnapshotCriteria criteria, long count) {}
+
+  private final Map<Load, Recoveries> loads = new LinkedHashMap<>();
+
+  private LoadedSnapshots() {}
+
+  static LoadedSnapshots of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /**
+   * @param sequenceNr that of the snapshot that was found, or 0 if there was none
+   */
+  synchronized void add(String id, long sequenceNr, SnapshotCriteria criteria) {
+    Load load = new Load(id, sequenceNr);
+    Recoveries others = loads.remove(load);
+    loads.put(load, new Recoveries(criteria, others == null ? 1 : others.count() + 1));
+    if (loads.size() > MOST_LOADS) {
+      loads.remove(loads.keySet().iterator().next());
+    }
+  }
+
+  /** Returns null if the recovery has not asked the journal's snapshot store. */
+  synchronized @Nullable SnapshotCriteria take(String id, long sequenceNr) {
+    Load load = new Load(id, sequenceNr);
+    Recoveries waiting = loads.remove(load);
+    if (waiting == null) {
+      return null;
+    }
+    if (waiting.count() > 1) {
+      loads.put(load, new Recoveries(waiting.criteria(), waiting.count() - 1));
+    }
+    return waiting.criteria();
+  }
+}
