@@ -20,6 +20,13 @@ public final class QuietLog implements BeforeAllCallback, AfterAllCallback {
       Stream.of("io.pekkoraft", "org.apache.pekko.actor.ActorCell")
           .map(name -> (Logger) LoggerFactory.getLogger(name))
           .toList();
+
+  /** Pekko logs under the names of these plug-ins, and does so by sending messages. */
+  private static final List<Logger> HIDDEN =
+      Stream.of("ReplicatedJournal", "ReplicatedSnapshotStore")
+          .map(name -> (Logger) LoggerFactory.getLogger("io.pekkoraft.journal.plugin." + name))
+          .toList();
+
   private final Level before = ROOT.getLevel();
 
   @Override
@@ -27,6 +34,7 @@ public final class QuietLog implements BeforeAllCallback, AfterAllCallback {
     ROOT.setLevel(Level.OFF);
     if (Boolean.getBoolean("raft.fullstack.log")) {
       SHOWN.forEach(logger -> logger.setLevel(Level.DEBUG));
+      HIDDEN.forEach(logger -> logger.setLevel(Level.OFF));
     }
   }
 
@@ -34,5 +42,6 @@ public final class QuietLog implements BeforeAllCallback, AfterAllCallback {
   public void afterAll(ExtensionContext context) {
     ROOT.setLevel(before);
     SHOWN.forEach(logger -> logger.setLevel(null));
+    HIDDEN.forEach(logger -> logger.setLevel(null));
   }
 }
