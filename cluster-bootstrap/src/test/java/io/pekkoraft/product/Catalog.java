@@ -36,6 +36,15 @@ final class Catalog {
           new Workload.Kind("withLock", 0.7, Group.STRUCTURES, WithLockWorkload::new),
           new Workload.Kind("map calls", 0.7, Group.STRUCTURES, MapCallsWorkload::new));
 
+  /** The first seed that draws from {@link #JOURNAL_WORKLOADS} instead. */
+  static final long FIRST_JOURNAL_SEED = 20_001;
+
+  static final List<Workload.Kind> JOURNAL_WORKLOADS =
+      List.of(
+          new Workload.Kind("entities", 1, Group.JOURNAL, EntityWorkload::new),
+          new Workload.Kind("events by tag", 0.7, Group.JOURNAL, EventQueryWorkload::byTag),
+          new Workload.Kind("events by slices", 0.7, Group.JOURNAL, EventQueryWorkload::bySlices));
+
   static final List<Operation> OPERATIONS =
       List.of(
           new LostDiskOperation(),
@@ -75,9 +84,11 @@ final class Catalog {
   private Catalog() {}
 
   static Stream<Workload.Kind> workloadsOf(long seed) {
-    return seed < FIRST_LATER_SEED
-        ? WORKLOADS.stream()
-        : Stream.concat(WORKLOADS.stream(), LATER_WORKLOADS.stream());
+    if (seed < FIRST_LATER_SEED) {
+      return WORKLOADS.stream();
+    }
+    List<Workload.Kind> further = seed < FIRST_JOURNAL_SEED ? LATER_WORKLOADS : JOURNAL_WORKLOADS;
+    return Stream.concat(WORKLOADS.stream(), further.stream());
   }
 
   /** The names of all that a sweep has to reach. */

@@ -7,7 +7,9 @@ enum Group {
   STRUCTURES("structures"),
   COORDINATION("coordination"),
   /** Runs the definition of {@link ReplicatedWorkload}. */
-  REPLICATED("replicated");
+  REPLICATED("replicated"),
+  /** The replicated journal of Pekko Persistence. */
+  JOURNAL("journal");
 
   final String id;
 

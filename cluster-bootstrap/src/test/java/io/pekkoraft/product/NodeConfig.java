@@ -39,8 +39,21 @@ final class NodeConfig {
 
   Config of(Node node) {
     return parsed.computeIfAbsent(
-        "pekko-raft {\n" + ofMix(run.mix) + ofNode(node) + "}",
+        ofJournal(run.mix) + "pekko-raft {\n" + ofMix(run.mix) + ofNode(node) + "}",
         text -> ConfigFactory.parseString(text).withFallback(COMMON));
+  }
+
+  private static String ofJournal(Mix mix) {
+    if (!mix.groups.contains(Group.JOURNAL)) {
+      return "";
+    }
+    return """
+    pekko.persistence.journal.plugin = pekko-raft.journal.events
+    pekko.persistence.snapshot-store.plugin = pekko-raft.journal.snapshots
+    pekko-raft.journal { enabled = on, query.page-size = 8 }
+    pekko-raft.request-timeout = %d ms
+    """
+        .formatted(EntityWorkload.requestTimeout(mix).toMillis());
   }
 
   private String ofMix(Mix mix) {

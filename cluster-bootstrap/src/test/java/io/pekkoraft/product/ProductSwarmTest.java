@@ -56,6 +56,15 @@ class ProductSwarmTest {
   }
 
   @Test
+  @Tag("sweep")
+  void the_journal_keeps_all_promises() throws Exception {
+    Sweep sweep = Sweep.of(Catalog.FIRST_JOURNAL_SEED, 3, THREADS, false);
+    sweep.requirePassed();
+    assertThat(Catalog.JOURNAL_WORKLOADS).allMatch(kind -> sweep.counts().containsKey(kind.name()));
+    assertThat(sweep.counts()).containsKeys(EntityWorkload.TIMED_OUT, EntityWorkload.REFUSED);
+  }
+
+  @Test
   @Tag("extended")
   @Timeout(value = 12, unit = TimeUnit.HOURS) // the number of seeds is an option
   void many_seeds_keep_all_promises_and_reach_every_situation() throws Exception {

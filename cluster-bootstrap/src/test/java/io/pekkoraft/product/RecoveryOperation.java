@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Most members are lost, and the operator runs {@code recover} on what is left. */
@@ -56,6 +57,7 @@ final class RecoveryOperation implements Operation {
       run.story.tell("recover from " + survivors);
       lost.recoverInto(recovered, run.random::nextLong, run.timeOfDay());
       run.history.beginEra(admitsLoss(plan) ? State.EMPTY : run.history.era().confirmed);
+      run.journal.beginEra(admitsLoss(plan) ? Map.of() : run.journal.stored());
     } catch (OperatorException refused) {
       run.story.tell("recover from " + survivors + " is refused: " + refused.getMessage());
       serveWith(run, survivors);

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The operator goes back to manual or scheduled backups, perhaps after a try on another machine.
@@ -26,6 +27,7 @@ final class RestoreOperation implements Operation {
   public void perform(Run run) throws IOException {
     boolean isScheduled = hasOwnSchedule(run) && run.chance(0.7);
     State kept = isScheduled ? State.EMPTY : run.history.era().confirmed;
+    Map<String, JournalHistory.Written> keptEvents = isScheduled ? Map.of() : run.journal.stored();
     List<Path> paths = isScheduled ? List.of(run.files.schedule) : backUp(run);
     run.elapse(run.random.nextInt(2_000));
     run.deployment.stopAllMembers();
@@ -43,6 +45,7 @@ final class RestoreOperation implements Operation {
       run.story.reached(Situation.RESTORED_FROM_SCHEDULE);
     }
     run.history.beginEra(kept);
+    run.journal.beginEra(keptEvents);
     NewGroup.begin(run, first, stray);
   }
 

@@ -23,6 +23,7 @@ final class Run {
   final Story story;
   final History history;
   final History replicatedHistory;
+  final JournalHistory journal;
   final EffectReceiver effects;
   final RealFiles files;
   final Deployment deployment;
@@ -58,6 +59,7 @@ final class Run {
     story = new Story(world);
     history = new History(this);
     replicatedHistory = new History(this);
+    journal = new JournalHistory(this);
     effects = new EffectReceiver(this);
     deployment = new Deployment(this);
     service = new Service(this);

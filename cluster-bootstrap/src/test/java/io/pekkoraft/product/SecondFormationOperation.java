@@ -3,6 +3,7 @@ package io.pekkoraft.product;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** All disks are lost, and the processes form an empty group of the same name. */
 final class SecondFormationOperation implements Operation {
@@ -17,6 +18,7 @@ final class SecondFormationOperation implements Operation {
     run.deployment.stopAllMembers();
     List<Path> backups = run.files.scheduledBackups();
     run.history.beginEra(State.EMPTY);
+    run.journal.beginEra(Map.of());
     run.deployment.members().forEach(node -> run.deployment.wipe(node, false));
     run.deployment.configureFirstStart();
     run.deployment.members().forEach(run.deployment::start);

@@ -1,0 +1,90 @@
+package io.pekkoraft.product;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Event-sourced entities on the replicated journal, with clocks that are an hour apart. Each
+ * process runs an entity of its own, and now and then starts two that all processes compete for.
+ */
+final class EntityWorkload implements Workload {
+
+  // The counts of the entities that have failed.
+  static final String TIMED_OUT = "an entity without an answer";
+  static final String REFUSED = "a refused entity";
+
+  private static final String KIND = "a write of an entity";
+  private static final List<EntityInstance.Kind> CONTESTED =
+      List.of(
+          new EntityInstance.Kind(EntityInstance.TYPE + "|deleting", true, true),
+          new EntityInstance.Kind(EntityInstance.TYPE + "|keeping", false, true));
+
+  private final Run run;
+
+  /** When the newest confirmed write of each contested entity began. */
+  private final Map<EntityInstance.Kind, Long> served = new HashMap<>();
+
+  EntityWorkload(Run run) {
+    this.run = run;
+  }
+
+  /** The short one is shorter than many faults, so that outcomes stay unknown. */
+  static Duration requestTimeout(Mix mix) {
+    return Duration.ofSeconds(mix.stream("request timeout").nextBoolean() ? 2 : 10);
+  }
+
+  static String ownId(Node node) {
+    return EntityInstance.TYPE + "|" + node;
+  }
+
+  @Override
+  public void start(AppProcess process) {
+    process.node.machine.setTimeOfDayError(Duration.ofHours(run.random.nextInt(-1, 2)));
+    process.expect(Group.JOURNAL, KIND);
+    var own = new EntityInstance.Kind(ownId(process.node), run.chance(0.3), false);
+    process.every(250, new Slot(process, own, began -> process.served(KIND, began))::act);
+    for (EntityInstance.Kind kind : CONTESTED) {
+      process.every(150, new Slot(process, kind, at -> served.merge(kind, at, Math::max))::act);
+    }
+  }
+
+  @Override
+  public List<String> missing(long since) {
+    return CONTESTED.stream()
+        .filter(kind -> served.getOrDefault(kind, -1L) < since)
+        .map(kind -> "a write of " + kind.id())
+        .toList();
+  }
+
+  /** The instances of one entity in one process. Each starts after the previous one has ended. */
+  private final class Slot {
+    private final AppProcess process;
+    private final EntityInstance.Kind kind;
+    private final LongConsumer onConfirmed;
+    private @Nullable EntityInstance instance;
+
+    Slot(AppProcess process, EntityInstance.Kind kind, LongConsumer onConfirmed) {
+      this.process = process;
+      this.kind = kind;
+      this.onConfirmed = onConfirmed;
+    }
+
+    void act() {
+      EntityInstance running = instance;
+      if (running == null || running.hasEnded()) {
+        if (!kind.isContested() || run.chance(0.1)) {
+          instance = new EntityInstance(run, process, kind, onConfirmed);
+        }
+        return;
+      }
+      running.write();
+      if (run.chance(0.03)) {
+        running.stop();
+      }
+    }
+  }
+}

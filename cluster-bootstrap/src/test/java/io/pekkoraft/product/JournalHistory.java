@@ -1,0 +1,174 @@
+package io.pekkoraft.product;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All events that entities have tried to persist, and what is known to be in the journal. An event
+ * is stored as its number in this history, and knows the event that its writer had before it.
+ */
+final class JournalHistory {
+
+  /**
+   * One attempt to persist an event. Compared by identity.
+   *
+   * <p>Moments are counts of {@link #nextMoment}, because virtual time has ties.
+   */
+  static final class Written {
+    static final Written NONE = new Written(0, null, null, 0, 0);
+
+    final long number;
+    final long sequenceNr;
+    final @Nullable Written previous;
+    final long writtenNanos;
+    private final @Nullable Recovered writer;
+    private final long moment;
+
+    private Written(
+        long number,
+        @Nullable Written previous,
+        @Nullable Recovered writer,
+        long moment,
+        long nanos) {
+      this.number = number;
+      this.sequenceNr = previous == null ? 0 : previous.sequenceNr + 1;
+      this.previous = previous;
+      this.writer = writer;
+      this.moment = moment;
+      this.writtenNanos = nanos;
+    }
+
+    /** Whether the other event is this one, or has led to it. */
+    boolean includes(Written other) {
+      Written event = this;
+      while (event != null && event.sequenceNr > other.sequenceNr) {
+        event = event.previous;
+      }
+      return event == other;
+    }
+
+    @Override
+    public String toString() {
+      return writer == null
+          ? "no event"
+          : "event %d (#%d, written at %s)".formatted(sequenceNr, number, writer.process.node);
+    }
+  }
+
+  /** A finished recovery of an entity, with the moments at which it began and ended. */
+  record Recovered(AppProcess process, Written state, long began, long ended) {}
+
+  private final Run run;
+  private final List<Written> events = new ArrayList<>(List.of(Written.NONE));
+
+  /** The newest event of each id that was confirmed, replayed or delivered in this era. */
+  private final Map<String, Written> stored = new HashMap<>();
+
+  private final Map<String, List<Recovered>> recoveries = new HashMap<>();
+  private final Map<String, Long> deletable = new HashMap<>();
+  private long moment;
+  private int era;
+
+  JournalHistory(Run run) {
+    this.run = run;
+  }
+
+  long nextMoment() {
+    return ++moment;
+  }
+
+  /** Counts recoveries, restores and second formations of the journal's group. */
+  int era() {
+    return era;
+  }
+
+  /** Another group takes the place of the present one, and has at least these events. */
+  void beginEra(Map<String, Written> kept) {
+    era++;
+    stored.clear();
+    stored.putAll(kept);
+    recoveries.clear();
+  }
+
+  Map<String, Written> stored() {
+    return new HashMap<>(stored);
+  }
+
+  Written stored(String id) {
+    return stored.getOrDefault(id, Written.NONE);
+  }
+
+  Written event(long number) {
+    return events.get(Math.toIntExact(number));
+  }
+
+  Written newEvent(Recovered writer, Written previous) {
+    Written event = new Written(events.size(), previous, writer, nextMoment(), run.now());
+    events.add(event);
+    return event;
+  }
+
+  void allowDeletion(String id, long toSequenceNr) {
+    deletable.merge(id, toSequenceNr, Math::max);
+  }
+
+  boolean mayBeDeleted(String id, long sequenceNr) {
+    return sequenceNr <= deletable.getOrDefault(id, 0L);
+  }
+
+  /** The journal has confirmed, replayed or delivered this event in the present era. */
+  void saw(String id, Written event) {
+    Written known = stored(id);
+    run.require(
+        event.includes(known) || known.includes(event),
+        Invariant.NO_FORK,
+        () -> id + " has " + event + " on one branch, and " + known + " on another");
+    if (event.sequenceNr > known.sequenceNr) {
+      stored.put(id, event);
+      recoveries
+          .getOrDefault(id, List.of())
+          .forEach(recovery -> requireFenced(id, event, known, recovery));
+    }
+  }
+
+  /**
+   * A recovery has begun and ended in the present era.
+   *
+   * @param before what was known to be stored when it began
+   */
+  void recovered(String id, Recovered recovery, Written before) {
+    run.require(
+        recovery.state.includes(before),
+        Invariant.CONFIRMED_IS_KEPT,
+        () ->
+            "%s has recovered at %s with %s, after %s"
+                .formatted(id, recovery.process.node, recovery.state, before));
+    saw(id, recovery.state);
+    requireFenced(id, stored(id), recovery.state, recovery);
+    recoveries.computeIfAbsent(id, none -> new ArrayList<>()).add(recovery);
+  }
+
+  /** Checks the stored events after {@code checked}, up to {@code newest}, against a recovery. */
+  private void requireFenced(String id, Written newest, Written checked, Recovered recovery) {
+    long after = Math.max(checked.sequenceNr, recovery.state.sequenceNr);
+    for (Written next = newest; next != null && next.sequenceNr > after; next = next.previous) {
+      Written event = next;
+      run.require(
+          !isDeposed(event, recovery),
+          Invariant.RECOVERY_FENCES,
+          () ->
+              "%s has stored %s, although a later instance at %s has recovered with %s"
+                  .formatted(id, event, recovery.process.node, recovery.state));
+    }
+  }
+
+  /** Whether the event was under way, or its writer ran elsewhere, when the recovery began. */
+  private static boolean isDeposed(Written event, Recovered recovery) {
+    Recovered writer = event.writer;
+    return event.moment < recovery.began
+        || (writer != null && writer.process != recovery.process && writer.ended < recovery.began);
+  }
+}
