@@ -73,6 +73,7 @@ public final class JournalMachine implements StateMachine, DurableState {
     try {
       batch = JournalBatch.decode(command);
     } catch (IllegalArgumentException malformed) {
+      requireOwnLog(malformed);
       return OperationResult.malformed();
     }
     isWhole = false;
@@ -85,6 +86,17 @@ public final class JournalMachine implements StateMachine, DurableState {
     }
     isWhole = true;
     return OperationResult.encode(results);
+  }
+
+  /** A log that begins with a foreign command holds the state of an application's own group. */
+  private void requireOwnLog(IllegalArgumentException malformed) {
+    if (counters.micros == 0) {
+      throw new IllegalStateException(
+          "The log of this group begins with a command that is not the journal's, so the state that"
+              + " it holds would be lost. Set pekko-raft.journal.group to another name, and"
+              + " restart. If that command was sent by mistake, skip it.",
+          malformed);
+    }
   }
 
   private OperationResult apply(

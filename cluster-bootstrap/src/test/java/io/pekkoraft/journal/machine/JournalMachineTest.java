@@ -384,6 +384,7 @@ class JournalMachineTest {
                     new DeleteSnapshots(ID, 4, SnapshotCriteria.exactly(1)),
                     new PutState(ID, 5, 1, value("x"), "t", 0)))
             .encode();
+    beginJournal();
     byte[] empty = journal.image();
     int malformed = 0;
     for (int at = 0; at < valid.length; at++) {
@@ -406,8 +407,22 @@ class JournalMachineTest {
     assertThat(malformed).isBetween(100, 4 * valid.length);
   }
 
+  /** Commits a first command, after which malformed ones have a result. */
+  private void beginJournal() throws IOException {
+    journal.machine.apply(1, new JournalBatch(A, 1, 1, 0, List.of(new Open("other", 1))).encode());
+    journal.machine.commit(new byte[1]);
+  }
+
+  /** Otherwise the next commit of the store would let the member discard that group's log. */
   @Test
-  void a_small_command_cannot_store_a_huge_number_of_keys() {
+  void the_log_of_another_group_with_the_same_name_stops_the_member() {
+    assertThatThrownBy(() -> journal.machine.apply(1, new byte[] {'a', 'd', 'd'}))
+        .hasMessageContaining("pekko-raft.journal.group");
+  }
+
+  @Test
+  void a_small_command_cannot_store_a_huge_number_of_keys() throws IOException {
+    beginJournal();
     EntityEvent tagged = event(1, Collections.nCopies(40_000, "").toArray(new String[0]));
     byte[] write = new Append("x".repeat(1024), 1, true, 0, List.of(tagged)).encode();
     assertThat(journal.machine.apply(1, JournalBatch.encode(A, 0, 0, 0, List.of(write))))
