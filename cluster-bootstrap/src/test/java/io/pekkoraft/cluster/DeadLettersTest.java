@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.cluster.formation.FormationEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,9 @@ class DeadLettersTest {
       boolean isStored =
           binding.getValue().unwrapped().equals("pekko-raft-journal")
               || name.equals(FormationEvent.class.getName());
-      if (name.startsWith("io.pekkoraft.") && !isStored) {
+      boolean isForApplication =
+          name.equals(RaftRequestException.class.getName()) || name.contains(".example.");
+      if (name.startsWith("io.pekkoraft.") && !isStored && !isForApplication) {
         said.add(name);
         assertThat(DeadLetterSuppression.class).isAssignableFrom(Class.forName(name));
       }
