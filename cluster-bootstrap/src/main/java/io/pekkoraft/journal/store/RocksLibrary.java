@@ -29,9 +29,9 @@ final class RocksLibrary {
     }
     throw new IOException(
         ("The journal cannot load RocksDB's native library on %s %s: %s. RocksDB unpacks the"
-             + " library into the directory that the environment variable ROCKSDB_SHAREDLIB_DIR"
-             + " names, or else into %s. That directory must be writable and must not be mounted"
-             + " noexec, and the system needs libstdc++.")
+                + " library into the directory that the environment variable ROCKSDB_SHAREDLIB_DIR"
+                + " names, or else into %s. That directory must be writable and must not be mounted"
+                + " noexec, and the system needs libstdc++.")
             .formatted(
                 System.getProperty("os.name"),
                 System.getProperty("os.arch"),
