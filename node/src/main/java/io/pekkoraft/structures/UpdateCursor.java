@@ -116,7 +116,8 @@ final class UpdateCursor<V> {
     return Source.<NotUsed, List<MapUpdate<V>>>unfoldAsync(NotUsed.getInstance(), this::unfold)
         .watchTermination(
             (notUsed, ended) -> {
-              var unused = ended.whenComplete((done, failure) -> stopWaiting());
+              // Without an executor, this stage runs callbacks on the common pool.
+              var unused = ended.whenCompleteAsync((done, failure) -> stopWaiting(), Runnable::run);
               return notUsed;
             })
         .mapConcat(noneOrOne -> noneOrOne);
