@@ -58,6 +58,11 @@ final class RocksOptions implements AutoCloseable {
             .setTtl(rewriteAfter.toSeconds())
             .setPeriodicCompactionSeconds(rewriteAfter.toSeconds())
             .setMaxBackgroundJobs(4)
+            // Each commit adds a small file with keys from the whole range, so each compaction of
+            // level 0 rewrites all of the next level. RocksDB's default would do so after 4 files.
+            .setLevel0FileNumCompactionTrigger(12)
+            .setLevel0SlowdownWritesTrigger(28)
+            .setLevel0StopWritesTrigger(44)
             .setMaxOpenFiles(512)
             // Each commit copies the manifest.
             .setMaxManifestFileSize(256 << 10)
