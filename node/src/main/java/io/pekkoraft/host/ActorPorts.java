@@ -42,6 +42,7 @@ final class ActorPorts implements NodePorts {
   private final TimeAndChance time;
   private final RandomGenerator random;
   private final long features;
+  private final boolean isReadAtFollowers;
   private final NodeObserver observer;
   private final RequestTracer tracer;
   private final AtomicReference<@Nullable Leadership> leadership;
@@ -61,6 +62,7 @@ final class ActorPorts implements NodePorts {
       TimeAndChance time,
       RandomGenerator random,
       long features,
+      boolean isReadAtFollowers,
       NodeObserver observer,
       RequestTracer tracer,
       AtomicReference<@Nullable Leadership> leadership,
@@ -77,6 +79,7 @@ final class ActorPorts implements NodePorts {
     this.time = time;
     this.random = random;
     this.features = features;
+    this.isReadAtFollowers = isReadAtFollowers;
     this.observer = observer;
     this.tracer = tracer;
     this.leadership = leadership;
@@ -144,6 +147,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public long monotonicNanos() {
     return time.monotonicNanos();
+  }
+
+  @Override
+  public boolean isReadAtFollowers() {
+    return isReadAtFollowers;
   }
 
   @Override

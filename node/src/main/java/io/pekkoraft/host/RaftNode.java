@@ -14,6 +14,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.ReadAtFollowers;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.node.NodeObservers;
@@ -353,6 +354,7 @@ public final class RaftNode {
             time,
             new SplittableRandom(time.random().nextLong()),
             SettingsReader.features(context.getSystem().settings().config()),
+            settings.stateMachine() instanceof ReadAtFollowers,
             NodeObservers.of(all, book),
             tracer(context.getSystem(), settings),
             cleanup.leadership(),

@@ -92,7 +92,9 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     /** The leader has to send heartbeats and check that a majority still answers. */
     HEARTBEAT,
     /** A leadership transfer has timed out. */
-    TRANSFER;
+    TRANSFER,
+    /** The leader has to tell its followers of a recent commit. */
+    COMMIT_NOTICE;
 
     @Override
     public <R> R accept(Visitor<R> visitor) {

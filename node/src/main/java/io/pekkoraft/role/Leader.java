@@ -20,6 +20,7 @@ import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.leadership.PublishedLeadership;
 import io.pekkoraft.role.leadership.QuorumWatch;
+import io.pekkoraft.role.replication.CommitNotices;
 import io.pekkoraft.role.replication.Replication;
 import io.pekkoraft.rules.CommitRule;
 import io.pekkoraft.state.RaftEvent;
@@ -44,6 +45,7 @@ public final class Leader extends Role {
   private final Replication replication;
   private final QuorumWatch quorum;
   private final PublishedLeadership leadership;
+  private final CommitNotices notices;
   private long uncommittedBytes;
 
   /**
@@ -60,6 +62,7 @@ public final class Leader extends Role {
     this.replication = parts.replication;
     this.quorum = parts.quorum;
     this.leadership = parts.leadership;
+    this.notices = new CommitNotices(node, replication);
   }
 
   @Override
@@ -213,6 +216,9 @@ public final class Leader extends Role {
     uncommittedBytes -= state().log().payloadBytes(before, now);
     parts.traced.proceed(node.durableIndex(), now);
     subsystems.applying.commitTo(now);
+    if (now > before) {
+      notices.commitAdvanced();
+    }
     parts.timed.proceed();
     parts.transfer.proceed();
     parts.membership.proceed();
@@ -261,6 +267,9 @@ public final class Leader extends Role {
     if (timeout == Timeout.TRANSFER) {
       parts.transfer.proceed();
     }
+    if (timeout == Timeout.COMMIT_NOTICE) {
+      notices.onTimeout();
+    }
     if (timeout != Timeout.HEARTBEAT) {
       return this;
     }
@@ -291,6 +300,7 @@ public final class Leader extends Role {
     subsystems.duplicates.leads(false);
     subsystems.applying.beforeStateGoesBack(null);
     node.cancel(Timeout.HEARTBEAT);
+    notices.cancel();
     parts.transfer.leave();
     parts.membership.leave();
     subsystems.autopilot.leave();

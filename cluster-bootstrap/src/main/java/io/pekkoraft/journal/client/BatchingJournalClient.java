@@ -208,6 +208,11 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   @Override
+  public long epoch() {
+    return link.epoch().number();
+  }
+
+  @Override
   public ReadConsistency seenSoFar() {
     return ReadConsistency.notBefore(link.epoch().seenIndex());
   }

@@ -107,6 +107,9 @@ public interface JournalClient extends AutoCloseable {
    */
   ReadConsistency seenSoFar();
 
+  /** Returns the epoch in which this client sends its requests, or 0 before its first answer. */
+  long epoch();
+
   /**
    * Waits until the log has an entry after {@code index}, or the group is in another epoch. A read
    * with {@link #seenSoFar} then includes that entry. All waits share one request to the group.

@@ -8,6 +8,7 @@ import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.machine.ReadAtFollowers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * a result that says so. From then on nothing is caught: a failure of the store concerns only this
  * member, so it must stop the member and never become a result.
  */
-public final class JournalMachine implements StateMachine, DurableState {
+public final class JournalMachine implements StateMachine, ReadAtFollowers, DurableState {
 
   /**
    * The sizes that tests make small.

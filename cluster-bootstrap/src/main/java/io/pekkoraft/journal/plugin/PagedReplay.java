@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.plugin;
 
+import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
@@ -27,6 +28,7 @@ final class PagedReplay {
   private final Executor executor;
   private final String id;
   private final long to;
+  private final long epoch;
   private final @Nullable SnapshotCriteria snapshots;
   private final Consumer<EntityEvent> receiver;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -47,25 +49,29 @@ final class PagedReplay {
     this.executor = executor;
     this.id = id;
     this.to = to;
+    this.epoch = client.epoch();
     this.snapshots = snapshots;
     this.receiver = receiver;
   }
 
   /** Replays at most {@code max} events. The stage fails with what the receiver throws. */
   CompletionStage<Void> start(long from, long max) {
-    read(Math.max(1, from), max, null);
+    read(Math.max(1, from), max, true);
     return done;
   }
 
-  private void read(long from, long max, @Nullable Long epoch) {
+  private void read(long from, long max, boolean isFirst) {
     if (max <= 0 || from > to) {
       done.complete(null);
       return;
     }
+    // A follower may not know yet that the open is committed, and learns it from the leader's
+    // answer.
+    ReadConsistency consistency = isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
     var unused =
         client
-            .eventsOf(id, from, to, (int) Math.min(max, PAGE_EVENTS), client.seenSoFar())
-            .thenCompose(page -> check(page, from, epoch).thenApply(sound -> page))
+            .eventsOf(id, from, to, (int) Math.min(max, PAGE_EVENTS), consistency)
+            .thenCompose(page -> check(page, from, isFirst).thenApply(sound -> page))
             .thenAcceptAsync(page -> deliver(page, max), executor)
             .exceptionally(
                 failure -> {
@@ -74,12 +80,8 @@ final class PagedReplay {
                 });
   }
 
-  /**
-   * @param epoch that of the previous page, or null if this is the first one
-   */
-  private CompletionStage<Void> check(
-      JournalPage<StampedEvent> page, long from, @Nullable Long epoch) {
-    if (page.last() < to || (epoch != null && epoch != page.epoch())) {
+  private CompletionStage<Void> check(JournalPage<StampedEvent> page, long from, boolean isFirst) {
+    if (page.last() < to || epoch != page.epoch()) {
       throw new JournalRequestException(
           Reason.EPOCH_CHANGED,
           false,
@@ -87,7 +89,7 @@ final class PagedReplay {
     }
     boolean isComplete =
         !page.items().isEmpty() && page.items().get(0).event().sequenceNr() == from;
-    if (!isComplete && epoch != null) {
+    if (!isComplete && !isFirst) {
       throw overtaken(); // the previous page has seen an event with this number
     }
     if (isComplete || snapshots == null) {
@@ -118,6 +120,6 @@ final class PagedReplay {
     for (StampedEvent stored : page.items()) {
       receiver.accept(stored.event());
     }
-    read(page.next(), page.atEnd() ? 0 : max - page.items().size(), page.epoch());
+    read(page.next(), page.atEnd() ? 0 : max - page.items().size(), false);
   }
 }

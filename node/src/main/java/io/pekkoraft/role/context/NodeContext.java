@@ -70,6 +70,10 @@ public final class NodeContext {
     return identity.witness();
   }
 
+  public boolean isReadAtFollowers() {
+    return ports.isReadAtFollowers();
+  }
+
   public NodeSettings settings() {
     return settings;
   }

@@ -99,6 +99,11 @@ public interface NodePorts {
     return Applier.NO_STORE;
   }
 
+  /** Whether the state machine is marked as {@link io.pekkoraft.machine.ReadAtFollowers}. */
+  default boolean isReadAtFollowers() {
+    return false;
+  }
+
   /** Which features it may use, one bit each, as {@link Feature} has them. */
   default long features() {
     return Feature.ALL;

@@ -97,6 +97,16 @@ final class HeartbeatSender {
     return now;
   }
 
+  /** Sends a heartbeat to the followers that are not being probed or sent a snapshot. */
+  void announceCommit() {
+    long now = clock.stamp();
+    for (Progress progress : replication.followers()) {
+      if (progress.mode() == Progress.Mode.REPLICATE) {
+        node.send(progress.follower, heartbeat(progress, now));
+      }
+    }
+  }
+
   /** Notes whether the follower's results equal the leader's. The next heartbeat depends on it. */
   void compareResults(Progress progress, HeartbeatReply reply) {
     int own = results.hashAt(reply.appliedIndex());

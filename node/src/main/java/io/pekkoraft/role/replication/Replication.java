@@ -311,6 +311,10 @@ public final class Replication {
     heartbeats.sendToAll();
   }
 
+  void announceCommit() {
+    heartbeats.announceCommit();
+  }
+
   /** {@link HeartbeatSender#askWhetherLeading}. */
   public long askWhetherLeading() {
     return heartbeats.askWhetherLeading();

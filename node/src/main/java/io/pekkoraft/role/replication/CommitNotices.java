@@ -1,0 +1,43 @@
+package io.pekkoraft.role.replication;
+
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.role.context.NodeContext;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sends an extra heartbeat shortly after a commit. Followers learn of a commit with the next entry,
+ * so the last entry before a pause would otherwise wait for a whole heartbeat interval. One
+ * heartbeat serves all commits until the timer fires, so the cost does not grow with the load.
+ */
+public final class CommitNotices {
+  /** Pekko's scheduler rounds this up to its tick, which is 10 ms by default. */
+  private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  private final NodeContext node;
+  private final Replication replication;
+  private boolean isArmed;
+
+  public CommitNotices(NodeContext node, Replication replication) {
+    this.node = node;
+    this.replication = replication;
+  }
+
+  public void commitAdvanced() {
+    if (!isArmed && node.isReadAtFollowers()) {
+      isArmed = true;
+      node.arm(Timeout.COMMIT_NOTICE, DELAY_NANOS);
+    }
+  }
+
+  public void onTimeout() {
+    isArmed = false;
+    replication.announceCommit();
+  }
+
+  /** Call it when the member stops leading. */
+  public void cancel() {
+    if (isArmed) {
+      node.cancel(Timeout.COMMIT_NOTICE);
+    }
+  }
+}
