@@ -13,6 +13,8 @@
     <maven.compiler.source>17</maven.compiler.source>
     <maven.compiler.target>17</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <release.sources>../it/shaded-jar/src/main/java</release.sources>
+    <release.resources>../it/spring-boot/src/main/resources</release.resources>
   </properties>
 
   <repositories>
@@ -51,10 +53,10 @@
 
   <build>
     <directory>${release.target}</directory>
-    <sourceDirectory>../it/shaded-jar/src/main/java</sourceDirectory>
+    <sourceDirectory>${release.sources}</sourceDirectory>
     <resources>
       <resource>
-        <directory>../it/spring-boot/src/main/resources</directory>
+        <directory>${release.resources}</directory>
       </resource>
     </resources>
   </build>
