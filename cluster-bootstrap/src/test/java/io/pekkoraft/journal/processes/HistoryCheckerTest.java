@@ -1,0 +1,65 @@
+package io.pekkoraft.journal.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.journal.processes.HistoryChecker.Seen;
+import org.junit.jupiter.api.Test;
+
+class HistoryCheckerTest {
+  private static final String ID = "keeping-0";
+  private static final Seen FIRST = new Seen(ID, 1, "first", 10);
+  private static final Seen SECOND = new Seen(ID, 2, "second", 20);
+
+  private final HistoryChecker checker = new HistoryChecker();
+
+  @Test
+  void two_events_with_one_number_are_a_fork() {
+    checker.stored(FIRST);
+    checker.stored(new Seen(ID, 1, "other", 30));
+    assertViolation("has forked");
+  }
+
+  @Test
+  void a_recovery_may_miss_only_events_that_were_confirmed_after_its_start() {
+    checker.stored(SECOND);
+    checker.recovered("a", new Seen(ID, 1, "first", 30), 19);
+    checker.recovered("b", new Seen(ID, 1, "first", 30), 21);
+    assertViolation("is lost: node b");
+  }
+
+  @Test
+  void a_replay_with_a_gap_is_a_violation() {
+    checker.recovered("a", new Seen(ID, 2, Chain.BROKEN, 30), 25);
+    assertViolation("do not follow each other");
+  }
+
+  @Test
+  void each_query_gets_an_event_once() {
+    checker.delivered("a", FIRST);
+    checker.delivered("b", FIRST);
+    checker.delivered("b", FIRST);
+    assertViolation("Query b has repeated");
+  }
+
+  @Test
+  void a_query_may_skip_only_events_of_an_entity_that_deletes() {
+    checker.delivered("a", new Seen("deleting-1", 2, "second", 20));
+    checker.delivered("b", SECOND);
+    assertViolation("Query b has skipped");
+  }
+
+  @Test
+  void a_reader_is_complete_only_with_the_last_event() {
+    checker.delivered("a", FIRST);
+    checker.recovered("a", FIRST, 5);
+    assertThat(checker.hasDeliveredAll("a")).isTrue();
+    assertThat(checker.hasRecoveredAll("a")).isTrue();
+    checker.stored(SECOND);
+    assertThat(checker.hasDeliveredAll("a")).isFalse();
+    assertThat(checker.hasRecoveredAll("a")).isFalse();
+  }
+
+  private void assertViolation(String text) {
+    assertThat(checker.violations()).singleElement().asString().contains(text);
+  }
+}

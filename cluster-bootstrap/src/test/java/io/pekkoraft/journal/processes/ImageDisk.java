@@ -1,0 +1,91 @@
+package io.pekkoraft.journal.processes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * An ext4 file system in an image file. It is mounted only in the mount namespace of the process
+ * that uses it, so the mount ends with that process.
+ */
+record ImageDisk(Path image, Path mountPoint) {
+  private static final String CONTROL_FILE = "not-flushed";
+  private static final int CONTROL_BYTES = 1 << 16;
+
+  /**
+   * Takes a process id, a directory and an image for each disk. It stops all processes first, so
+   * that none sees an error, and then shuts ext4 down without a flush. It refuses a directory that
+   * is not on its image.
+   */
+  private static final String POWER_OFF =
+      """
+      import fcntl, os, signal, struct, sys
+      for pid in sys.argv[1::3]:
+          os.kill(int(pid), signal.SIGSTOP)
+      for directory, image in zip(sys.argv[2::3], sys.argv[3::3]):
+          opened = os.open(directory, os.O_RDONLY)
+          device = os.fstat(opened).st_dev
+          with open(f'/sys/dev/block/{os.major(device)}:{os.minor(device)}/loop/backing_file') as name:
+              if not os.path.samefile(name.read().strip(), image):
+                  sys.exit(f'{directory} is not on {image}')
+          fcntl.ioctl(opened, 0x8004587d, struct.pack('I', 2))
+      """;
+
+  /** Replaces the image with an empty file system. */
+  void format() throws IOException {
+    Files.createDirectories(mountPoint);
+    Files.deleteIfExists(image);
+    try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
+      file.setLength(2L << 30);
+    }
+    run(List.of("mkfs.ext4", "-q", "-F", "-E", "lazy_journal_init=1", image.toString()));
+  }
+
+  /** Returns the beginning of a command line, which runs the rest with this disk. */
+  List<String> around() {
+    String script = "mount -o loop \"$0\" \"$1\" && shift && exec \"$@\"";
+    return List.of(
+        "unshare", "--mount", "sh", "-c", script, image.toString(), mountPoint.toString());
+  }
+
+  /** Discards what the processes have not flushed. The caller then has to kill them. */
+  static void powerOff(Map<Long, ImageDisk> disksByPid) throws IOException {
+    List<String> command = new ArrayList<>(List.of("python3", "-c", POWER_OFF));
+    for (Map.Entry<Long, ImageDisk> entry : disksByPid.entrySet()) {
+      ImageDisk disk = entry.getValue();
+      Path directory = disk.seenBy(entry.getKey());
+      Files.write(directory.resolve(CONTROL_FILE), new byte[CONTROL_BYTES]);
+      command.addAll(
+          List.of(entry.getKey().toString(), directory.toString(), disk.image.toString()));
+    }
+    run(command);
+  }
+
+  /**
+   * Deletes the file that {@link #powerOff} did not flush, and returns whether its data was lost.
+   */
+  boolean removeControlFile(long pid) throws IOException {
+    Path control = seenBy(pid).resolve(CONTROL_FILE);
+    boolean lost = !Files.exists(control) || Files.size(control) < CONTROL_BYTES;
+    Files.deleteIfExists(control);
+    return lost;
+  }
+
+  private Path seenBy(long pid) {
+    return Path.of("/proc/" + pid + "/root" + mountPoint);
+  }
+
+  private static void run(List<String> command) throws IOException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    if (process.onExit().join().exitValue() != 0) {
+      throw new IOException(command.get(0) + " failed: " + output);
+    }
+  }
+}
