@@ -445,7 +445,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <!-- The projects in src/it import the BOM, which the invoker plugin does not install. See it.bom.phase. -->
+          <!-- The projects in src/it need these POMs, which the invoker plugin does not install. See it.bom.phase. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
@@ -459,6 +459,18 @@
               <configuration>
                 <file>${project.basedir}/../cluster-bootstrap/src/poms/bom/pom.xml</file>
                 <pomFile>${project.basedir}/../cluster-bootstrap/src/poms/bom/pom.xml</pomFile>
+                <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
+              </configuration>
+            </execution>
+            <execution>
+              <id>journal-for-projects</id>
+              <phase>${it.bom.phase}</phase>
+              <goals>
+                <goal>install-file</goal>
+              </goals>
+              <configuration>
+                <file>${project.basedir}/../cluster-bootstrap/src/poms/journal/pom.xml</file>
+                <pomFile>${project.basedir}/../cluster-bootstrap/src/poms/journal/pom.xml</pomFile>
                 <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
               </configuration>
             </execution>

@@ -308,7 +308,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The second tier also builds and tests the project of docs/tutorial.md, which TutorialIT then runs. -->
+      <!-- The second tier also builds the tutorial and the shopping carts, which TutorialIT and CartsIT then run. -->
       <id>ci</id>
       <build>
         <plugins>
@@ -317,7 +317,7 @@
             <artifactId>maven-invoker-plugin</artifactId>
             <executions>
               <execution>
-                <id>build-tutorial</id>
+                <id>build-examples</id>
                 <phase>pre-integration-test</phase>
                 <goals>
                   <goal>install</goal>
@@ -326,6 +326,7 @@
                 <configuration>
                   <pomIncludes>
                     <pomInclude>tutorial/pom.xml</pomInclude>
+                    <pomInclude>carts/pom.xml</pomInclude>
                   </pomIncludes>
                   <goals>
                     <goal>package</goal>
@@ -340,6 +341,7 @@
             <configuration>
               <systemPropertyVariables>
                 <raft.tutorial>${project.build.directory}/it/tutorial</raft.tutorial>
+                <raft.carts>${project.build.directory}/it/carts</raft.carts>
               </systemPropertyVariables>
             </configuration>
           </plugin>
