@@ -111,6 +111,11 @@ public final class JournalGroup implements SystemGroup {
     return started().client();
   }
 
+  /** Returns a client with a boot id of its own, which the caller has to close. */
+  public JournalClient separateClient() {
+    return newClient(started().group());
+  }
+
   /** Empty in a process without a member. */
   public Optional<RaftMember> member() {
     return Optional.ofNullable(started().member());

@@ -7,9 +7,11 @@ import io.pekkoraft.journal.client.PendingChange.Kind;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
 import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalLimits;
 import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.MigrationOperation;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
@@ -23,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -220,6 +223,26 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletableFuture<Void> awaitNews(long index, long epoch) {
     return news.await(index, epoch);
+  }
+
+  @Override
+  public CompletionStage<Void> migrate(MigrationOperation operation) {
+    return change(Kind.EVENTS, operation.persistenceId(), 0, (count, none) -> operation);
+  }
+
+  @Override
+  public <T> CompletionStage<JournalPage<T>> read(PageQuery query, Function<FieldInput, T> item) {
+    return reader.read(() -> query, ReadConsistency.linearizable(), item);
+  }
+
+  @Override
+  public long waitingBytes() {
+    return sender.waitingBytes();
+  }
+
+  @Override
+  public long failures(JournalRequestException.Reason reason) {
+    return sender.failures(reason);
   }
 
   @Override

@@ -9,7 +9,9 @@ import io.pekkoraft.journal.protocol.OperationResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ final class ChangeSender {
   private final JournalClientSettings settings;
   private final long bootId;
   private final ChangeQueue queue = new ChangeQueue();
+  private final Map<Reason, Long> failures = new EnumMap<>(Reason.class);
   private int inFlight;
   private boolean isPaused;
   private boolean isTicking;
@@ -42,6 +45,14 @@ final class ChangeSender {
 
   int maxOperationBytes() {
     return settings.maxCommandBytes() - JournalBatch.HEADER_BYTES;
+  }
+
+  synchronized long waitingBytes() {
+    return queue.bytes();
+  }
+
+  synchronized long failures(Reason reason) {
+    return failures.getOrDefault(reason, 0L);
   }
 
   /** Makes the operations of a change. */
@@ -70,6 +81,7 @@ final class ChangeSender {
               value -> steps.make(count, value));
       JournalRequestException refusal = admit(change, first);
       if (refusal != null) {
+        failures.merge(refusal.reason(), 1L, Long::sum);
         return CompletableFuture.failedFuture(refusal);
       }
       queue.add(change);
@@ -236,6 +248,12 @@ final class ChangeSender {
                     result.value());
         fail(change, failure(change, Reason.CONFLICT, why), completions);
       }
+      case LOCKED -> {
+        String why =
+            "The journal is locked, because an import has not finished or an export has begun."
+                + " See docs/journal-migration.md.";
+        fail(change, failure(change, Reason.LOCKED, why), completions);
+      }
       case FENCED -> {
         String why =
             change.epoch.firstCount() == 0
@@ -309,6 +327,7 @@ final class ChangeSender {
   private void fail(
       PendingChange change, JournalRequestException failure, List<Runnable> completions) {
     queue.end(change);
+    failures.merge(failure.reason(), 1L, Long::sum);
     completions.add(() -> change.result.completeExceptionally(failure));
   }
 

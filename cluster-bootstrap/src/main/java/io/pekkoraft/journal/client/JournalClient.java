@@ -4,7 +4,10 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
 import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.MigrationOperation;
+import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.protocol.StampSelection;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Reads and writes the replicated journal. An actor system has one client, which is thread-safe.
@@ -118,6 +122,18 @@ public interface JournalClient extends AutoCloseable {
    *     you no longer wait
    */
   CompletableFuture<Void> awaitNews(long index, long epoch);
+
+  /** Sends an operation of an import or an export. Those with the same id keep their order. */
+  CompletionStage<Void> migrate(MigrationOperation operation);
+
+  /** Sends any query. The read is linearizable. */
+  <T> CompletionStage<JournalPage<T>> read(PageQuery query, Function<FieldInput, T> item);
+
+  /** Returns the size of the changes that have no answer yet. */
+  long waitingBytes();
+
+  /** Returns how many changes have failed for a reason. */
+  long failures(JournalRequestException.Reason reason);
 
   /** Fails the unanswered writes and waits, and all later requests. The group is not closed. */
   @Override

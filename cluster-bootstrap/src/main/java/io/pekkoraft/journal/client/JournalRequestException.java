@@ -10,6 +10,8 @@ public final class JournalRequestException extends RuntimeException {
     CONFLICT,
     /** Since the entity opened its id, the id was opened again or the journal was restored. */
     FENCED,
+    /** An import or an export has locked the journal. */
+    LOCKED,
     /** The request does not fit into one command. */
     TOO_LARGE,
     /** An argument is not valid, or the group cannot read the request. */

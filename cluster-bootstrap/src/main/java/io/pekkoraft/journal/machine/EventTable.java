@@ -10,6 +10,7 @@ import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.store.OrderedStore;
 import java.util.ArrayList;
@@ -79,17 +80,8 @@ final class EventTable {
     byte[] ofType = StoreKeys.eventIndex(false, Stamps.entityTypeOf(id));
     for (EntityEvent event : write.events()) {
       long stamp = counters.nextStamp(slice);
-      if (head.highest == 0) {
-        store.put(StoreKeys.numbered(StoreKeys.IDS, stamp), id.getBytes(UTF_8));
-      }
-      FieldOutput value = new FieldOutput(event.sizeBound()).putLong(stamp);
-      event.write(value);
-      byte[] key = StoreKeys.numbered(ofId, event.sequenceNr());
-      store.put(key, value.toBytes());
-      store.put(StoreKeys.numbered(ofType, stamp), key);
-      for (String tag : event.tags()) {
-        store.put(StoreKeys.numbered(StoreKeys.eventIndex(true, tag), stamp), key);
-      }
+      listIfNew(id, head, stamp);
+      put(ofId, ofType, stamp, event);
       head.highest = event.sequenceNr();
     }
     if (write.asOwner()) {
@@ -101,6 +93,46 @@ final class EventTable {
     head.emptyOpen = 0;
     heads.put(id, head);
     return OperationResult.DONE;
+  }
+
+  private void listIfNew(String id, EntityHead head, long stamp) {
+    if (head.highest == 0) {
+      store.put(StoreKeys.numbered(StoreKeys.IDS, stamp), id.getBytes(UTF_8));
+    }
+  }
+
+  private void put(byte[] ofId, byte[] ofType, long stamp, EntityEvent event) {
+    FieldOutput value = new FieldOutput(event.sizeBound()).putLong(stamp);
+    event.write(value);
+    byte[] key = StoreKeys.numbered(ofId, event.sequenceNr());
+    store.put(key, value.toBytes());
+    store.put(StoreKeys.numbered(ofType, stamp), key);
+    for (String tag : event.tags()) {
+      store.put(StoreKeys.numbered(StoreKeys.eventIndex(true, tag), stamp), key);
+    }
+  }
+
+  void importEvent(StampedEvent imported) {
+    String id = imported.persistenceId();
+    long number = imported.event().sequenceNr();
+    EntityHead head = heads.get(id);
+    byte[] ofId = StoreKeys.events(id);
+    if (number > head.highest || store.get(StoreKeys.numbered(ofId, number)) == null) {
+      long stamp = counters.importedStamp(imported.stamp(), id);
+      listIfNew(id, head, stamp);
+      put(ofId, StoreKeys.eventIndex(false, Stamps.entityTypeOf(id)), stamp, imported.event());
+      head.highest = Math.max(head.highest, number);
+      heads.putAndWrite(id, head);
+    }
+  }
+
+  void importHighest(String id, long highest) {
+    EntityHead head = heads.get(id);
+    if (highest > head.highest) {
+      listIfNew(id, head, counters.nextStamp(Stamps.sliceOf(id)));
+      head.highest = highest;
+      heads.putAndWrite(id, head);
+    }
   }
 
   OperationResult delete(

@@ -41,6 +41,12 @@ final class HeadTable {
     }
   }
 
+  /** Also writes the head to the store now, where a scan sees it. */
+  void putAndWrite(String id, EntityHead head) {
+    put(id, head);
+    write(id, head);
+  }
+
   void remove(String id) {
     cached.remove(id);
     store.delete(StoreKeys.head(id));

@@ -52,6 +52,12 @@ final class JournalCounters {
     return Stamps.of(++micros, slice);
   }
 
+  /** Returns the stamp that an imported item brings, or the next one if that is 0. */
+  long importedStamp(long stamp, String id) {
+    micros = Math.max(micros, Stamps.micros(stamp));
+    return stamp == 0 ? nextStamp(Stamps.sliceOf(id)) : stamp;
+  }
+
   long lastStamp() {
     return Stamps.lastOf(micros);
   }

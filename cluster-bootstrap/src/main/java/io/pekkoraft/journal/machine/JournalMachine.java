@@ -5,6 +5,7 @@ import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalOperation;
+import io.pekkoraft.journal.protocol.MigrationOperation;
 import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.OrderedStore;
@@ -47,6 +48,7 @@ public final class JournalMachine implements StateMachine, ReadAtFollowers, Dura
   private final UploadTable uploads;
   private final EntitySnapshotTable snapshots;
   private final StateTable states;
+  private final MigrationWrites migration;
 
   /** False during a change, and so after one that failed, until the state is replaced. */
   private boolean isWhole = true;
@@ -65,6 +67,7 @@ public final class JournalMachine implements StateMachine, ReadAtFollowers, Dura
     this.uploads = new UploadTable(store, counters);
     this.snapshots = new EntitySnapshotTable(store, uploads, bounds.scannedKeys);
     this.states = new StateTable(store, counters, scan);
+    this.migration = new MigrationWrites(store, counters, heads, events, states);
   }
 
   @Override
@@ -102,7 +105,11 @@ public final class JournalMachine implements StateMachine, ReadAtFollowers, Dura
 
   private OperationResult apply(
       JournalBatch batch, JournalOperation operation, DeletionBudget budget) {
-    if (operation instanceof JournalOperation.Append write) {
+    if (operation instanceof MigrationOperation ofMigration) {
+      return migration.apply(batch.bootId(), ofMigration);
+    } else if (!migration.admits(batch.bootId())) {
+      return MigrationWrites.LOCKED;
+    } else if (operation instanceof JournalOperation.Append write) {
       return events.append(batch, write);
     } else if (operation instanceof JournalOperation.Open open) {
       return events.open(batch.bootId(), open);
@@ -132,7 +139,10 @@ public final class JournalMachine implements StateMachine, ReadAtFollowers, Dura
   public byte[] query(byte[] bytes) {
     requireWhole();
     PageQuery query = PageQuery.decode(bytes);
-    if (query instanceof PageQuery.EventsOf ofId) {
+    byte[] ofMigration = MigrationReads.answer(store, query);
+    if (ofMigration != null) {
+      return ofMigration;
+    } else if (query instanceof PageQuery.EventsOf ofId) {
       return events.eventsOf(ofId);
     } else if (query instanceof PageQuery.EventsAfter after) {
       return events.eventsAfter(after);
@@ -201,6 +211,7 @@ public final class JournalMachine implements StateMachine, ReadAtFollowers, Dura
   private void reload() {
     heads.discard();
     counters.load(store);
+    migration.reload();
     isWhole = true;
   }
 

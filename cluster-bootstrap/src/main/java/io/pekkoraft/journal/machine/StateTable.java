@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateTable {
   /** A stored value begins with the boot id and the count of the request that wrote it. */
-  private record Stored(long bootId, long count, EntityState state) {
+  record Stored(long bootId, long count, EntityState state) {
     static Stored decode(byte[] value) {
       FieldInput in = new FieldInput(value);
       return new Stored(in.getLong(), in.getLong(), EntityState.read(in));
@@ -60,11 +60,31 @@ final class StateTable {
     long stamp = counters.nextStamp(Stamps.sliceOf(id));
     EntityState state =
         new EntityState(id, stamp, put.revision(), put.value(), tag, put.timestamp());
-    FieldOutput out = new FieldOutput(512).putLong(bootId).putLong(put.count());
+    write(key, bootId, put.count(), state);
+    return OperationResult.DONE;
+  }
+
+  void importState(EntityState state) {
+    String id = state.persistenceId();
+    byte[] key = StoreKeys.state(id);
+    byte[] value = store.get(key);
+    if (value != null) {
+      indexKeys(Stored.decode(value).state).forEach(store::delete);
+    }
+    long stamp = counters.importedStamp(state.stamp(), id);
+    write(
+        key,
+        0,
+        0,
+        new EntityState(
+            id, stamp, state.revision(), state.value(), state.tag(), state.timestamp()));
+  }
+
+  private void write(byte[] key, long bootId, long count, EntityState state) {
+    FieldOutput out = new FieldOutput(512).putLong(bootId).putLong(count);
     state.write(out);
     store.put(key, out.toBytes());
     indexKeys(state).forEach(indexKey -> store.put(indexKey, key));
-    return OperationResult.DONE;
   }
 
   /** Returns the result of a change that must not be stored, or null if it is to be stored. */

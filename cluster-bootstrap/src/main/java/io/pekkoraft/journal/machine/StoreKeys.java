@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 final class StoreKeys {
   static final byte[] COUNTERS = {'c'};
   static final byte[] IDS = {'i'};
+  static final byte[] MIGRATION = {'m'};
   static final byte[] UPLOADS = {'u'};
   static final byte[] AFTER_UPLOADS = {'u' + 1};
 
@@ -68,6 +69,11 @@ final class StoreKeys {
 
   static byte[] numbered(byte[] prefix, long number) {
     return new FieldOutput(prefix.length + Long.BYTES).putRaw(prefix).putLong(number).toBytes();
+  }
+
+  /** Returns a key that is above all keys of the same kind. */
+  static byte[] endOfKind(byte[] key) {
+    return new byte[] {(byte) (key[0] + 1)};
   }
 
   /** Returns the number at the end of a key. */

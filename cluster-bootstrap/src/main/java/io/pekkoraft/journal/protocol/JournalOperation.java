@@ -9,7 +9,15 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@code count} comes from one counter in the sending process, and is the same in every
  * attempt. Together with the batch's boot id, it identifies a request.
  */
-public sealed interface JournalOperation {
+public sealed interface JournalOperation
+    permits JournalOperation.Open,
+        JournalOperation.Append,
+        JournalOperation.DeleteEvents,
+        JournalOperation.AddPart,
+        JournalOperation.SaveSnapshot,
+        JournalOperation.DeleteSnapshots,
+        JournalOperation.PutState,
+        MigrationOperation {
 
   String persistenceId();
 
@@ -50,6 +58,10 @@ public sealed interface JournalOperation {
               SerializedValue.readOptional(in),
               in.getText(),
               in.getLong());
+      case 8 -> MigrationOperation.ChangeLock.read(in);
+      case 9 -> new MigrationOperation.ImportEvents(in.getList(StampedEvent::read));
+      case 10 -> new MigrationOperation.ImportHighest(id, in.getLong());
+      case 11 -> new MigrationOperation.ImportState(EntityState.read(in));
       default -> throw new IllegalArgumentException("the operation " + kind + " is unknown");
     };
   }

@@ -23,7 +23,9 @@ public record OperationResult(Code code, long value) {
     /** It does not follow the stored sequence number or revision, which is the value. */
     CONFLICT(2),
     /** The id was opened again, or the journal was restored, after the sender had opened it. */
-    FENCED(3);
+    FENCED(3),
+    /** The {@link MigrationLock} does not allow it. */
+    LOCKED(4);
 
     private final int number;
 

@@ -29,6 +29,8 @@ public sealed interface PageQuery {
           case 6 -> new StateOf(in.getText());
           case 7 -> new SnapshotOf(in.getText(), SnapshotCriteria.read(in));
           case 8 -> new PartOf(in.getLong(), in.getVarint());
+          case 9 -> new LockState();
+          case 10 -> new Scan(Table.valueOf(in.getText()), in.getText(), in.getLong());
           default -> throw new IllegalArgumentException("the query " + kind + " is unknown");
         };
     in.expectEnd();
@@ -129,6 +131,33 @@ public sealed interface PageQuery {
     @Override
     public void write(FieldOutput out) {
       out.putByte(8).putLong(blob).putVarint(part);
+    }
+  }
+
+  /** Asks for the {@link MigrationLock}. */
+  record LockState() implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(9);
+    }
+  }
+
+  /** What a {@link Scan} reads. Heads and snapshots are answered with {@link ScannedId}s. */
+  enum Table {
+    EVENTS,
+    HEADS,
+    SNAPSHOTS,
+    STATES
+  }
+
+  /**
+   * Asks for a whole table in the order of its keys, from after the given item. The empty id is
+   * before all. The heads are up to date only while the journal is locked.
+   */
+  record Scan(Table table, String afterId, long afterNumber) implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(10).putText(table.name()).putText(afterId).putLong(afterNumber);
     }
   }
 }

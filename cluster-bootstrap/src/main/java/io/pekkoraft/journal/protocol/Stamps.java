@@ -13,6 +13,9 @@ public final class Stamps {
    */
   public static final long LATEST_MICROS = 1L << 52;
 
+  /** Lower microseconds (before April 1970) stand for the offsets of an imported journal. */
+  private static final long ORDERINGS = 1L << 43;
+
   private Stamps() {}
 
   public static long of(long micros, int slice) {
@@ -40,5 +43,24 @@ public final class Stamps {
   /** Returns the text before the first {@code |}, or the empty text if there is none. */
   public static String entityTypeOf(String persistenceId) {
     return persistenceId.substring(0, Math.max(0, persistenceId.indexOf('|')));
+  }
+
+  /** Returns the stamp of an imported item that had this offset in its former journal. */
+  public static long ofOrdering(long ordering, String persistenceId) {
+    JournalLimits.require(
+        ordering > 0 && ordering < ORDERINGS, "an imported offset must be positive and below 2^43");
+    return of(ordering, sliceOf(persistenceId));
+  }
+
+  /**
+   * Returns the offset of an item: its former one if it was imported with one, or else its stamp.
+   */
+  public static long offsetOf(long stamp) {
+    return micros(stamp) < ORDERINGS ? micros(stamp) : stamp;
+  }
+
+  /** Returns the highest stamp that an offset has passed. */
+  public static long passedBy(long offset) {
+    return offset > 0 && offset < ORDERINGS ? lastOf(offset) : offset;
   }
 }

@@ -14,7 +14,7 @@ enum OffsetFormat {
   /** Returns the offset at which a query continues with the next item. */
   Offset after(long stamp, String persistenceId, long number) {
     if (this == SEQUENCE) {
-      return Offset.sequence(stamp);
+      return Offset.sequence(Stamps.offsetOf(stamp));
     }
     Instant time = timeOf(stamp);
     return new TimestampOffset(time, time, new Map.Map1<String, Object>(persistenceId, number));
@@ -22,7 +22,9 @@ enum OffsetFormat {
 
   /** Returns the offset at which a query delivers this item again. */
   Offset before(long stamp) {
-    return this == SEQUENCE ? Offset.sequence(stamp - 1) : Offset.timestamp(timeOf(stamp));
+    return this == SEQUENCE
+        ? Offset.sequence(Stamps.offsetOf(stamp) - 1)
+        : Offset.timestamp(timeOf(stamp));
   }
 
   static Instant timeOf(long stamp) {

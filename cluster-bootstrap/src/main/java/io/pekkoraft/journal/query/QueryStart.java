@@ -31,7 +31,8 @@ record QueryStart(long after, long reached, Map<String, Long> seen) {
       return BEGINNING;
     }
     if (offset instanceof Sequence sequence && sequence.value() >= 0) {
-      return new QueryStart(sequence.value(), sequence.value(), Map.of());
+      long stamp = Stamps.passedBy(sequence.value());
+      return new QueryStart(stamp, stamp, Map.of());
     }
     if (offset instanceof TimestampOffset timestamp && !timestamp.timestamp().isAfter(LATEST)) {
       return at(timestamp);

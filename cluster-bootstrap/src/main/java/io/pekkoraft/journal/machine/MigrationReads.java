@@ -1,0 +1,83 @@
+package io.pekkoraft.journal.machine;
+
+import io.pekkoraft.journal.protocol.FieldInput;
+import io.pekkoraft.journal.protocol.FieldOutput;
+import io.pekkoraft.journal.protocol.MigrationLock;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.ScannedId;
+import io.pekkoraft.journal.store.StoreView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the queries of an import or an export, and refuses those of the application during an
+ * import.
+ */
+final class MigrationReads {
+  private MigrationReads() {}
+
+  static MigrationLock lock(StoreView store) {
+    byte[] value = store.get(StoreKeys.MIGRATION);
+    return value == null ? MigrationLock.INITIAL : MigrationLock.read(new FieldInput(value));
+  }
+
+  /**
+   * Returns null for an ordinary query that may be answered. Snapshots can always be loaded, since
+   * the import compares them, and a recovery fails at its next step.
+   */
+  static byte @Nullable [] answer(StoreView store, PageQuery query) {
+    if (query instanceof PageQuery.Scan scan) {
+      return scan(store, scan);
+    } else if (query instanceof PageQuery.LockState) {
+      PageBuilder page = new PageBuilder(1, 0);
+      lock(store).write(page.add());
+      return page.encode(0);
+    }
+    boolean isHarmless =
+        query instanceof PageQuery.SnapshotOf
+            || query instanceof PageQuery.PartOf
+            || query instanceof PageQuery.LastStamp;
+    if (!isHarmless && lock(store).mode() == MigrationLock.Mode.IMPORT) {
+      throw new IllegalArgumentException(
+          "an import has not finished. Start the application after it has");
+    }
+    return null;
+  }
+
+  private static byte[] scan(StoreView store, PageQuery.Scan scan) {
+    byte[] prefix =
+        switch (scan.table()) {
+          case EVENTS -> StoreKeys.events(scan.afterId());
+          case HEADS -> StoreKeys.head(scan.afterId());
+          case SNAPSHOTS -> StoreKeys.snapshots(scan.afterId());
+          case STATES -> StoreKeys.state(scan.afterId());
+        };
+    PageBuilder page = new PageBuilder(PageBuilder.ITEMS, 0);
+    store.scan(
+        StoreKeys.numbered(prefix, scan.afterNumber() + 1),
+        StoreKeys.endOfKind(prefix),
+        (key, value) -> {
+          if (page.isFull()) {
+            page.continueAt(0);
+          } else {
+            writeItem(store, scan.table(), key, value, page.add());
+          }
+          return page.atEnd;
+        });
+    return page.encode(0);
+  }
+
+  private static void writeItem(
+      StoreView store, PageQuery.Table table, byte[] key, byte[] value, FieldOutput out) {
+    String id = StoreKeys.nameOf(key);
+    switch (table) {
+      case EVENTS -> out.putText(id).putRaw(value);
+      case SNAPSHOTS -> new ScannedId(id, StoreKeys.numberOf(key), false).write(out);
+      case STATES -> StateTable.Stored.decode(value).state().write(out);
+      case HEADS -> {
+        long highest = EntityHead.decode(value).highest;
+        byte[] last = StoreKeys.numbered(StoreKeys.events(id), highest);
+        new ScannedId(id, highest, highest > 0 && store.get(last) == null).write(out);
+      }
+    }
+  }
+}

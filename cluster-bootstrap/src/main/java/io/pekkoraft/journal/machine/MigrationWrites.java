@@ -1,0 +1,96 @@
+package io.pekkoraft.journal.machine;
+
+import io.pekkoraft.journal.protocol.FieldOutput;
+import io.pekkoraft.journal.protocol.MigrationLock;
+import io.pekkoraft.journal.protocol.MigrationLock.Mode;
+import io.pekkoraft.journal.protocol.MigrationOperation;
+import io.pekkoraft.journal.protocol.OperationResult;
+import io.pekkoraft.journal.store.OrderedStore;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Keeps the {@link MigrationLock}, and applies the operations of an import. */
+final class MigrationWrites {
+  static final OperationResult LOCKED = new OperationResult(OperationResult.Code.LOCKED, 0);
+
+  private final OrderedStore store;
+  private final JournalCounters counters;
+  private final HeadTable heads;
+  private final EventTable events;
+  private final StateTable states;
+  private MigrationLock lock = MigrationLock.INITIAL;
+
+  MigrationWrites(
+      OrderedStore store,
+      JournalCounters counters,
+      HeadTable heads,
+      EventTable events,
+      StateTable states) {
+    this.store = store;
+    this.counters = counters;
+    this.heads = heads;
+    this.events = events;
+    this.states = states;
+  }
+
+  void reload() {
+    lock = MigrationReads.lock(store);
+  }
+
+  /**
+   * Returns whether a client may use the ordinary operations. An import saves snapshots with them.
+   */
+  boolean admits(long bootId) {
+    return lock.mode() == Mode.OPEN || isImporting(bootId);
+  }
+
+  private boolean isImporting(long bootId) {
+    return lock.mode() == Mode.IMPORT && lock.holder() == bootId;
+  }
+
+  OperationResult apply(long bootId, MigrationOperation operation) {
+    if (operation instanceof MigrationOperation.ChangeLock change) {
+      return changeLock(bootId, change);
+    } else if (!isImporting(bootId)) {
+      return LOCKED;
+    } else if (operation instanceof MigrationOperation.ImportEvents imported) {
+      imported.events().forEach(events::importEvent);
+    } else if (operation instanceof MigrationOperation.ImportHighest imported) {
+      events.importHighest(imported.persistenceId(), imported.highest());
+    } else {
+      states.importState(((MigrationOperation.ImportState) operation).state());
+    }
+    return OperationResult.DONE;
+  }
+
+  private OperationResult changeLock(long bootId, MigrationOperation.ChangeLock change) {
+    MigrationLock next =
+        new MigrationLock(change.mode(), change.generation() + 1, bootId, change.other());
+    if (change.generation() != lock.generation()) {
+      return next.equals(lock) ? OperationResult.DONE : LOCKED;
+    }
+    if (next.mode() == Mode.IMPORT && lock.mode() != Mode.IMPORT && wasUsed()) {
+      return new OperationResult(OperationResult.Code.CONFLICT, 0);
+    }
+    heads.flush(); // a scan reads them from the store
+    FieldOutput out = new FieldOutput(128);
+    next.write(out);
+    store.put(StoreKeys.MIGRATION, out.toBytes());
+    lock = next;
+    return OperationResult.DONE;
+  }
+
+  /** A recovery counts too, because that entity would go on answering from its empty state. */
+  private boolean wasUsed() {
+    return counters.emptyOpens > 0
+        || counters.blobs > 0
+        || hasKeyFrom(StoreKeys.IDS)
+        || hasKeyFrom(StoreKeys.state(""));
+  }
+
+  private boolean hasKeyFrom(byte[] first) {
+    List<byte[]> found = new ArrayList<>();
+    store.scan(first, StoreKeys.endOfKind(first), (key, value) -> !found.add(key));
+    return !found.isEmpty();
+  }
+}

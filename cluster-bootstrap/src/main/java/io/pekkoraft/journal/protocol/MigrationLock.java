@@ -1,0 +1,29 @@
+package io.pekkoraft.journal.protocol;
+
+/**
+ * Keeps the application away from the journal during an import, and during and after an export.
+ *
+ * @param generation how many times the lock has changed
+ * @param holder the boot id of the client that changed it last
+ * @param other names the plug-ins that the data comes from or goes to
+ */
+public record MigrationLock(Mode mode, long generation, long holder, String other) {
+  public static final MigrationLock INITIAL = new MigrationLock(Mode.OPEN, 0, 0, "");
+
+  /** What the journal accepts. */
+  public enum Mode {
+    OPEN,
+    /** Only the holder writes, and queries are refused because they would skip events. */
+    IMPORT,
+    /** Nobody writes. */
+    EXPORT
+  }
+
+  public void write(FieldOutput out) {
+    out.putText(mode.name()).putLong(generation).putLong(holder).putText(other);
+  }
+
+  public static MigrationLock read(FieldInput in) {
+    return new MigrationLock(Mode.valueOf(in.getText()), in.getLong(), in.getLong(), in.getText());
+  }
+}

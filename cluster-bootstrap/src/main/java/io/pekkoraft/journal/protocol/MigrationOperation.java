@@ -1,0 +1,90 @@
+package io.pekkoraft.journal.protocol;
+
+import java.util.List;
+
+/**
+ * The operations of an import or an export. Each may be repeated, also by a later run. A stamp of 0
+ * asks the journal for its next one.
+ */
+public sealed interface MigrationOperation extends JournalOperation {
+  /** Stands in place of the id in an operation that concerns no single one. */
+  String NO_ID = "(migration)";
+
+  @Override
+  default String persistenceId() {
+    return NO_ID;
+  }
+
+  private static void check(String id, long stamp, long number) {
+    JournalLimits.checkId(id);
+    JournalLimits.require(
+        stamp == 0 || stamp == Stamps.ofOrdering(Stamps.micros(stamp), id),
+        "a stamp has the wrong slice");
+    JournalLimits.require(
+        number > 0 && number < Long.MAX_VALUE,
+        "a sequence number or a revision must be positive and below Long.MAX_VALUE");
+  }
+
+  /** Changes the lock if it still has this generation, so a late copy has no effect. */
+  record ChangeLock(long generation, MigrationLock.Mode mode, String other)
+      implements MigrationOperation {
+    static ChangeLock read(FieldInput in) {
+      return new ChangeLock(in.getLong(), MigrationLock.Mode.valueOf(in.getText()), in.getText());
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(8).putText(NO_ID).putLong(generation).putText(mode.name()).putText(other);
+    }
+  }
+
+  /** Stores those of the events that the journal lacks. They may belong to different ids. */
+  record ImportEvents(List<StampedEvent> events) implements MigrationOperation {
+    public ImportEvents {
+      events.forEach(it -> check(it.persistenceId(), it.stamp(), it.event().sequenceNr()));
+    }
+
+    @Override
+    public long keyBytes() {
+      return events.stream()
+          .mapToLong(it -> (3L + it.event().tags().size()) * (it.persistenceId().length() + 16))
+          .sum();
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(9).putText(NO_ID).putVarint(events.size());
+      events.forEach(it -> it.event().write(out.putText(it.persistenceId()).putLong(it.stamp())));
+    }
+  }
+
+  /** Raises the highest sequence number of an id whose last event is deleted. */
+  record ImportHighest(String persistenceId, long highest) implements MigrationOperation {
+    public ImportHighest {
+      check(persistenceId, 0, highest);
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(10).putText(persistenceId).putLong(highest);
+    }
+  }
+
+  /** Stores a durable state in place of any other revision. */
+  record ImportState(EntityState state) implements MigrationOperation {
+    public ImportState {
+      check(state.persistenceId(), state.stamp(), state.revision());
+      JournalLimits.checkName("a tag", state.tag());
+    }
+
+    @Override
+    public String persistenceId() {
+      return state.persistenceId();
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      state.write(out.putByte(11).putText(persistenceId()));
+    }
+  }
+}
