@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.StoreView;
 import java.io.IOException;
@@ -75,6 +76,11 @@ final class MemberStore implements OrderedStore {
   @Override
   public void commit(byte[] place) throws IOException {
     opened().commit(place);
+  }
+
+  @Override
+  public PreparedCommit prepareCommit(byte[] place) throws IOException {
+    return opened().prepareCommit(place);
   }
 
   @Override

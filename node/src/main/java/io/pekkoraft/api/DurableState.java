@@ -36,6 +36,22 @@ public interface DurableState {
   void commit(byte[] place) throws IOException;
 
   /**
+   * Begins a {@link #commit} whose slow part runs while later commands are applied. Override this
+   * method if a commit holds up commands for too long. The member still calls {@code commit} after
+   * a restore, and before it writes a snapshot for another member or a backup.
+   *
+   * <p>The member completes the result before it commits, rolls back or restores again. A member
+   * that stops may never complete it, so {@link #rollback} and closing the store must release
+   * whatever it holds.
+   *
+   * @return the rest of the work, or null if the commit is durable already
+   */
+  default @Nullable PreparedCommit prepareCommit(byte[] place) throws IOException {
+    commit(place);
+    return null;
+  }
+
+  /**
    * Returns the store to the state of the last {@link #commit}. The member calls this method before
    * it uses the state, and whenever a command has to be undone.
    *

@@ -151,6 +151,9 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   private final ActorRef<NodeCommand> node;
   private final LongSupplier monotonicNanos;
 
+  /** Commits do not share the snapshot writer, where an export may take minutes. */
+  private final BackgroundWorker committer;
+
   /** What is left of each query. */
   private final Deque<Deque<ReadRequest>> reads = new ArrayDeque<>();
 
@@ -174,6 +177,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     this.unfinished = unfinished;
     this.node = node;
     this.monotonicNanos = monotonicNanos;
+    this.committer = new BackgroundWorker(context, "committer");
   }
 
   static Applier applier(
@@ -225,6 +229,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
         .onMessage(Query.class, this::onQuery)
         .onMessage(GoOn.class, goOn -> onGoOn())
         .onMessage(Restore.class, this::onRestore)
+        .onMessage(TakeSnapshot.class, this::isCommit, take -> onCommit())
         .onMessage(Command.class, this::onOther)
         .onSignal(PostStop.class, stop -> onStop())
         .build();
@@ -257,9 +262,21 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     return onOther(restore);
   }
 
+  private boolean isCommit(TakeSnapshot take) {
+    return !take.toSend() && applier.storedIndex() != Applier.NO_STORE;
+  }
+
+  private Behavior<Command> onCommit() {
+    return done(applier.takeSnapshot(rest -> committer.run(() -> tell(rest.get()))));
+  }
+
   private Behavior<Command> onOther(Command command) {
+    return done(command.perform(applier));
+  }
+
+  private Behavior<Command> done(@Nullable NodeCommand report) {
     readNanos = 0;
-    tell(command.perform(applier));
+    tell(report);
     unfinished.decrementAndGet();
     return this;
   }

@@ -365,6 +365,13 @@ public final class Applier {
    * @return null if there is nothing to say yet
    */
   public @Nullable NodeCommand takeSnapshot(Consumer<Supplier<NodeCommand>> beside) {
+    if (stopped == null && store != null && appliedIndex == stateIndex()) {
+      return store.beginCommit(appliedIndex, appliedHash, own, beside);
+    }
+    return commitOrWrite(beside);
+  }
+
+  private @Nullable NodeCommand commitOrWrite(Consumer<Supplier<NodeCommand>> beside) {
     if (stopped != null) {
       return new NodeCommand.SnapshotNotTaken(new SnapshotLaterException(stopped));
     }
@@ -376,7 +383,7 @@ public final class Applier {
    * another member.
    */
   public @Nullable NodeCommand takeSnapshotToSend(Consumer<Supplier<NodeCommand>> beside) {
-    NodeCommand taken = takeSnapshot(beside);
+    NodeCommand taken = commitOrWrite(beside);
     if (store == null || !(taken instanceof NodeCommand.SnapshotTaken)) {
       return taken;
     }

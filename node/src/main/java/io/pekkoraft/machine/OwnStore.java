@@ -1,10 +1,14 @@
 package io.pekkoraft.machine;
 
 import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.NodeCommand;
 import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +25,7 @@ final class OwnStore {
   private @Nullable StatePosition stored;
 
   private volatile long usableIndex = Applier.UNKNOWN;
+  private @Nullable BackgroundCommit background;
 
   OwnStore(DurableState state, MachineAdapter machine, GroupIdentity group) {
     this.state = state;
@@ -63,6 +68,7 @@ final class OwnStore {
    * accepted only if it stands exactly at the given entry of the committed log.
    */
   StatePosition rollBack(long index, long hash) throws IOException {
+    finishBackgroundCommit();
     byte[] place = state.rollback();
     StatePosition found = place == null ? StatePosition.before(group) : StatePosition.read(place);
     if (!found.group().hasSameNames(group)) {
@@ -105,6 +111,7 @@ final class OwnStore {
 
   /** Commits the present state, which is that after the given entry. */
   void commit(long index, long hash, ProtocolState own) throws IOException {
+    finishBackgroundCommit();
     StatePosition place = new StatePosition(group, index, hash, own);
     byte[] bytes = place.toBytes();
     StateWriting.guarded(
@@ -114,5 +121,41 @@ final class OwnStore {
         });
     stored = place;
     usableIndex = place.index();
+  }
+
+  /**
+   * Commits like {@link #commit}, and hands the slow part to {@code beside} if the store allows
+   * that.
+   *
+   * @return the message for the member, or null if the task will return it
+   */
+  @Nullable NodeCommand beginCommit(
+      long index, long hash, ProtocolState own, Consumer<Supplier<NodeCommand>> beside) {
+    finishBackgroundCommit();
+    StatePosition place = new StatePosition(group, index, hash, own);
+    PreparedCommit prepared;
+    try {
+      prepared = StateWriting.guarded(() -> state.prepareCommit(place.toBytes()));
+    } catch (IOException e) {
+      return new NodeCommand.SnapshotNotTaken(e);
+    } catch (VirtualMachineError fatal) {
+      return new NodeCommand.StateMachineFailed(index, fatal);
+    }
+    // The commit may become durable at any moment, so its commands can no longer be skipped.
+    stored = place;
+    usableIndex = index;
+    if (prepared == null) {
+      return new NodeCommand.SnapshotTaken(index, "", 0, "");
+    }
+    background = new BackgroundCommit(index, prepared);
+    beside.accept(background::finish);
+    return null;
+  }
+
+  private void finishBackgroundCommit() {
+    if (background != null) {
+      background.finish(); // the background task still reports the outcome
+      background = null;
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.pekkoraft.journal.machine;
 
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalOperation;
@@ -170,6 +171,12 @@ public final class JournalMachine implements StateMachine, ReadAtFollowers, Dura
   public void commit(byte[] place) throws IOException {
     flush();
     store.commit(place);
+  }
+
+  @Override
+  public PreparedCommit prepareCommit(byte[] place) throws IOException {
+    flush();
+    return store.prepareCommit(place);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.store;
 
+import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
 import java.io.IOException;
@@ -34,6 +35,9 @@ public final class MemoryStore implements OrderedStore {
 
   /** Increases when the views captured so far become invalid. */
   private int generation;
+
+  /** The number of the only prepared commit that may still be written. */
+  private long preparedNumber;
 
   private boolean closed;
 
@@ -98,11 +102,25 @@ public final class MemoryStore implements OrderedStore {
 
   @Override
   public synchronized void commit(byte[] place) throws IOException {
+    prepareCommit(place).complete();
+  }
+
+  @Override
+  public synchronized PreparedCommit prepareCommit(byte[] place) {
     requireOpen();
     List<byte[]> fields = new ArrayList<>();
     fields.add(place);
     entries.forEach((key, value) -> Collections.addAll(fields, key, value));
     byte[] bytes = ChecksummedFile.encode(fields);
+    long number = ++preparedNumber;
+    return () -> write(bytes, number);
+  }
+
+  private synchronized void write(byte[] bytes, long number) throws IOException {
+    if (number != preparedNumber) {
+      throw new IOException(
+          "The journal's store was committed, rolled back or closed after this commit began.");
+    }
     storage.delete(NEW_FILE);
     try (StorageFile file = storage.create(NEW_FILE)) {
       file.write(0, bytes, 0, bytes.length);
@@ -170,6 +188,7 @@ public final class MemoryStore implements OrderedStore {
     entries = new TreeMap<>(Arrays::compareUnsigned);
     readers = 0;
     generation++;
+    preparedNumber++;
   }
 
   private NavigableMap<byte[], byte[]> writable() {

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.store;
 
+import io.pekkoraft.api.PreparedCommit;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +43,13 @@ public interface OrderedStore extends StoreView {
    *     the call may be repeated. A rollback returns to either this commit or the one before
    */
   void commit(byte[] place) throws IOException;
+
+  /**
+   * Begins a {@link #commit} of the writes so far. Another thread may complete it while this one
+   * reads and writes. A later commit, a rollback, a restore or closing either completes it first or
+   * makes it fail.
+   */
+  PreparedCommit prepareCommit(byte[] place) throws IOException;
 
   /**
    * Returns the store to its last commit.

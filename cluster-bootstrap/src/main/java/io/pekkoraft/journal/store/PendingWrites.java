@@ -43,6 +43,11 @@ final class PendingWrites {
     return writes.isEmpty();
   }
 
+  /** An upper bound for the room that these writes take in a memtable. */
+  long memtableBytes() {
+    return bytes + 40L * writes.size();
+  }
+
   boolean isFull() {
     return bytes >= FULL_BYTES;
   }

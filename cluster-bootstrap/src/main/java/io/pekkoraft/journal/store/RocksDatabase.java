@@ -43,7 +43,16 @@ final class RocksDatabase implements AutoCloseable {
   private final Set<Reader> readers = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  private RocksDatabase(RocksDB rocks, Path store) {
+  /** How much may be written to a new memtable without any risk that RocksDB flushes it. */
+  private final long safeBytes;
+
+  private final Object checkpointLock = new Object();
+  private volatile @Nullable RocksCheckpoint begun;
+  private volatile boolean rewriting;
+  private long bytesSinceCheckpoint;
+
+  private RocksDatabase(RocksDB rocks, Path store, long memtableBytes) {
+    this.safeBytes = memtableBytes / 2;
     this.rocks = rocks;
     this.store = store;
   }
@@ -51,7 +60,10 @@ final class RocksDatabase implements AutoCloseable {
   /** Opens or creates the database in {@code directory}. Error messages name {@code store}. */
   static RocksDatabase open(RocksOptions options, Path directory, Path store) throws IOException {
     try {
-      return new RocksDatabase(RocksDB.open(options.get(), directory.toString()), store);
+      return new RocksDatabase(
+          RocksDB.open(options.get(), directory.toString()),
+          store,
+          options.get().writeBufferSize());
     } catch (RocksDBException e) {
       throw explain(e, store);
     }
@@ -65,6 +77,7 @@ final class RocksDatabase implements AutoCloseable {
     byte[] serialized = writes.toBatch();
     run(
         () -> {
+          beforeWriting(writes.memtableBytes());
           try (WriteBatch batch = new WriteBatch(serialized)) {
             rocks.write(withoutLog, batch);
           }
@@ -75,6 +88,7 @@ final class RocksDatabase implements AutoCloseable {
     run(
         () -> {
           if (Arrays.compareUnsigned(from, to) < 0) {
+            beforeWriting(2 * safeBytes / RocksOptions.RANGE_DELETIONS + from.length + to.length);
             rocks.deleteRange(withoutLog, from, to);
           }
         });
@@ -100,8 +114,60 @@ final class RocksDatabase implements AutoCloseable {
         });
   }
 
+  /** Called between two writes, and only after the previous checkpoint has ended. */
+  RocksCheckpoint beginCheckpoint() {
+    synchronized (checkpointLock) {
+      RocksCheckpoint checkpoint = call(() -> new RocksCheckpoint(rocks, this::isClosed));
+      begun = checkpoint;
+      bytesSinceCheckpoint = rewriting ? safeBytes : 0; // a rewrite may flush at any time
+      return checkpoint;
+    }
+  }
+
+  void writeCheckpoint(RocksCheckpoint checkpoint, Path directory) {
+    run(
+        () -> {
+          try {
+            checkpoint.writeTo(directory);
+          } catch (IOException e) {
+            throw new StoreException(StoreErrors.failed(store, e));
+          }
+        });
+  }
+
+  void endCheckpoint(RocksCheckpoint checkpoint) {
+    begun = null;
+    run(checkpoint::release);
+  }
+
+  private void beforeWriting(long bytes) throws RocksDBException {
+    bytesSinceCheckpoint += bytes;
+    if (bytesSinceCheckpoint > safeBytes) {
+      pinCheckpoint();
+    }
+  }
+
+  private void pinCheckpoint() throws RocksDBException {
+    RocksCheckpoint checkpoint = begun;
+    if (checkpoint != null) {
+      checkpoint.pin();
+    }
+  }
+
   /** Rewrites all files without the deleted and overwritten values, and removes the old files. */
   void rewrite() throws IOException {
+    synchronized (checkpointLock) {
+      rewriting = true;
+    }
+    try {
+      run(this::pinCheckpoint);
+      compactAll();
+    } finally {
+      rewriting = false;
+    }
+  }
+
+  private void compactAll() throws IOException {
     awaitReaders(); // a compaction keeps the values that a view can see
     long needed = call(() -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
     long free = Files.getFileStore(store).getUsableSpace();

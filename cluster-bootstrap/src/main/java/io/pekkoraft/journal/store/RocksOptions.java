@@ -22,6 +22,9 @@ final class RocksOptions implements AutoCloseable {
   /** One takes writes while the others are flushed. Writes wait when all are full. */
   private static final int MEMTABLES = 3;
 
+  /** A memtable with so many range deletions is flushed. */
+  static final int RANGE_DELETIONS = 500;
+
   /** Fixed, so that an upgrade of RocksDB does not write files that the older one cannot read. */
   private static final int TABLE_FORMAT = 6;
 
@@ -54,7 +57,7 @@ final class RocksOptions implements AutoCloseable {
             .setMemtableWholeKeyFiltering(true)
             .setMemtablePrefixBloomSizeRatio(0.02)
             // After each range deletion, the next read sorts all those in the memtable again.
-            .setMemtableMaxRangeDeletions(500)
+            .setMemtableMaxRangeDeletions(RANGE_DELETIONS)
             .setTtl(rewriteAfter.toSeconds())
             .setPeriodicCompactionSeconds(rewriteAfter.toSeconds())
             .setMaxBackgroundJobs(4)

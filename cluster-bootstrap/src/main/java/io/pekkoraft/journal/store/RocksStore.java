@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.store;
 
+import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
@@ -63,6 +64,9 @@ public final class RocksStore implements OrderedStore {
 
   /** Whether the working database may differ from the last commit. */
   private boolean changed;
+
+  /** Another thread may be writing it. Call {@link #finishCommit} before using {@link #commits}. */
+  private @Nullable RocksCommit prepared;
 
   private boolean closed;
 
@@ -165,16 +169,36 @@ public final class RocksStore implements OrderedStore {
 
   @Override
   public synchronized void commit(byte[] place) throws IOException {
-    requireOpen();
     try {
-      commits.add(place, withAllWrites()::checkpoint);
+      prepareCommit(place).complete();
+    } finally {
+      finishCommit();
+    }
+  }
+
+  @Override
+  public synchronized PreparedCommit prepareCommit(byte[] place) throws IOException {
+    requireOpen();
+    finishCommit();
+    try {
+      prepared = new RocksCommit(withAllWrites(), commits, place);
     } catch (StoreException e) {
       throw new IOException(e.getMessage(), e);
     }
     changed = false;
-    if (purged != null) {
+    return prepared;
+  }
+
+  private void finishCommit() {
+    if (prepared == null) {
+      return;
+    }
+    if (!prepared.finish()) {
+      changed = true;
+    } else if (purged != null) {
       purged.close(); // this commit replaces the one that it is a copy of
     }
+    prepared = null;
   }
 
   @Override
@@ -234,6 +258,7 @@ public final class RocksStore implements OrderedStore {
     RocksDatabase copy;
     synchronized (this) {
       requireOpen(rewritten);
+      finishCommit();
       place = commits.lastPlace();
       if (place == null) {
         return;
@@ -248,6 +273,7 @@ public final class RocksStore implements OrderedStore {
     try {
       copy.rewrite();
       synchronized (this) {
+        finishCommit();
         requireOpen(copy);
         commits.add(place, copy::checkpoint);
       }
@@ -295,6 +321,7 @@ public final class RocksStore implements OrderedStore {
   }
 
   private void closeDatabases() {
+    finishCommit();
     pending.clear();
     working.close();
     if (purged != null) {

@@ -82,7 +82,10 @@ class RocksStorePowerLossTest {
   private void commit(RocksStore store, String place) throws IOException {
     State next = new State(place, contents(store));
     allowed = List.of(allowed.get(0), next);
-    store.commit(bytes(place));
+    var prepared = store.prepareCommit(bytes(place));
+    store.put(bytes("after " + place), bytes("value"));
+    assertThat(contents(store)).isNotEqualTo(next.contents());
+    prepared.complete();
     confirm(next);
   }
 

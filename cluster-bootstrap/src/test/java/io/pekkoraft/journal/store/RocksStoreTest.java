@@ -12,6 +12,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.DurableText;
@@ -332,6 +333,7 @@ class RocksStoreTest {
   private void assertOpeningFails(List<Class<?>> libraries, String message) throws Exception {
     List<Class<?>> sources = new ArrayList<>(libraries);
     sources.addAll(List.of(RocksStore.class, DirectoryStorage.class, Logger.class));
+    sources.add(PreparedCommit.class);
     URL[] path =
         sources.stream()
             .map(type -> type.getProtectionDomain().getCodeSource().getLocation())

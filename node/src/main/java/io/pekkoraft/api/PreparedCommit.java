@@ -1,0 +1,19 @@
+package io.pekkoraft.api;
+
+import java.io.IOException;
+import org.apache.pekko.annotation.ApiMayChange;
+
+/** The slow part of a commit, which {@link DurableState#prepareCommit} has left to be done. */
+@ApiMayChange
+@FunctionalInterface
+public interface PreparedCommit {
+
+  /**
+   * Makes the state durable as it was when the commit was prepared, without the effects of later
+   * commands. The member calls this method at most once, usually on another thread while it applies
+   * commands. It discards log entries only after the method has returned.
+   *
+   * @throws IOException if the commit is not known to be durable; the member prepares another later
+   */
+  void complete() throws IOException;
+}

@@ -1,0 +1,39 @@
+package io.pekkoraft.host;
+
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs tasks in order, beside the actor that owns it. Its own actor starts with the first task, so
+ * a state machine that has no such tasks pays nothing. The owner stops only after the running task
+ * has ended.
+ */
+final class BackgroundWorker {
+  private final ActorContext<?> owner;
+  private final String name;
+  private @Nullable ActorRef<Runnable> actor;
+
+  BackgroundWorker(ActorContext<?> owner, String name) {
+    this.owner = owner;
+    this.name = name;
+  }
+
+  void run(Runnable task) {
+    if (actor == null) {
+      actor =
+          owner.spawn(
+              Behaviors.<Runnable>receiveMessage(
+                  next -> {
+                    next.run();
+                    return Behaviors.same();
+                  }),
+              name,
+              DispatcherSelector.sameAsParent());
+      owner.watch(actor); // if it fails, so do the owner and the member
+    }
+    actor.tell(task);
+  }
+}

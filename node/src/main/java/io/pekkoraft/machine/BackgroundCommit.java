@@ -1,0 +1,44 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.api.PreparedCommit;
+import io.pekkoraft.message.NodeCommand;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes a prepared commit once, on the first thread that needs its outcome. So the state
+ * machine's thread never waits for a task that has not begun.
+ */
+final class BackgroundCommit {
+  private final long index;
+  private final PreparedCommit prepared;
+  private @Nullable NodeCommand report;
+
+  BackgroundCommit(long index, PreparedCommit prepared) {
+    this.index = index;
+    this.prepared = prepared;
+  }
+
+  /** Returns the message for the member, when the commit is durable or has failed. */
+  synchronized NodeCommand finish() {
+    if (report == null) {
+      report = complete();
+    }
+    return report;
+  }
+
+  private NodeCommand complete() {
+    try {
+      StateWriting.guarded(
+          () -> {
+            prepared.complete();
+            return prepared;
+          });
+      return new NodeCommand.SnapshotTaken(index, "", 0, "");
+    } catch (IOException e) {
+      return new NodeCommand.SnapshotNotTaken(e);
+    } catch (VirtualMachineError fatal) {
+      return new NodeCommand.StateMachineFailed(index, fatal);
+    }
+  }
+}
