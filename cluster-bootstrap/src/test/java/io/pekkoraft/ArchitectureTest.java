@@ -88,6 +88,8 @@ final class ArchitectureTest {
           "journal.machine",
           "journal.protocol",
           "journal.store",
+          "downing.actor",
+          "downing",
           "coordination.actor",
           "session",
           "coordination",

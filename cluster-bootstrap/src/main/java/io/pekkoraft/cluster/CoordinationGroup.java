@@ -10,6 +10,9 @@ import io.pekkoraft.coordination.actor.ApplicationSession;
 import io.pekkoraft.coordination.actor.Coordination;
 import io.pekkoraft.coordination.actor.CoordinationSettings;
 import io.pekkoraft.coordination.actor.OwnGroup;
+import io.pekkoraft.downing.actor.Downing;
+import io.pekkoraft.downing.actor.DowningSettings;
+import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.session.Session;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +49,8 @@ final class CoordinationGroup implements SystemGroup {
 
   @Override
   public boolean startsAtOnce() {
-    return here.configuration().coordinationAtOnce();
+    return here.configuration().coordinationAtOnce()
+        || DowningSettings.isEnabled(here.system().settings().config());
   }
 
   @Override
@@ -66,24 +70,44 @@ final class CoordinationGroup implements SystemGroup {
 
   private Session startSession() {
     CoordinationSettings settings;
+    DowningSettings downing;
     try {
       settings = CoordinationSettings.of(here.system().settings().config().getConfig("pekko-raft"));
+      downing = DowningSettings.of(here.system().settings().config());
     } catch (ConfigException wrong) {
       throw OperatorException.configuration("configuration: " + wrong.getMessage());
     }
     DataDirectory directory = groups.data();
     if (directory == null) {
+      startDowning(downing, null);
       return Coordination.start(
           here.system(), settings, here.book()::addresses, null, session -> List.of());
     }
+    if (downing != null) {
+      NodeObservers.startsEarly(here.system(), name());
+    }
     CoordinationTable table = new CoordinationTable();
     LocalMember member = groups.start(RaftGroupSetup.of(settings.group(), table));
+    Coordination.Hosted hosted =
+        new Coordination.Hosted(member, table, new OwnGroup(member::epoch, member::hasMemberAt));
+    startDowning(downing, hosted);
     return Coordination.start(
         here.system(),
         settings,
         here.book()::addresses,
-        new Coordination.Hosted(member, table, new OwnGroup(member::epoch, member::hasMemberAt)),
+        hosted,
         new SessionsFile(directory.files())::begin);
+  }
+
+  private void startDowning(
+      @Nullable DowningSettings settings, Coordination.@Nullable Hosted hosted) {
+    if (settings != null) {
+      Downing.start(
+          here.system(),
+          settings,
+          hosted,
+          new Downing.Groups(here.book()::addresses, groups::byName));
+    }
   }
 
   @Override

@@ -25,6 +25,7 @@ import io.pekkoraft.cluster.directory.Ownership;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
+import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.host.Host;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
@@ -340,9 +341,11 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
   @Override
   public CompletionStage<RaftHealth> health() {
-    return awaited == null
-        ? CompletableFuture.completedFuture(RaftHealth.GOOD)
-        : new ProcessHealth(awaited, groups, systemGroups).check();
+    CompletionStage<RaftHealth> ofGroups =
+        awaited == null
+            ? CompletableFuture.completedFuture(RaftHealth.GOOD)
+            : new ProcessHealth(awaited, groups, systemGroups).check();
+    return ofGroups.thenApply(health -> health.and(DowningStatus.of(here.system()).health()));
   }
 
   @Override

@@ -1,9 +1,15 @@
 package io.pekkoraft.metrics;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.pekkoraft.cluster.config.ProductVersion;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.NodeAgent;
+import io.pekkoraft.downing.actor.DowningSettings;
+import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.transport.Transport;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
@@ -20,6 +26,31 @@ public final class ProcessMeters {
         .register(registry);
     if (system.settings().config().getString("pekko.remote.artery.transport").equals("tls-tcp")) {
       certificate(registry, "members", Transport.of(system)::certificateSecondsLeft);
+    }
+    if (DowningSettings.holdsLease(system.settings().config())) {
+      downing(DowningStatus.of(system), registry);
+    }
+  }
+
+  private static void downing(DowningStatus status, MeterRegistry registry) {
+    for (NodeAgent.State state : NodeAgent.State.values()) {
+      Gauge.builder("pekko.raft.downing.state", () -> status.state() == state ? 1 : 0)
+          .description("1 for the present state of this Cluster node's entities and singletons")
+          .tag("state", state.name().toLowerCase(Locale.ROOT))
+          .register(registry);
+    }
+    FunctionCounter.builder("pekko.raft.downing.pauses", status, DowningStatus::pauses)
+        .description("How often the lease of this Cluster node has lapsed")
+        .register(registry);
+    FunctionCounter.builder("pekko.raft.downing.stops", status, DowningStatus::stops)
+        .description("How often a pause lasted until the entities and singletons were stopped")
+        .register(registry);
+    for (Expulsion.Cause cause : Expulsion.Cause.values()) {
+      FunctionCounter.builder(
+              "pekko.raft.downing.expulsions", status, all -> (double) all.expulsions(cause))
+          .description("Expulsions from the Cluster that this node has learned")
+          .tag("cause", cause.name().toLowerCase(Locale.ROOT))
+          .register(registry);
     }
   }
 

@@ -28,7 +28,7 @@ import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
  * which host the coordination group. Links between them can be cut.
  */
 @SuppressWarnings("deprecation") // what Artery's test mode is told in belongs to the old remoting
-final class StockSystems implements AutoCloseable {
+public final class StockSystems implements AutoCloseable {
   private static final String NAME = "stock";
   private static final String IDS = "abcde";
   private static final int MEMBERS = 3;
@@ -170,6 +170,11 @@ final class StockSystems implements AutoCloseable {
 
   /** Whether anything passes between the two. */
   void link(int one, int other, boolean passes) {
+    link(get(one), get(other), passes);
+  }
+
+  /** Both systems need Artery's test mode. */
+  public static void link(ActorSystem<?> one, ActorSystem<?> other, boolean passes) {
     ThrottlerTransportAdapter.ThrottleMode mode =
         passes
             ? ThrottlerTransportAdapter.Unthrottled$.MODULE$
@@ -178,12 +183,12 @@ final class StockSystems implements AutoCloseable {
     throttle(other, one, mode);
   }
 
-  private void throttle(int at, int peer, ThrottlerTransportAdapter.ThrottleMode mode) {
-    RemoteTransport transport = ((RARP) RARP.apply(get(at))).provider().transport();
+  private static void throttle(
+      ActorSystem<?> at, ActorSystem<?> peer, ThrottlerTransportAdapter.ThrottleMode mode) {
+    RemoteTransport transport = ((RARP) RARP.apply(at)).provider().transport();
     var unused =
         transport.managementCommand(
-            new ThrottlerTransportAdapter.SetThrottle(
-                Cluster.get(get(peer)).selfMember().address(), bothDirections(), mode));
+            new ThrottlerTransportAdapter.SetThrottle(peer.address(), bothDirections(), mode));
   }
 
   /** Scala's nested object, of which Java knows no name. */
@@ -204,7 +209,7 @@ final class StockSystems implements AutoCloseable {
     until(what, condition, () -> "");
   }
 
-  static void until(String what, BooleanSupplier condition, Supplier<?> evidence) {
+  public static void until(String what, BooleanSupplier condition, Supplier<?> evidence) {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {

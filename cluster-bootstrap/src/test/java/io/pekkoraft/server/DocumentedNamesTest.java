@@ -26,7 +26,8 @@ class DocumentedNamesTest {
   /** The user chooses the names in these sections. */
   private static final Pattern OPEN =
       Pattern.compile(
-          "pekko\\.(actor\\.(serializers|serialization-bindings)|management\\.health-checks)\\..*");
+          "pekko\\.(actor\\.(serializers|serialization-bindings)|management\\.health-checks)\\..*"
+              + "|pekko\\.actor\\.deployment\\.\"/[^\"]+\"\\.mailbox");
 
   /** For a configuration that says nothing of it. */
   private static final Config NODE =

@@ -17,6 +17,7 @@ import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.formation.Proposal;
 import io.pekkoraft.cluster.member.MemberState.Degraded;
 import io.pekkoraft.cluster.member.MemberState.Stopped;
+import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.host.EventStreams;
 import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.host.Listeners;
@@ -209,6 +210,7 @@ public final class LocalMember extends MemberRequests {
                         why.queues(),
                         why.votes(),
                         why.changes()))
+            .thenApply(DowningStatus.of(here.system())::addTo)
             .thenApply(why -> HostReport.addTo(why, here.system()));
   }
 

@@ -1,0 +1,183 @@
+package io.pekkoraft.downing.actor;
+
+import io.pekkoraft.client.MemberLookup;
+import io.pekkoraft.downing.DowningMessage.Report;
+import io.pekkoraft.downing.DowningMessage.Verdict;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.NodeAgent;
+import io.pekkoraft.message.ClientEnvelope;
+import io.pekkoraft.time.TimeAndChance;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the {@link NodeAgent}. It reports to the leader at every interval, or to all members while
+ * the leader does not answer directly, and it opens the {@link Gate}.
+ */
+final class AgentActor extends AbstractBehavior<Object> {
+  /** After so many reports without a direct answer, the next one goes to all members. */
+  private static final int PATIENCE = 2;
+
+  /** The node is shutting down. The future completes when the log has recorded that. */
+  record Resign(CompletableFuture<Done> recorded) implements NoSerializationVerificationNeeded {}
+
+  private enum Nudge implements DeadLetterSuppression {
+    LEASE_WANTED
+  }
+
+  private final DowningSettings settings;
+  private final PekkoCluster cluster;
+  private final MemberLookup members;
+  private final TimeAndChance clock;
+  private final DowningSender sender;
+  private final Gate gate;
+  private final DowningStatus status;
+  private final NodeAgent agent;
+  private @Nullable Resign resign;
+  private String leader = "";
+  private long unanswered = PATIENCE;
+  private String refusal = "";
+  private long answeredNanos;
+  private long lookedNanos;
+  private boolean hasJoined;
+
+  AgentActor(
+      ActorContext<Object> context,
+      DowningSettings settings,
+      PekkoCluster cluster,
+      MemberLookup members,
+      LongSupplier epoch) {
+    super(context);
+    this.settings = settings;
+    this.cluster = cluster;
+    this.members = members;
+    clock = TimeAndChance.of(context.getSystem());
+    sender = new DowningSender(context.getSystem(), epoch);
+    gate = Gate.of(context.getSystem());
+    status = DowningStatus.of(context.getSystem());
+    lookedNanos = clock.monotonicNanos();
+    agent =
+        new NodeAgent(cluster.self(), settings.times(), cluster.logDecides(), cluster, lookedNanos);
+    ActorRef<Object> self = context.getSelf();
+    gate.attach(() -> agent.mayRun(clock.monotonicNanos()), () -> self.tell(Nudge.LEASE_WANTED));
+    members.open(self);
+    cluster.subscribe(self);
+  }
+
+  @Override
+  public Receive<Object> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(DowningEnvelope.class, this::onEnvelope)
+        .onMessage(Downing.Tick.class, tick -> onTick())
+        .onMessage(Nudge.class, nudge -> answerLeases())
+        .onMessage(Resign.class, this::onResign)
+        .onMessage(
+            ClientEnvelope.class,
+            answer -> {
+              members.onAnswer(answer, unanswered < PATIENCE ? leader : "");
+              return this;
+            })
+        .onAnyMessage(
+            event -> {
+              cluster.onEvent(event, agent);
+              return this;
+            })
+        .onSignal(
+            PostStop.class,
+            stopped -> {
+              members.close();
+              return this;
+            })
+        .build();
+  }
+
+  private Behavior<Object> onTick() {
+    long now = clock.monotonicNanos();
+    update(now);
+    Report report = agent.report(now);
+    Set<String> receivers = unanswered < PATIENCE ? Set.of(leader) : members.addresses();
+    if (report != null) {
+      hasJoined = true;
+      unanswered++;
+      receivers.forEach(member -> sender.send(member, settings.arbiterName(), false, report));
+    } else if (resign != null) {
+      resign.recorded().complete(Done.done());
+    }
+    if (now - lookedNanos >= settings.times().electionNanos()) {
+      lookedNanos = now;
+      receivers.stream().filter(address -> !address.isEmpty()).forEach(members::ask);
+    }
+    return answerLeases();
+  }
+
+  private Behavior<Object> onEnvelope(DowningEnvelope envelope) {
+    if (envelope.message() instanceof Verdict verdict) {
+      long now = clock.monotonicNanos();
+      update(now); // A pause that this verdict ends is still logged and counted.
+      if (!envelope.relayed()) {
+        leader = envelope.from();
+        unanswered = 0;
+      }
+      answeredNanos = now;
+      refusal = verdict.refusal();
+      agent.onVerdict(verdict, now);
+      update(now);
+      gate.wakeWaiting();
+    }
+    return answerLeases();
+  }
+
+  private Behavior<Object> onResign(Resign request) {
+    resign = request;
+    agent.resign(Expulsion.Cause.LEFT);
+    return onTick();
+  }
+
+  /** This actor answers, so that it has seen the Cluster's events from before the request. */
+  private Behavior<Object> answerLeases() {
+    long now = clock.monotonicNanos();
+    gate.answerLeases(agent.mayStart(now), now);
+    return this;
+  }
+
+  private void update(long now) {
+    agent.tick(now);
+    if (agent.state() == NodeAgent.State.ENDED) {
+      gate.stopAllActors();
+    }
+    status.update(agent.state(), reason(now), now);
+  }
+
+  private String reason(long now) {
+    if (agent.state() == NodeAgent.State.RUNNING) {
+      return "";
+    }
+    if (agent.state() == NodeAgent.State.ENDED) {
+      return "it is no longer a member of the Cluster";
+    }
+    if (!hasJoined) {
+      return "it has not joined a Cluster";
+    }
+    if (!refusal.isEmpty() && now - answeredNanos < settings.times().electionNanos()) {
+      return refusal;
+    }
+    String silence = "no leader of the group '" + settings.group() + "' has answered it in time";
+    return agent.state() == NodeAgent.State.PAUSED
+        ? silence
+        : silence
+            + ". The group needs a majority, and none of its members may have "
+            + DowningSettings.MODE
+            + " = off";
+  }
+}

@@ -1,0 +1,128 @@
+package io.pekkoraft.downing.actor;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.client.MemberLookup;
+import io.pekkoraft.coordination.actor.Coordination;
+import io.pekkoraft.downing.DowningMessage.Report;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.transport.Transport;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts this process's part of downing: the arbiter if it has a member of the coordination group,
+ * and the agent if it is a node of a Pekko Cluster.
+ */
+public final class Downing {
+
+  enum Tick {
+    TICK
+  }
+
+  /**
+   * The groups of this process. Any thread may call the suppliers.
+   *
+   * @param addresses of the processes that have members
+   * @param members those that run here, by the name of their group
+   */
+  public record Groups(
+      Supplier<Map<NodeId, String>> addresses,
+      Supplier<Map<String, ? extends RaftGroup>> members) {}
+
+  private Downing() {}
+
+  /**
+   * @param hosted null in a process without a member
+   */
+  public static void start(
+      ActorSystem<?> system,
+      DowningSettings settings,
+      Coordination.@Nullable Hosted hosted,
+      Groups groups) {
+    LongSupplier epoch = hosted == null ? () -> 0 : hosted.group()::epoch;
+    if (hosted != null) {
+      ActorRef<Object> unused =
+          spawn(
+              system,
+              settings,
+              settings.arbiterName(),
+              Behaviors.setup(context -> new ArbiterActor(context, settings, hosted, groups)),
+              envelope ->
+                  !envelope.isOfOtherEpochThan(epoch.getAsLong())
+                      && (isOwnReport(envelope)
+                          || groups.addresses().get().containsValue(envelope.from())));
+    }
+    if (settings.holdsLease() && Adapter.toClassic(system).settings().HasCluster()) {
+      startAgent(system, settings, groups, epoch);
+    }
+  }
+
+  private static boolean isOwnReport(DowningEnvelope envelope) {
+    return envelope.message() instanceof Report report
+        && report.node().address().equals(envelope.from());
+  }
+
+  private static void startAgent(
+      ActorSystem<?> system, DowningSettings settings, Groups groups, LongSupplier epoch) {
+    PekkoCluster cluster = new PekkoCluster(system);
+    MemberLookup members =
+        new MemberLookup(system, settings.group(), () -> groups.addresses().get().values());
+    ActorRef<Object> agent =
+        spawn(
+            system,
+            settings,
+            settings.agentName(),
+            Behaviors.setup(context -> new AgentActor(context, settings, cluster, members, epoch)),
+            envelope ->
+                !envelope.isOfOtherEpochThan(epoch.getAsLong())
+                    && members.addresses().contains(envelope.from()));
+    // Shards and singletons have been handed over in the phases before this one.
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseClusterExitingDone(),
+            "pekko-raft-resign",
+            () -> {
+              CompletableFuture<Done> recorded = new CompletableFuture<>();
+              agent.tell(new AgentActor.Resign(recorded));
+              return Deadlines.fail(
+                      system, recorded, settings.electionTimeout(), "no leader answers")
+                  .exceptionally(late -> Done.done());
+            });
+  }
+
+  /** The actor resumes after a failure, because a restart would forget which leases are valid. */
+  private static ActorRef<Object> spawn(
+      ActorSystem<?> system,
+      DowningSettings settings,
+      String name,
+      Behavior<Object> behavior,
+      Predicate<DowningEnvelope> isAccepted) {
+    Behavior<Object> ticking =
+        Behaviors.withTimers(
+            timers -> {
+              timers.startTimerWithFixedDelay(Tick.TICK, settings.interval());
+              return behavior;
+            });
+    return Transport.of(system)
+        .start(
+            Behaviors.supervise(ticking).onFailure(SupervisorStrategy.resume()),
+            name,
+            DispatcherSelector.fromConfig("pekko-raft.dispatcher"),
+            DowningEnvelope.class,
+            envelope -> isAccepted.test(envelope) ? envelope.from() : null);
+  }
+}

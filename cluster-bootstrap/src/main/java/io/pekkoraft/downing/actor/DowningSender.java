@@ -1,0 +1,41 @@
+package io.pekkoraft.downing.actor;
+
+import io.pekkoraft.downing.DowningMessage;
+import io.pekkoraft.transport.Transport;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the messages of one actor to arbiters and nodes. */
+final class DowningSender {
+  private static final Logger LOG = LoggerFactory.getLogger(DowningSender.class);
+  private static final int MAX_RECIPIENTS = 2000;
+
+  private final Transport transport;
+  private final String self;
+  private final LongSupplier epoch;
+  private final Map<List<String>, Transport.Recipient> recipients = new HashMap<>();
+
+  DowningSender(ActorSystem<?> system, LongSupplier epoch) {
+    this.transport = Transport.of(system);
+    this.self = system.address().toString();
+    this.epoch = epoch;
+  }
+
+  void send(String process, String actor, boolean relayed, DowningMessage message) {
+    if (recipients.size() >= MAX_RECIPIENTS) {
+      recipients.clear();
+    }
+    try {
+      recipients
+          .computeIfAbsent(List.of(process, actor), key -> transport.recipient(process, actor))
+          .tell(new DowningEnvelope(self, relayed, epoch.getAsLong(), message));
+    } catch (IllegalArgumentException noAddress) {
+      LOG.debug("nothing can be sent to '{}': {}", process, noAddress.toString());
+    }
+  }
+}

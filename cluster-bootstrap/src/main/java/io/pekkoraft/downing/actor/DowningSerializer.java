@@ -1,0 +1,130 @@
+package io.pekkoraft.downing.actor;
+
+import com.esotericsoftware.kryo.kryo5.io.Input;
+import com.esotericsoftware.kryo.kryo5.io.Output;
+import io.pekkoraft.codec.FrameSerializer;
+import io.pekkoraft.coordination.CoordinationLimits;
+import io.pekkoraft.downing.ClusterNode;
+import io.pekkoraft.downing.DowningMessage;
+import io.pekkoraft.downing.DowningMessage.Report;
+import io.pekkoraft.downing.DowningMessage.Verdict;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.Expulsion.Cause;
+import io.pekkoraft.layout.Fields;
+import io.pekkoraft.layout.MalformedBytesException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** The bytes of a {@link DowningEnvelope}. {@code docs/format.md} has the fields. */
+public final class DowningSerializer extends FrameSerializer {
+  private static final byte REPORT = 1;
+  private static final byte VERDICT = 2;
+  private static final int MAX_ADDRESS_BYTES = CoordinationLimits.MAX_SESSION_NAME_BYTES;
+  private static final int MAX_TEXT_BYTES = 1024;
+
+  public DowningSerializer() {
+    super(1_746_203_941, "downing", 'd', 1, "downing message");
+  }
+
+  @Override
+  protected void write(Output output, Object value) {
+    if (!(value instanceof DowningEnvelope envelope)) {
+      throw notOne(value);
+    }
+    Fields.writeText(output, "address", envelope.from(), MAX_ADDRESS_BYTES);
+    Fields.writeBoolean(output, envelope.relayed());
+    output.writeLong(envelope.epoch());
+    writeNode(output, envelope.message().node());
+    if (envelope.message() instanceof Report report) {
+      output.writeByte(REPORT);
+      output.writeLong(report.sentNanos());
+      Fields.writeCounter(output, "pause", report.pausedNanos());
+      Fields.writeBoolean(output, report.logDecides());
+      Fields.writeBoolean(output, report.resigned() != null);
+      if (report.resigned() != null) {
+        writeCause(output, report.resigned());
+      }
+      writeAll(output, report.members(), Output::writeLong);
+      writeAll(output, report.departed(), DowningSerializer::writeNode);
+      writeAll(output, report.unreachable(), DowningSerializer::writeNode);
+    } else if (envelope.message() instanceof Verdict verdict) {
+      output.writeByte(VERDICT);
+      output.writeLong(verdict.echoNanos());
+      Fields.writeCounter(output, "lease", verdict.leaseNanos());
+      Fields.writeText(output, "refusal", verdict.refusal(), MAX_TEXT_BYTES);
+      writeAll(output, verdict.expelled(), DowningSerializer::writeExpulsion);
+    }
+  }
+
+  @Override
+  protected Object read(Input input) {
+    return new DowningEnvelope(
+        Fields.readText(input, "address", MAX_ADDRESS_BYTES),
+        Fields.readBoolean(input, "relayed"),
+        input.readLong(),
+        readMessage(input));
+  }
+
+  private static DowningMessage readMessage(Input input) {
+    ClusterNode node = readNode(input);
+    byte type = input.readByte();
+    return switch (type) {
+      case REPORT ->
+          new Report(
+              node,
+              input.readLong(),
+              Fields.readCounter(input, "pause"),
+              Fields.readBoolean(input, "log decides"),
+              Fields.readBoolean(input, "resigned") ? readCause(input) : null,
+              readAll(input, Input::readLong),
+              readAll(input, DowningSerializer::readNode),
+              readAll(input, DowningSerializer::readNode));
+      case VERDICT ->
+          new Verdict(
+              node,
+              input.readLong(),
+              Fields.readCounter(input, "lease"),
+              Fields.readText(input, "refusal", MAX_TEXT_BYTES),
+              readAll(input, in -> new Expulsion(readNode(in), readCause(in))));
+      default -> throw new MalformedBytesException("no downing message has the type " + type);
+    };
+  }
+
+  private static void writeExpulsion(Output output, Expulsion expulsion) {
+    writeNode(output, expulsion.node());
+    writeCause(output, expulsion.cause());
+  }
+
+  private static void writeNode(Output output, ClusterNode node) {
+    Fields.writeText(output, "address", node.address(), MAX_ADDRESS_BYTES);
+    output.writeLong(node.uid());
+  }
+
+  private static ClusterNode readNode(Input input) {
+    return new ClusterNode(Fields.readText(input, "address", MAX_ADDRESS_BYTES), input.readLong());
+  }
+
+  private static void writeCause(Output output, Cause cause) {
+    Fields.writeText(output, "cause", cause.name(), MAX_TEXT_BYTES);
+  }
+
+  private static Cause readCause(Input input) {
+    return Cause.named(Fields.readText(input, "cause", MAX_TEXT_BYTES));
+  }
+
+  private static <T> void writeAll(Output output, List<T> all, BiConsumer<Output, T> one) {
+    Fields.writeCounter(output, "count", all.size());
+    all.forEach(element -> one.accept(output, element));
+  }
+
+  /** The list grows with the bytes that are read, so a false count allocates nothing. */
+  private static <T> List<T> readAll(Input input, Function<Input, T> one) {
+    List<T> all = new ArrayList<>();
+    for (long left = Fields.readCounter(input, "count"); left > 0; left--) {
+      all.add(one.apply(input));
+    }
+    return List.copyOf(all);
+  }
+}

@@ -1,0 +1,152 @@
+package io.pekkoraft.downing.actor;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.Expulsion.Cause;
+import io.pekkoraft.downing.NodeAgent.State;
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs and counts the pauses of this node and the expulsions that it learns. Safe for any thread.
+ */
+public final class DowningStatus implements Extension {
+  private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
+  private static final int KEPT_EVENTS = 10;
+  private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private static final ExtensionId<DowningStatus> ID =
+      new ExtensionId<>() {
+        @Override
+        public DowningStatus createExtension(ActorSystem<?> system) {
+          return new DowningStatus(TimeAndChance.of(system));
+        }
+      };
+
+  private record Event(long atNanos, String text) {}
+
+  private final TimeAndChance clock;
+  private final Deque<Event> events = new ArrayDeque<>();
+  private final Map<Cause, Long> expulsions = new HashMap<>();
+  private @Nullable State state;
+  private String reason = "";
+  private long loggedNanos;
+  private long pauses;
+  private long stops;
+
+  private DowningStatus(TimeAndChance clock) {
+    this.clock = clock;
+    loggedNanos = clock.monotonicNanos();
+  }
+
+  public static DowningStatus of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  synchronized void update(State next, String why, long nowNanos) {
+    State before = state;
+    boolean isNews = next != before || (next == State.WAITING && !why.equals(reason));
+    state = next;
+    reason = why;
+    boolean isFault = next != State.RUNNING && next != State.ENDED;
+    if (isNews) {
+      pauses += before == State.RUNNING && isFault ? 1 : 0;
+      stops += next == State.STOPPED ? 1 : 0;
+      loggedNanos = nowNanos;
+      note(describe(), isFault && next != State.WAITING);
+    } else if (isFault && nowNanos - loggedNanos >= REMINDER_NANOS) {
+      loggedNanos = nowNanos;
+      LOG.warn("{}", describe());
+    }
+  }
+
+  synchronized void expelled(Expulsion expulsion) {
+    expulsions.merge(expulsion.cause(), 1L, Long::sum);
+    note("the Cluster node " + expulsion, expulsion.cause() != Cause.LEFT);
+  }
+
+  private void note(String text, boolean isFault) {
+    if (isFault) {
+      LOG.warn("{}", text);
+    } else {
+      LOG.info("{}", text);
+    }
+    events.addLast(new Event(clock.monotonicNanos(), text));
+    if (events.size() > KEPT_EVENTS) {
+      events.removeFirst();
+    }
+  }
+
+  /** Null in a process that holds no node lease. */
+  public synchronized @Nullable State state() {
+    return state;
+  }
+
+  /** The state with its reason, or empty in a process that holds no node lease. */
+  public synchronized String describe() {
+    if (state == null) {
+      return "";
+    }
+    return "this Cluster node "
+        + switch (state) {
+          case RUNNING -> "holds its lease, and runs entities and singletons";
+          case WAITING -> "runs no entities or singletons because " + reason;
+          case PAUSED -> "has paused its entities and singletons because " + reason;
+          case STOPPED, ENDED -> "has stopped its entities and singletons because " + reason;
+        };
+  }
+
+  /** The latest changes of state and expulsions, the oldest first. */
+  synchronized List<Explanation.Change> history() {
+    long now = clock.monotonicNanos();
+    return events.stream()
+        .map(one -> new Explanation.Change(Duration.ofNanos(now - one.atNanos()), 1, one.text()))
+        .toList();
+  }
+
+  /** Adds the history to a member's changes, which the status page shows as events. */
+  public Explanation addTo(Explanation why) {
+    List<Explanation.Change> changes = new ArrayList<>(history());
+    if (changes.isEmpty()) {
+      return why;
+    }
+    changes.addAll(why.changes());
+    changes.sort(Comparator.comparing(Explanation.Change::ago).reversed());
+    return new Explanation(
+        why.status(), why.members(), why.requests(), why.queues(), why.votes(), changes);
+  }
+
+  /** A paused node stays ready, because every election pauses all nodes for a moment. */
+  public synchronized RaftHealth health() {
+    return state == null || state == State.RUNNING || state == State.PAUSED
+        ? RaftHealth.GOOD
+        : new RaftHealth(true, false, describe());
+  }
+
+  public synchronized long pauses() {
+    return pauses;
+  }
+
+  public synchronized long stops() {
+    return stops;
+  }
+
+  public synchronized long expulsions(Cause cause) {
+    return expulsions.getOrDefault(cause, 0L);
+  }
+}

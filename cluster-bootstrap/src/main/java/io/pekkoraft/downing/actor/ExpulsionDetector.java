@@ -1,0 +1,56 @@
+package io.pekkoraft.downing.actor;
+
+import com.typesafe.config.Config;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.event.EventStream;
+import org.apache.pekko.remote.FailureDetector;
+import org.apache.pekko.remote.FailureDetectorWithAddress;
+import org.apache.pekko.remote.PhiAccrualFailureDetector;
+
+/**
+ * Pekko's failure detector, except that an expelled node is unreachable at once. Pekko removes a
+ * downed member only when it is unreachable too.
+ */
+public final class ExpulsionDetector implements FailureDetector, FailureDetectorWithAddress {
+  /** The event stream is the only part of its actor system that Pekko gives to a detector. */
+  private static final Map<EventStream, Set<String>> EXPELLED = new WeakHashMap<>();
+
+  private final PhiAccrualFailureDetector heartbeats;
+  private final Set<String> expelled;
+  private volatile String address = "";
+
+  /** Called by Pekko. */
+  public ExpulsionDetector(Config config, EventStream events) {
+    heartbeats = new PhiAccrualFailureDetector(config, events);
+    expelled = expelledIn(events);
+  }
+
+  /** The addresses of an actor system's members that are expelled and not removed yet. */
+  static synchronized Set<String> expelledIn(EventStream system) {
+    return EXPELLED.computeIfAbsent(system, first -> ConcurrentHashMap.newKeySet());
+  }
+
+  @Override
+  public void setAddress(String monitored) {
+    address = monitored;
+    heartbeats.setAddress(monitored);
+  }
+
+  @Override
+  public boolean isAvailable() {
+    return !expelled.contains(address) && heartbeats.isAvailable();
+  }
+
+  @Override
+  public boolean isMonitoring() {
+    return heartbeats.isMonitoring();
+  }
+
+  @Override
+  public void heartbeat() {
+    heartbeats.heartbeat();
+  }
+}

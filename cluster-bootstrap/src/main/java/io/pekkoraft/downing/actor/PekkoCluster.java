@@ -1,0 +1,122 @@
+package io.pekkoraft.downing.actor;
+
+import io.pekkoraft.downing.ClusterNode;
+import io.pekkoraft.downing.ClusterPort;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.NodeAgent;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.event.EventStream;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
+
+/** Translates between a {@link NodeAgent} and Pekko Cluster. Only the agent's actor uses it. */
+final class PekkoCluster implements ClusterPort {
+  private final ActorSystem<?> system;
+  private final Cluster cluster;
+  private final Set<String> expelledAddresses;
+  private final Map<Long, Member> members = new HashMap<>();
+  private final Set<Long> quarantined = new HashSet<>();
+
+  PekkoCluster(ActorSystem<?> system) {
+    this.system = system;
+    cluster = Cluster.get(system);
+    expelledAddresses = ExpulsionDetector.expelledIn(system.classicSystem().eventStream());
+  }
+
+  ClusterNode self() {
+    return new ClusterNode(cluster.selfAddress().toString(), cluster.selfUniqueAddress().longUid());
+  }
+
+  boolean logDecides() {
+    return cluster
+        .settings()
+        .DowningProviderClassName()
+        .equals(RaftDowningProvider.class.getName());
+  }
+
+  /** The actor has to pass the events to {@link #onEvent}. */
+  void subscribe(ActorRef<Object> actor) {
+    var classic = Adapter.toClassic(actor);
+    cluster.subscribe(
+        classic,
+        ClusterEvent.initialStateAsEvents(),
+        ClusterEvent.MemberEvent.class,
+        ClusterEvent.ClusterShuttingDown$.class);
+    EventStream events = system.classicSystem().eventStream();
+    events.subscribe(classic, QuarantinedEvent.class);
+    events.subscribe(classic, ThisActorSystemQuarantinedEvent.class);
+  }
+
+  void onEvent(Object event, NodeAgent agent) {
+    if (event instanceof ClusterEvent.MemberEvent change) {
+      onMember(change.member(), agent);
+    } else if (event instanceof ClusterEvent.ClusterShuttingDown$) {
+      // Pekko announces next that all members are removed, which must not be reported as true.
+      agent.resign(Expulsion.Cause.LEFT);
+    } else if (event instanceof QuarantinedEvent by) {
+      quarantined.add(by.uniqueAddress().uid());
+    } else if (event instanceof ThisActorSystemQuarantinedEvent of) {
+      quarantined.add(of.remoteAddress().uid());
+    }
+    quarantined.retainAll(members.keySet());
+  }
+
+  private void onMember(Member member, NodeAgent agent) {
+    ClusterNode node =
+        new ClusterNode(member.address().toString(), member.uniqueAddress().longUid());
+    members.put(node.uid(), member);
+    if (member.status().equals(MemberStatus.removed())) {
+      members.remove(node.uid());
+      expelledAddresses.remove(node.address());
+      agent.onRemoved(node);
+    } else if (member.status().equals(MemberStatus.down())) {
+      agent.onDowned(node);
+    } else {
+      agent.onMember(node);
+    }
+  }
+
+  /** A quarantine is a cut that never heals. */
+  @Override
+  public boolean reaches(ClusterNode node) {
+    return !quarantined.contains(node.uid())
+        && cluster.failureDetector().isAvailable(member(node).address());
+  }
+
+  @Override
+  public void down(ClusterNode node) {
+    if (cluster.isTerminated() || !members.containsKey(node.uid())) {
+      return;
+    }
+    expelledAddresses.add(node.address());
+    // Pekko removes an exiting member without downing as soon as it is unreachable.
+    if (!member(node).status().equals(MemberStatus.exiting())) {
+      cluster.down(member(node).address());
+    }
+  }
+
+  private Member member(ClusterNode node) {
+    return Objects.requireNonNull(members.get(node.uid()));
+  }
+
+  @Override
+  public void stopWork() {
+    Gate.of(system).revokeLeases();
+  }
+
+  @Override
+  public void expelled(Expulsion expulsion) {
+    DowningStatus.of(system).expelled(expulsion);
+  }
+}

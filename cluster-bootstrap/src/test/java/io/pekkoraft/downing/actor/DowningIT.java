@@ -1,0 +1,185 @@
+package io.pekkoraft.downing.actor;
+
+import static io.pekkoraft.downing.actor.GatedSystems.INCLUDE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.downing.Expulsion.Cause;
+import io.pekkoraft.downing.NodeAgent.State;
+import io.pekkoraft.metrics.RaftMetrics;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.remote.RARP;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import scala.Option;
+
+/** Downing with Pekko's own Cluster, Sharding and singleton. No test may see an actor run twice. */
+class DowningIT {
+  @TempDir Path temp;
+
+  @Test
+  @Tag("slow")
+  void an_isolated_node_stops_its_work_is_expelled_and_the_others_take_over() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      // Pekko's own detector never gives up here, so only the expulsion can end the wait.
+      nodes.startAll(3, INCLUDE + "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 1h");
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+
+      SimpleMeterRegistry meters = new SimpleMeterRegistry();
+      RaftMetrics.bind(nodes.get(1), meters);
+
+      nodes.link(false, 0, 1, 2);
+      nodes.untilUp(1, 2);
+      nodes.untilAllAnswer(1);
+
+      nodes.until("the isolated node runs nothing", () -> !nodes.runsAnything(0));
+      assertThat(nodes.status(0).state()).isEqualTo(State.STOPPED);
+      assertThat(
+              meters
+                  .get("pekko.raft.downing.expulsions")
+                  .tag("cause", "silent")
+                  .functionCounter()
+                  .count())
+          .isEqualTo(1);
+      var member = PekkoRaft.get(nodes.get(1)).group("coordination").orElseThrow();
+      assertThat(member.why().toCompletableFuture().join().changes())
+          .anyMatch(change -> change.what().endsWith("because it stopped renewing its lease"));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void a_lost_majority_stops_all_work_and_ends_no_node() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(3, INCLUDE + "pekko-raft.downing.heal-within = 1m");
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+
+      nodes.link(false, 0, 1, 2);
+      nodes.link(false, 1, 2);
+      nodes.untilIs(State.STOPPED, 0, 1, 2);
+      nodes.until("nothing runs", () -> IntStream.range(0, 3).noneMatch(nodes::runsAnything));
+      nodes.link(true, 0, 1, 2);
+      nodes.link(true, 1, 2);
+
+      nodes.untilAllAnswer(1);
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void an_expelled_node_ends_when_the_cut_heals_and_can_start_again_at_its_address() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(3, INCLUDE);
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+      nodes.link(false, 0, 1, 2);
+      nodes.untilUp(1, 2);
+
+      nodes.link(true, 0, 1, 2);
+      nodes.untilEnded(0);
+      nodes.start(0, 1, INCLUDE);
+
+      nodes.untilUp(1, 3);
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+      nodes.untilAllAnswer(0);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void a_partial_cut_and_a_quarantine_cost_one_node_each_and_no_voter() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(5, INCLUDE + "pekko-raft.lane.enabled = on");
+      nodes.untilIs(State.RUNNING, 0, 1, 2, 3, 4);
+
+      nodes.link(false, 3, 0, 1);
+      nodes.untilEnded(3);
+      Cluster last = Cluster.get(nodes.get(4));
+      ((RARP) RARP.apply(nodes.get(2)))
+          .provider()
+          .quarantine(
+              last.selfAddress(), Option.apply(last.selfUniqueAddress().longUid()), "a test");
+      nodes.untilEnded(4);
+
+      nodes.untilUp(0, 3);
+      nodes.untilAllAnswer(0);
+      assertThat(nodes.status(0).expulsions(Cause.CUT)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void the_work_of_a_node_that_an_operator_downs_moves_only_after_its_lease() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      // The direct connections are not cut, so the node goes on renewing its lease.
+      nodes.startAll(3, INCLUDE + "pekko-raft { lane.enabled = on, downing.heal-within = 1h }");
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+      nodes.link(false, 0, 1, 2);
+      Cluster operator = Cluster.get(nodes.get(1));
+      nodes.until("it is unreachable", () -> !operator.state().getUnreachable().isEmpty());
+
+      operator.down(nodes.get(0).address());
+
+      nodes.untilAllAnswer(1);
+      nodes.untilEnded(0);
+      assertThat(nodes.status(1).expulsions(Cause.DOWNED)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void a_second_cluster_runs_nothing() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(3, INCLUDE);
+
+      nodes.start(3, 3, INCLUDE);
+      nodes.untilUp(3, 1);
+      nodes.ask(3, 0);
+
+      nodes.until("it is refused", () -> nodes.status(3).describe().contains("another Cluster"));
+      nodes.untilAllAnswer(0);
+      assertThat(nodes.runsAnything(3)).isFalse();
+      assertThat(PekkoRaft.get(nodes.get(3)).health().toCompletableFuture().join().ready())
+          .isFalse();
+    }
+  }
+
+  /** The steps are those of {@code docs/cluster.md}. */
+  @Test
+  @Tag("extended")
+  void a_running_cluster_switches_from_the_split_brain_resolver() {
+    String resolver =
+        "pekko.cluster.downing-provider-class ="
+            + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider\n";
+    List<String> steps =
+        List.of(
+            "include classpath(\"pekko-raft-application.conf\")\n"
+                + "pekko-raft.downing.mode = grant-only\n"
+                + resolver,
+            INCLUDE + resolver,
+            INCLUDE + "pekko.cluster.configuration-compatibility-check.enforce-on-join = off");
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(3, resolver);
+      for (String step : steps) {
+        for (int node = 2; node >= 0; node--) {
+          int other = (node + 1) % 3;
+          nodes.leave(node);
+          nodes.start(node, other, step);
+          nodes.untilUp(node, 3);
+          nodes.untilAllAnswer(node);
+        }
+      }
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+
+      nodes.link(false, 2, 0, 1);
+
+      nodes.untilAllAnswer(0);
+      assertThat(nodes.status(0).expulsions(Cause.SILENT)).isEqualTo(1);
+    }
+  }
+}

@@ -1,0 +1,291 @@
+package io.pekkoraft.downing;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.coordination.TableCommand;
+import io.pekkoraft.coordination.TableView;
+import io.pekkoraft.downing.DowningMessage.Report;
+import io.pekkoraft.downing.DowningMessage.Verdict;
+import io.pekkoraft.downing.Expulsion.Cause;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of the protocol: it admits nodes, renews their leases, and expels them.
+ *
+ * <p>No node is expelled while it may begin a handler, as long as clocks keep to the drift bound:
+ *
+ * <ul>
+ *   <li>A lease ends no later than the leader's own, as in {@link
+ *       io.pekkoraft.coordination.Grants}.
+ *   <li>A node is first <em>barred</em>: it gets no more leases in this term.
+ *   <li>Its expulsion is proposed when all its leases have ended and it has had the time to stop.
+ *   <li>A proposal is appended in this term or never, so a later leader sees it before it grants.
+ * </ul>
+ *
+ * <p>One instance serves a member for as long as its process runs, on one thread at a time.
+ */
+public final class Arbiter {
+  /** So many expulsions stay in the table, for nodes that return late and have to learn theirs. */
+  static final int KEPT_EXPULSIONS = 200;
+
+  private record Proposed(TableCommand command, long atNanos) {}
+
+  private final DowningTimes times;
+  private final Supplier<TableView> table;
+  private final Supplier<Majorities> majorities;
+  private final Attendance attendance;
+  private final BrokenLinks cuts;
+  private final Map<ClusterNode, Cause> barred = new LinkedHashMap<>();
+  private final Map<ClusterNode, Proposed> pending = new LinkedHashMap<>();
+  private final Map<ClusterNode, Long> resignedNanos = new HashMap<>();
+
+  /**
+   * Kept across terms, because voters elect the same leader again without waiting for its lease.
+   */
+  private final Map<ClusterNode, Long> grantedNanos = new HashMap<>();
+
+  private Roster roster;
+  private @Nullable Leadership leadership;
+  private long provenNanos;
+
+  /**
+   * @param table what this member has applied
+   */
+  public Arbiter(DowningTimes times, Supplier<TableView> table, Supplier<Majorities> majorities) {
+    this.times = times;
+    this.table = table;
+    this.majorities = majorities;
+    attendance = new Attendance(times);
+    cuts = new BrokenLinks(times.healWithinNanos());
+    roster = new Roster(table.get());
+  }
+
+  /**
+   * Answers a report, or returns null if the leadership is not certain.
+   *
+   * @param nowNanos the clock, read after the report was received
+   */
+  public @Nullable Verdict onReport(Report report, Leadership present, long nowNanos) {
+    long leaseNanos = present.leaseNanos() - Math.max(0, nowNanos - present.quorumSentNanos());
+    if (leaseNanos <= 0 || !leads(present, nowNanos)) {
+      return null;
+    }
+    ClusterNode node = report.node();
+    attendance.hear(report, roster.isAdmitted(node), nowNanos);
+    if (report.resigned() != null) {
+      resignedNanos.putIfAbsent(node, nowNanos);
+      bar(node, report.resigned());
+    }
+    List<Expulsion> expelled = roster.expulsionsAmong(report.mentioned());
+    if (!getsLeases(node)) {
+      return new Verdict(node, report.sentNanos(), 0, refusal(report), expelled);
+    }
+    report.departed().forEach(other -> bar(other, Cause.DOWNED));
+    grantedNanos.put(node, nowNanos);
+    return new Verdict(node, report.sentNanos(), leaseNanos, "", expelled);
+  }
+
+  private String refusal(Report report) {
+    if (isLeaving(report.node())) {
+      return "it is being expelled";
+    }
+    List<ClusterNode> served = roster.admitted();
+    return served.isEmpty() || served.stream().anyMatch(one -> report.members().contains(one.uid()))
+        ? "it has not been admitted yet"
+        : "the log serves another Cluster, that of "
+            + served.get(0)
+            + ". If this lasts, check the seed nodes and restart this node";
+  }
+
+  /**
+   * To be called at every heartbeat interval while the member leads.
+   *
+   * @return the commands to propose, in the term of this leadership only
+   */
+  public List<TableCommand> tick(Leadership present, long nowNanos) {
+    if (!leads(present, nowNanos)) {
+      return List.of();
+    }
+    pending.values().removeIf(one -> roster.hasSettled(one.command()));
+    barred.keySet().removeIf(roster::isExpelled);
+    resignedNanos.keySet().retainAll(barred.keySet());
+    grantedNanos.keySet().removeIf(node -> !roster.isAdmitted(node));
+    attendance.forgetSilentExcept(roster::isAdmitted, nowNanos);
+
+    Map<ClusterNode, Report> recent = attendance.recent(nowNanos);
+    barFailed(recent, nowNanos);
+    admit(recent, nowNanos);
+    barred.forEach(
+        (node, cause) -> {
+          if (hasStopped(node, present, nowNanos)) {
+            decide(node, roster.expel(node, cause), nowNanos);
+          }
+        });
+    forgetOldExpulsions(nowNanos);
+    return due(nowNanos);
+  }
+
+  /** Whether a cut goes on because every way to end it would cost a group its majority. */
+  public boolean isStuckAtCut() {
+    return cuts.isStuck();
+  }
+
+  private boolean leads(Leadership present, long nowNanos) {
+    if (!present.holds(nowNanos)) {
+      return false;
+    }
+    Leadership before = leadership;
+    if (before == null || before.term() != present.term()) {
+      barred.clear();
+      pending.clear();
+    }
+    if (before != present || nowNanos - provenNanos > times.electionNanos()) {
+      attendance.restart(nowNanos);
+      cuts.clear();
+    }
+    leadership = present;
+    provenNanos = nowNanos;
+    roster = roster.updatedTo(table.get());
+    return true;
+  }
+
+  private boolean getsLeases(ClusterNode node) {
+    return roster.isAdmitted(node) && !barred.containsKey(node);
+  }
+
+  private boolean isLeaving(ClusterNode node) {
+    return barred.containsKey(node) || roster.isExpelled(node);
+  }
+
+  private boolean isNew(ClusterNode node) {
+    return !roster.isAdmitted(node) && !isLeaving(node);
+  }
+
+  /** The reports of the nodes that get leases, the oldest node first. */
+  private List<Report> ofHolders(Map<ClusterNode, Report> recent) {
+    return roster.admitted().stream()
+        .filter(this::getsLeases)
+        .map(recent::get)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  // --- admission
+
+  /**
+   * Pekko gives a Cluster no identity. So a node belongs to the served one if an admitted node has
+   * it as a member, and another Cluster is served only when no admitted node is left.
+   */
+  private void admit(Map<ClusterNode, Report> recent, long nowNanos) {
+    Stream<Report> candidates = recent.values().stream().filter(one -> isNew(one.node()));
+    if (roster.admitted().isEmpty() && pending.isEmpty()) {
+      candidates
+          .max(Comparator.comparingInt(one -> one.members().size()))
+          .ifPresent(first -> decide(first.node(), roster.admit(first.node()), nowNanos));
+      return;
+    }
+    // A new node does not know who was removed before it joined, so it could not wait for them.
+    List<Report> sponsors =
+        ofHolders(recent).stream().filter(one -> one.departed().isEmpty()).toList();
+    candidates
+        .map(Report::node)
+        .filter(node -> isMemberAtAny(sponsors, node))
+        .forEach(node -> decide(node, roster.admit(node), nowNanos));
+  }
+
+  private static boolean isMemberAtAny(List<Report> reports, ClusterNode node) {
+    return reports.stream().anyMatch(report -> report.members().contains(node.uid()));
+  }
+
+  // --- expulsion
+
+  private void barFailed(Map<ClusterNode, Report> recent, long nowNanos) {
+    List<Report> holders = ofHolders(recent);
+    // While all nodes have another downing provider, that one decides about their members.
+    boolean logDecides = holders.stream().anyMatch(Report::logDecides);
+    for (ClusterNode node : roster.admitted()) {
+      if (attendance.isSilent(node, nowNanos) && (logDecides || !isMemberAtAny(holders, node))) {
+        bar(node, Cause.SILENT);
+      }
+    }
+    if (logDecides) {
+      Predicate<ClusterNode> isStranger = node -> isNew(node) && !recent.containsKey(node);
+      cuts.decide(holders, isStranger, () -> remaining(recent.keySet()), nowNanos)
+          .forEach(node -> bar(node, Cause.CUT));
+    }
+  }
+
+  /** The majorities without the nodes that are silent or about to end. */
+  private Majorities remaining(Set<ClusterNode> reporting) {
+    Majorities known = majorities.get();
+    Set<String> running = new HashSet<>(known.running());
+    roster.admitted().forEach(node -> running.remove(node.address()));
+    roster.expulsions().forEach(one -> running.remove(one.node().address()));
+    reporting.stream()
+        .filter(node -> !isLeaving(node))
+        .forEach(node -> running.add(node.address()));
+    return new Majorities(known.groups(), running);
+  }
+
+  private void bar(ClusterNode node, Cause cause) {
+    if (!roster.isExpelled(node)) {
+      barred.putIfAbsent(node, cause);
+    }
+  }
+
+  /** Whether a barred node has certainly no lease, and has had the time to finish its work. */
+  private boolean hasStopped(ClusterNode node, Leadership present, long nowNanos) {
+    Long resigned = resignedNanos.get(node);
+    if (resigned != null) {
+      return nowNanos - resigned >= times.graceNanos();
+    }
+    // The leases of other leaders ended before this election, unless it came by a transfer.
+    long earlierNanos =
+        present.byTransfer() ? Math.max(times.electionNanos(), present.earlierLeasesNanos()) : 0;
+    Long granted = grantedNanos.get(node);
+    return nowNanos - present.electedNanos() >= earlierNanos + times.windDownNanos()
+        && (granted == null || nowNanos - granted >= times.electionNanos() + times.windDownNanos());
+  }
+
+  private void forgetOldExpulsions(long nowNanos) {
+    List<Expulsion> all = roster.expulsions();
+    if (all.size() > KEPT_EXPULSIONS && attendance.isComplete(nowNanos)) {
+      Set<Long> mentioned = attendance.mentioned();
+      for (Expulsion old : all.subList(0, all.size() - KEPT_EXPULSIONS)) {
+        if (!mentioned.contains(old.node().uid())) {
+          decide(old.node(), roster.forget(old.node()), nowNanos);
+        }
+      }
+    }
+  }
+
+  // --- proposals
+
+  private void decide(ClusterNode node, TableCommand command, long nowNanos) {
+    pending.putIfAbsent(node, new Proposed(command, nowNanos - times.electionNanos()));
+  }
+
+  /** A command is repeated until the table shows it. Its expected token makes that harmless. */
+  private List<TableCommand> due(long nowNanos) {
+    List<TableCommand> commands = new ArrayList<>();
+    for (Map.Entry<ClusterNode, Proposed> entry : pending.entrySet()) {
+      Proposed last = entry.getValue();
+      if (nowNanos - last.atNanos() >= times.electionNanos()) {
+        commands.add(last.command());
+        entry.setValue(new Proposed(last.command(), nowNanos));
+      }
+    }
+    return commands;
+  }
+}

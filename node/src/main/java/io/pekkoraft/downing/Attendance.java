@@ -1,0 +1,90 @@
+package io.pekkoraft.downing;
+
+import io.pekkoraft.downing.DowningMessage.Report;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The latest report of each node, and the rule for when a node counts as silent. Safety does not
+ * depend on this rule: it only keeps the arbiter from giving up on a node too early.
+ */
+final class Attendance {
+  /** In election timeouts: a longer pause of all nodes was more than a change of leader. */
+  private static final int OUTAGE = 4;
+
+  private record Heard(Report report, long atNanos) {}
+
+  private final DowningTimes times;
+  private final Map<ClusterNode, Heard> heard = new LinkedHashMap<>();
+  private long sinceNanos;
+
+  /** The shortest pause that an admitted node had behind it when this leader first heard it. */
+  private long shortestPauseNanos;
+
+  Attendance(DowningTimes times) {
+    this.times = times;
+  }
+
+  /** The arbiter could not listen before this time, so earlier silence does not count. */
+  void restart(long nowNanos) {
+    heard.clear();
+    sinceNanos = nowNanos;
+    shortestPauseNanos = Long.MAX_VALUE;
+  }
+
+  void hear(Report report, boolean isAdmitted, long nowNanos) {
+    Heard before = heard.get(report.node());
+    if (before == null && isAdmitted) {
+      shortestPauseNanos = Math.min(shortestPauseNanos, report.pausedNanos());
+    }
+    if (before == null || report.sentNanos() - before.report().sentNanos() >= 0) {
+      heard.put(report.node(), new Heard(report, nowNanos));
+    }
+  }
+
+  /** The reports that are recent enough to act on. */
+  Map<ClusterNode, Report> recent(long nowNanos) {
+    Map<ClusterNode, Report> recent = new LinkedHashMap<>();
+    for (Heard one : heard.values()) {
+      if (nowNanos - one.atNanos() < times.electionNanos()) {
+        recent.put(one.report().node(), one.report());
+      }
+    }
+    return recent;
+  }
+
+  boolean isSilent(ClusterNode node, long nowNanos) {
+    Heard last = heard.get(node);
+    if (last != null) {
+      return isOverdue(last, nowNanos);
+    }
+    // Connections take time to come back after an outage, but not to a process that was replaced.
+    boolean mayReconnect =
+        shortestPauseNanos > OUTAGE * times.electionNanos()
+            && heard.keySet().stream().noneMatch(other -> other.address().equals(node.address()));
+    return mayReconnect ? isComplete(nowNanos) : nowNanos - sinceNanos >= times.windDownNanos();
+  }
+
+  /** Whether every node has had the time to report, even after an outage. */
+  boolean isComplete(long nowNanos) {
+    return nowNanos - sinceNanos >= times.windDownNanos() + times.healWithinNanos();
+  }
+
+  /** The UIDs of the nodes that any report mentions. */
+  Set<Long> mentioned() {
+    Set<Long> all = new HashSet<>();
+    heard.values().forEach(one -> all.addAll(one.report().mentioned()));
+    return all;
+  }
+
+  void forgetSilentExcept(Predicate<ClusterNode> kept, long nowNanos) {
+    heard.values().removeIf(one -> isOverdue(one, nowNanos) && !kept.test(one.report().node()));
+  }
+
+  private boolean isOverdue(Heard last, long nowNanos) {
+    return nowNanos - last.atNanos() >= times.electionNanos() + times.windDownNanos();
+  }
+}

@@ -1,0 +1,80 @@
+package io.pekkoraft.downing;
+
+import io.pekkoraft.downing.CutRule.Link;
+import io.pekkoraft.downing.DowningMessage.Report;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Tracks how long the links between nodes have been broken, and applies {@link CutRule} in time.
+ */
+final class BrokenLinks {
+  private final long healWithinNanos;
+  private final Map<Link, Long> brokenSince = new LinkedHashMap<>();
+  private boolean stuck;
+
+  BrokenLinks(long healWithinNanos) {
+    this.healWithinNanos = healWithinNanos;
+  }
+
+  void clear() {
+    brokenSince.clear();
+    stuck = false;
+  }
+
+  /** Whether a cut has lasted too long, and every way to end it would cost a majority. */
+  boolean isStuck() {
+    return stuck;
+  }
+
+  /**
+   * Returns the nodes to expel now.
+   *
+   * @param reports of the nodes that hold leases, the oldest node first
+   * @param isStranger true of a member that has never asked for a lease
+   */
+  List<ClusterNode> decide(
+      List<Report> reports,
+      Predicate<ClusterNode> isStranger,
+      Supplier<Majorities> majorities,
+      long nowNanos) {
+    List<ClusterNode> holders = reports.stream().map(Report::node).toList();
+    Set<Link> broken = new HashSet<>();
+    for (Report report : reports) {
+      for (ClusterNode other : report.unreachable()) {
+        if (holders.contains(other) || isStranger.test(other)) {
+          Link link = new Link(report.node(), other);
+          broken.add(link);
+          brokenSince.putIfAbsent(link, nowNanos);
+        }
+      }
+    }
+    brokenSince.keySet().retainAll(broken);
+    stuck &= !broken.isEmpty();
+    if (brokenFor(healWithinNanos, nowNanos).isEmpty()) {
+      return List.of();
+    }
+    // The nodes notice one cut at different times, so somewhat younger links belong to it too.
+    List<Link> lasting = brokenFor(healWithinNanos / 2, nowNanos);
+    List<ClusterNode> strangers = lasting.stream().map(Link::to).filter(isStranger).toList();
+    List<ClusterNode> chosen =
+        strangers.isEmpty() ? CutRule.fewest(holders, lasting, majorities.get()) : strangers;
+    stuck = chosen.isEmpty();
+    if (stuck) {
+      brokenSince.clear(); // The next attempt comes after another wait.
+    }
+    return chosen;
+  }
+
+  private List<Link> brokenFor(long nanos, long nowNanos) {
+    return brokenSince.entrySet().stream()
+        .filter(link -> nowNanos - link.getValue() >= nanos)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+}

@@ -1,0 +1,116 @@
+package io.pekkoraft.downing;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Chooses the fewest nodes without which all others reach each other: a minimum vertex cover of the
+ * broken links, found by branch and bound. Among equally small choices it takes the one with the
+ * fewest voters, and then the one with the youngest nodes.
+ */
+final class CutRule {
+  /** The problem is NP-hard, so the search ends here with the best choice that it has found. */
+  private static final int MAX_STEPS = 5_000;
+
+  private static final long NODE_COST = 1L << 44;
+  private static final long VOTER_COST = 1L << 30;
+
+  /** The first node cannot reach the second. */
+  record Link(ClusterNode from, ClusterNode to) {}
+
+  private final List<ClusterNode> nodes;
+  private final Majorities majorities;
+  private final List<BitSet> cutFrom = new ArrayList<>();
+  private final long[] costs;
+  private List<ClusterNode> best = List.of();
+  private long bestCost = Long.MAX_VALUE;
+  private int steps;
+
+  private CutRule(List<ClusterNode> nodes, Collection<Link> broken, Majorities majorities) {
+    this.nodes = nodes;
+    this.majorities = majorities;
+    costs = new long[nodes.size()];
+    for (int i = 0; i < costs.length; i++) {
+      cutFrom.add(new BitSet());
+      costs[i] = NODE_COST + (majorities.isVoter(nodes.get(i)) ? VOTER_COST : 0) + costs.length - i;
+    }
+    for (Link link : broken) {
+      int from = nodes.indexOf(link.from());
+      int to = nodes.indexOf(link.to());
+      cutFrom.get(from).set(to);
+      cutFrom.get(to).set(from);
+    }
+  }
+
+  /**
+   * @param nodes the oldest first; they include both ends of each link
+   * @return empty if every choice would cost a group its majority
+   */
+  static List<ClusterNode> fewest(
+      List<ClusterNode> nodes, Collection<Link> broken, Majorities majorities) {
+    CutRule rule = new CutRule(nodes, broken, majorities);
+    rule.search(new BitSet());
+    return rule.best;
+  }
+
+  private void search(BitSet chosen) {
+    long cost = chosen.stream().mapToLong(i -> costs[i]).sum();
+    if (++steps > MAX_STEPS || cost + leastFurtherCost(chosen) >= bestCost) {
+      return;
+    }
+    List<ClusterNode> choice = chosen.stream().mapToObj(nodes::get).toList();
+    if (!majorities.canSpare(choice)) {
+      return;
+    }
+    int next = next(chosen);
+    if (next < 0) {
+      best = choice;
+      bestCost = cost;
+      return;
+    }
+    // Either this node goes, or all nodes go that it is cut from.
+    BitSet withNode = (BitSet) chosen.clone();
+    withNode.set(next);
+    search(withNode);
+    BitSet withOthers = (BitSet) chosen.clone();
+    withOthers.or(cutFrom.get(next));
+    search(withOthers);
+  }
+
+  /** The remaining node with the most broken links, or -1 if no link is broken any more. */
+  private int next(BitSet chosen) {
+    int worst = -1;
+    int most = 0;
+    for (int i = chosen.nextClearBit(0); i < costs.length; i = chosen.nextClearBit(i + 1)) {
+      int links = remaining(i, chosen).cardinality();
+      if (links > most) {
+        worst = i;
+        most = links;
+      }
+    }
+    return worst;
+  }
+
+  /** Broken links that share no node cost one node each. */
+  private long leastFurtherCost(BitSet chosen) {
+    BitSet used = (BitSet) chosen.clone();
+    long cost = 0;
+    for (int i = used.nextClearBit(0); i < costs.length; i = used.nextClearBit(i + 1)) {
+      int other = remaining(i, used).nextSetBit(0);
+      if (other >= 0) {
+        used.set(i);
+        used.set(other);
+        cost += Math.min(costs[i], costs[other]);
+      }
+    }
+    return cost;
+  }
+
+  private BitSet remaining(int node, BitSet without) {
+    BitSet others = (BitSet) cutFrom.get(node).clone();
+    others.andNot(without);
+    return others;
+  }
+}

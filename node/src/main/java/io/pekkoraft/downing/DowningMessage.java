@@ -1,0 +1,56 @@
+package io.pekkoraft.downing;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** A message between a node and the arbiter. It may be lost, repeated, reordered or relayed. */
+public sealed interface DowningMessage {
+
+  /** The node that asks, or is answered. */
+  ClusterNode node();
+
+  /**
+   * A node's request for a lease, with its view of the Cluster.
+   *
+   * @param sentNanos the send time on the node's clock
+   * @param pausedNanos how long ago its lease lapsed; 0 if it is valid or the node never had one
+   * @param logDecides false while the node still has another downing provider
+   * @param resigned null unless the node has stopped its work for good
+   * @param members the UIDs of the members that it knows
+   * @param departed members that were downed or removed, and whose expulsion it has not seen
+   * @param unreachable members that this node itself cannot reach
+   */
+  record Report(
+      ClusterNode node,
+      long sentNanos,
+      long pausedNanos,
+      boolean logDecides,
+      Expulsion.@Nullable Cause resigned,
+      List<Long> members,
+      List<ClusterNode> departed,
+      List<ClusterNode> unreachable)
+      implements DowningMessage {
+
+    /** The UIDs of all nodes whose expulsion the sender has to learn. */
+    Set<Long> mentioned() {
+      Set<Long> all = new TreeSet<>(members);
+      all.add(node.uid());
+      departed.forEach(one -> all.add(one.uid()));
+      return all;
+    }
+  }
+
+  /**
+   * The arbiter's answer to a report.
+   *
+   * @param echoNanos the report's send time
+   * @param leaseNanos how long the lease lasts from that time; 0 if it is refused
+   * @param refusal the reason for refusing the lease, or empty
+   * @param expelled the expelled nodes among those that the report mentions
+   */
+  record Verdict(
+      ClusterNode node, long echoNanos, long leaseNanos, String refusal, List<Expulsion> expelled)
+      implements DowningMessage {}
+}

@@ -1,0 +1,104 @@
+package io.pekkoraft.downing;
+
+import io.pekkoraft.coordination.SessionId;
+import io.pekkoraft.coordination.TableCommand;
+import io.pekkoraft.coordination.TableEntry;
+import io.pekkoraft.coordination.TableView;
+import io.pekkoraft.downing.Expulsion.Cause;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * The admitted and the expelled nodes, as the coordination table records them. The admitted nodes
+ * are the Cluster that the log serves.
+ *
+ * <p>A node is an ordinary entry of the table, whose holder is no session and whose name nobody
+ * offers. So a member that knows nothing of downing stores the entry and leaves it alone.
+ */
+public final class Roster {
+  private static final String PREFIX = "cluster-node/";
+
+  private final TableView table;
+  private final Map<Long, ClusterNode> admitted = new LinkedHashMap<>();
+  private final Map<Long, Expulsion> expelled = new LinkedHashMap<>();
+
+  public Roster(TableView table) {
+    this.table = table;
+    table.entries().stream()
+        .filter(entry -> entry.name().equals(name(entry.holder().life())))
+        .sorted(Comparator.comparingLong(TableEntry::token))
+        .forEach(this::add);
+  }
+
+  private void add(TableEntry entry) {
+    ClusterNode node = new ClusterNode(entry.holder().name(), entry.holder().life());
+    if (entry.owner().isEmpty()) {
+      admitted.put(node.uid(), node);
+    } else {
+      expelled.put(node.uid(), new Expulsion(node, Cause.named(entry.owner())));
+    }
+  }
+
+  /** The oldest comes first. */
+  public List<ClusterNode> admitted() {
+    return List.copyOf(admitted.values());
+  }
+
+  /** The oldest comes first. */
+  public List<Expulsion> expulsions() {
+    return List.copyOf(expelled.values());
+  }
+
+  Roster updatedTo(TableView present) {
+    return present == table ? this : new Roster(present);
+  }
+
+  boolean isAdmitted(ClusterNode node) {
+    return admitted.containsKey(node.uid());
+  }
+
+  boolean isExpelled(ClusterNode node) {
+    return expelled.containsKey(node.uid());
+  }
+
+  List<Expulsion> expulsionsAmong(Set<Long> uids) {
+    return uids.stream().map(expelled::get).filter(Objects::nonNull).toList();
+  }
+
+  TableCommand admit(ClusterNode node) {
+    return assign(node, "");
+  }
+
+  TableCommand expel(ClusterNode node, Cause cause) {
+    return assign(node, cause.name());
+  }
+
+  TableCommand forget(ClusterNode node) {
+    String name = name(node.uid());
+    return new TableCommand.Remove(name, token(name));
+  }
+
+  /** Whether the entry has changed since the command was made. */
+  boolean hasSettled(TableCommand command) {
+    return token(command.name()) != command.expectedToken();
+  }
+
+  private TableCommand assign(ClusterNode node, String owner) {
+    String name = name(node.uid());
+    return new TableCommand.Assign(
+        name, token(name), new SessionId(node.address(), node.uid()), owner, 0);
+  }
+
+  private long token(String name) {
+    TableEntry entry = table.entry(name);
+    return entry == null ? 0 : entry.token();
+  }
+
+  private static String name(long uid) {
+    return PREFIX + uid;
+  }
+}
