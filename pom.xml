@@ -79,6 +79,7 @@
     <google-java-format.version>1.28.0</google-java-format.version>
     <pekko.persistence.jdbc.version>1.1.1</pekko.persistence.jdbc.version>
     <pekko.projection.version>1.0.0</pekko.projection.version>
+    <hikari.version>5.1.0</hikari.version>
     <h2.version>2.4.240</h2.version>
     <postgresql.version>42.7.8</postgresql.version>
     <jmh.version>1.37</jmh.version>

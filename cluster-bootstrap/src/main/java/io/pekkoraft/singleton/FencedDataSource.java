@@ -1,0 +1,65 @@
+package io.pekkoraft.singleton;
+
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.logging.Logger;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Hands out the connections of another data source as {@link FencedConnection}s. */
+final class FencedDataSource implements DataSource {
+  private final DataSource source;
+  private final FenceRow row;
+
+  FencedDataSource(DataSource source, FenceRow row) {
+    this.source = source;
+    this.row = row;
+  }
+
+  @Override
+  public Connection getConnection() throws SQLException {
+    return FencedConnection.around(source.getConnection(), row);
+  }
+
+  @Override
+  public Connection getConnection(String user, String password) throws SQLException {
+    return FencedConnection.around(source.getConnection(user, password), row);
+  }
+
+  @Override
+  public @Nullable PrintWriter getLogWriter() throws SQLException {
+    return source.getLogWriter();
+  }
+
+  @Override
+  public void setLogWriter(@Nullable PrintWriter writer) throws SQLException {
+    source.setLogWriter(writer);
+  }
+
+  @Override
+  public int getLoginTimeout() throws SQLException {
+    return source.getLoginTimeout();
+  }
+
+  @Override
+  public void setLoginTimeout(int seconds) throws SQLException {
+    source.setLoginTimeout(seconds);
+  }
+
+  @Override
+  public Logger getParentLogger() throws SQLFeatureNotSupportedException {
+    return source.getParentLogger();
+  }
+
+  @Override
+  public <T> T unwrap(Class<T> type) throws SQLException {
+    return FencedConnection.unwrap(this, type);
+  }
+
+  @Override
+  public boolean isWrapperFor(Class<?> type) {
+    return type.isInstance(this);
+  }
+}

@@ -1,0 +1,21 @@
+package io.pekkoraft.singleton;
+
+import java.sql.SQLNonTransientException;
+import org.apache.pekko.annotation.ApiMayChange;
+
+/**
+ * A later instance of the singleton has begun, so the transaction was rolled back. See {@link
+ * Fenced}.
+ */
+@ApiMayChange
+public final class StaleTokenException extends SQLNonTransientException {
+  private static final long serialVersionUID = 1;
+
+  StaleTokenException(String name, long token, long stored) {
+    super(
+        ("The database refuses the token %d for '%s', because an instance with the token %d has"
+             + " begun. This instance has to stop. If these are different singletons, give each its"
+             + " own name in Fenced.dataSource.")
+            .formatted(token, name, stored));
+  }
+}

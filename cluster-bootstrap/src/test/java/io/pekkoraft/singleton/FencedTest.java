@@ -1,0 +1,232 @@
+package io.pekkoraft.singleton;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs with H2. For PostgreSQL, pass {@code -Draft.fenced.url=jdbc:postgresql://...} with a
+ * database whose tables may be dropped.
+ */
+class FencedTest {
+  private static final String INSERT = "INSERT INTO invoice VALUES (1)";
+  private final HikariDataSource pool = new HikariDataSource();
+
+  @BeforeEach
+  void createTables() throws SQLException {
+    pool.setJdbcUrl(System.getProperty("raft.fenced.url", "jdbc:h2:mem:fenced;LOCK_TIMEOUT=30000"));
+    pool.setMaximumPoolSize(3);
+    run(pool, "DROP TABLE IF EXISTS invoice, pekko_raft_fence");
+    run(pool, "CREATE TABLE invoice (id INT PRIMARY KEY)");
+  }
+
+  @AfterEach
+  void closePool() {
+    pool.close();
+  }
+
+  private DataSource instance(long value) throws SQLException {
+    FencingToken token = new FencingToken(value);
+    // docs: begin fenced
+    DataSource fenced = Fenced.dataSource(pool, "invoice-numbers", token);
+    // docs: end
+    return fenced;
+  }
+
+  private static void run(DataSource source, String sql) throws SQLException {
+    try (Connection connection = source.getConnection()) {
+      connection.createStatement().execute(sql);
+    }
+  }
+
+  private static int invoices(DataSource source) throws SQLException {
+    try (Connection connection = source.getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.setFetchSize(1);
+      ResultSet rows = statement.executeQuery("SELECT id FROM invoice");
+      int count = 0;
+      while (rows.next()) {
+        count++;
+      }
+      return count;
+    }
+  }
+
+  private static Connection begin(DataSource source, int isolation, int id) throws SQLException {
+    Connection connection = source.getConnection();
+    connection.setTransactionIsolation(isolation);
+    connection.setAutoCommit(false);
+    connection.createStatement().execute("INSERT INTO invoice VALUES (" + id + ")");
+    return connection;
+  }
+
+  private interface Work {
+    void on(Connection connection) throws SQLException;
+  }
+
+  private static Named<Work> way(String name, Work work) {
+    return Named.of(name, work);
+  }
+
+  private static Named<Work> ending(String name, Work end) {
+    return way(
+        name,
+        c -> {
+          c.setAutoCommit(false);
+          c.createStatement().execute(INSERT);
+          end.on(c);
+        });
+  }
+
+  static Stream<Named<Work>> waysToCommit() {
+    return Stream.of(
+        way("auto-commit", c -> c.prepareStatement(INSERT).executeUpdate()),
+        way(
+            "batch",
+            c -> {
+              Statement batch = c.createStatement();
+              batch.addBatch(INSERT);
+              batch.executeBatch();
+            }),
+        ending("commit", Connection::commit),
+        ending("return to auto-commit", c -> c.setAutoCommit(true)),
+        ending(
+            "savepoint",
+            c -> {
+              Savepoint point = c.setSavepoint();
+              c.createStatement().execute("DELETE FROM invoice");
+              c.rollback(point);
+              c.setAutoCommit(true);
+            }),
+        ending("statement", c -> c.createStatement().getConnection().commit()),
+        ending(
+            "result set",
+            c ->
+                c.createStatement()
+                    .executeQuery("SELECT 1")
+                    .getStatement()
+                    .getConnection()
+                    .commit()),
+        ending("metadata", c -> c.getMetaData().getConnection().commit()),
+        ending("unwrap", c -> c.unwrap(Connection.class).commit()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("waysToCommit")
+  void only_the_latest_instance_commits(Work work) throws SQLException {
+    try (Connection old = instance(1).getConnection();
+        Connection latest = instance(2).getConnection()) {
+      assertThatThrownBy(() -> work.on(old)).isInstanceOf(StaleTokenException.class);
+      assertThat(invoices(pool)).isZero();
+      work.on(latest);
+      assertThat(invoices(pool)).isOne();
+    }
+  }
+
+  static IntStream isolationLevels() {
+    return IntStream.of(
+        Connection.TRANSACTION_READ_UNCOMMITTED,
+        Connection.TRANSACTION_READ_COMMITTED,
+        Connection.TRANSACTION_REPEATABLE_READ,
+        Connection.TRANSACTION_SERIALIZABLE);
+  }
+
+  @ParameterizedTest
+  @MethodSource("isolationLevels")
+  void a_frozen_transaction_neither_delays_the_successor_nor_commits(int level)
+      throws SQLException {
+    try (Connection frozen = begin(instance(1), level, 1)) {
+      frozen.createStatement().execute("SELECT * FROM pekko_raft_fence"); // fixes the snapshot
+      instance(2);
+      assertThatThrownBy(() -> frozen.setTransactionIsolation(level))
+          .hasMessageContaining("roll back");
+      assertThatThrownBy(frozen::commit).isInstanceOf(SQLException.class);
+      frozen.setAutoCommit(true);
+    }
+    assertThat(invoices(pool)).isZero();
+  }
+
+  @ParameterizedTest
+  @MethodSource("isolationLevels")
+  void transactions_of_one_instance_do_not_conflict(int level) throws SQLException {
+    DataSource source = instance(1);
+    try (Connection one = begin(source, level, 1);
+        Connection other = begin(source, level, 2)) {
+      one.commit();
+      other.commit();
+    }
+    assertThat(invoices(source)).isEqualTo(2);
+  }
+
+  @Test
+  void the_token_is_locked_between_the_check_and_the_commit() throws SQLException {
+    FenceRow row = FenceRow.claim(pool, "name", 1);
+    String lock = "SELECT * FROM pekko_raft_fence FOR UPDATE NOWAIT";
+    try (Connection frozen = begin(pool, Connection.TRANSACTION_READ_COMMITTED, 1)) {
+      run(pool, lock);
+      row.check(frozen);
+      assertThatThrownBy(() -> run(pool, lock)).hasMessageContaining("lock");
+    }
+  }
+
+  @Test
+  void an_updatable_result_set_is_fenced() throws SQLException {
+    run(pool, INSERT);
+    try (Connection old = instance(1).getConnection()) {
+      ResultSet rows =
+          old.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE)
+              .executeQuery("SELECT id FROM invoice");
+      assertThat(rows.next()).isTrue();
+      instance(2);
+      assertThatThrownBy(rows::deleteRow).isInstanceOf(StaleTokenException.class);
+    }
+    assertThat(invoices(pool)).isOne();
+  }
+
+  @Test
+  void a_connection_works_after_a_failure_and_when_it_is_read_only() throws SQLException {
+    try (Connection connection = instance(1).getConnection()) {
+      assertThatThrownBy(() -> connection.createStatement().execute(INSERT + ", (1)"))
+          .isInstanceOf(SQLException.class);
+      assertThat(connection.getAutoCommit()).isTrue();
+      connection.setReadOnly(true);
+      assertThat(connection.createStatement().execute("SELECT 1")).isTrue();
+    }
+  }
+
+  @Test
+  void a_token_may_repeat_but_not_shrink_and_names_are_independent() throws SQLException {
+    DataSource first = instance(2);
+    instance(2);
+    Fenced.dataSource(pool, new FencingToken(Long.MAX_VALUE));
+    assertThatThrownBy(() -> instance(1)).isInstanceOf(StaleTokenException.class);
+    run(first, INSERT);
+    assertThat(invoices(first)).isOne();
+  }
+
+  @Test
+  void errors_say_what_to_do() throws SQLException {
+    DataSource source = instance(1);
+    run(pool, "DELETE FROM pekko_raft_fence");
+    assertThatThrownBy(() -> run(source, INSERT)).hasMessageContaining("Restart the instance");
+    assertThatThrownBy(() -> source.unwrap(HikariDataSource.class))
+        .hasMessageContaining("JDBC interfaces");
+    assertThatThrownBy(() -> Fenced.dataSource(pool, "", new FencingToken(1)))
+        .hasMessageContaining("1 to 255");
+  }
+}
