@@ -6,6 +6,7 @@ import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.artery.Part;
 import io.pekkoraft.transport.artery.PartsActor;
+import io.pekkoraft.transport.artery.Reconnector;
 import io.pekkoraft.transport.dns.HostResolver;
 import io.pekkoraft.transport.loop.Loop;
 import io.pekkoraft.transport.tls.CertificateExpiry;
@@ -110,6 +111,9 @@ final class TransportExtension implements Transport, Extension {
       }
       if (own.host().isDefined()) {
         quarantines.listen();
+        if (config.getBoolean("reconnect-remoting")) {
+          Reconnector.start(system);
+        }
         ActorRef<Object> unused =
             start(
                 PartsActor.create(messages::deliver, world::monotonicNanos, tolerated),

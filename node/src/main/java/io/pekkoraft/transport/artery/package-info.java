@@ -1,6 +1,7 @@
 /**
  * Messages that are too large for an Artery frame travel in parts. Start at {@link
- * io.pekkoraft.transport.artery.PartsActor}.
+ * io.pekkoraft.transport.artery.PartsActor}. {@link io.pekkoraft.transport.artery.Reconnector}
+ * replaces the connections of Artery after a partition.
  */
 @InternalApi
 @NullMarked

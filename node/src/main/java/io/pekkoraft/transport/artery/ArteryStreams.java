@@ -1,0 +1,79 @@
+package io.pekkoraft.transport.artery;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.remote.UniqueAddress;
+import org.apache.pekko.remote.artery.ArteryTransport;
+import org.apache.pekko.remote.artery.Association;
+import org.apache.pekko.stream.SharedKillSwitch;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Closes Artery's outbound connections in the way that Artery closes idle ones: without a
+ * quarantine, and without losing system messages. Pekko has no API for that, so this class uses its
+ * internals.
+ */
+final class ArteryStreams {
+  private static final int CONTROL_QUEUE = 0;
+
+  private final ArteryTransport artery;
+  private final Field streams;
+  private final Method setStopReason;
+  private final Throwable idle;
+
+  ArteryStreams(ArteryTransport artery) throws ReflectiveOperationException {
+    this.artery = artery;
+    String nested = Association.class.getName() + "$";
+    idle =
+        (Throwable)
+            Class.forName(nested + "OutboundStreamStopIdleSignal$").getField("MODULE$").get(null);
+    streams = Association.class.getDeclaredField("streamMatValues");
+    streams.setAccessible(true);
+    setStopReason =
+        Association.class.getDeclaredMethod(
+            "setStopReason", int.class, Class.forName(nested + "StopSignal"));
+    setStopReason.setAccessible(true);
+  }
+
+  /** The processes that Artery has reached, and has not given up. */
+  Set<UniqueAddress> peers() {
+    Set<UniqueAddress> peers = new HashSet<>();
+    for (Address address : CollectionConverters.asJava(artery.remoteAddresses())) {
+      Association association = artery.association(address);
+      if (association.isOrdinaryMessageStreamActive()
+          && !association.associationState().isQuarantined()) {
+        CollectionConverters.asJava(association.associationState().uniqueRemoteAddress().toList())
+            .forEach(peers::add);
+      }
+    }
+    return peers;
+  }
+
+  /** The next message to the peer opens a new connection. */
+  void close(Address peer) throws ReflectiveOperationException {
+    Association association = artery.association(peer);
+    Object byQueue = ((AtomicReference<?>) streams.get(association)).get();
+    for (Map.Entry<?, ?> stream :
+        CollectionConverters.asJava((scala.collection.Map<?, ?>) byQueue).entrySet()) {
+      int queue = (Integer) stream.getKey();
+      // Of the control stream only the connection ends, because the stream numbers the system
+      // messages.
+      SharedKillSwitch end =
+          queue == CONTROL_QUEUE
+              ? association.associationState().controlIdleKillSwitch()
+              : ((Association.OutboundStreamMatValues) stream.getValue()).streamKillSwitch();
+      if (end != null && association.isStreamActive(queue)) {
+        if (queue != CONTROL_QUEUE) {
+          // Otherwise Artery counts a failure, and ends the actor system after a few of them.
+          setStopReason.invoke(association, queue, idle);
+        }
+        end.abort(idle);
+      }
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.pekkoraft.transport.artery;
+
+/**
+ * Decides when Artery's connections to one peer are replaced: the peer does not answer, its port
+ * could not be reached, and now it can. A peer that is only slow or frozen accepts connections all
+ * the time, so the messages that wait for it are kept.
+ */
+final class PeerSilence {
+  enum Step {
+    WAIT,
+    PROBE,
+    TRY_PORT,
+    RECONNECT
+  }
+
+  /**
+   * A frozen peer is left alone for these ticks, so that its listen queue does not fill quickly.
+   */
+  private static final int TICKS_AFTER_OPEN_PORT = 4;
+
+  private boolean probing;
+  private boolean tryingPort;
+  private boolean cut;
+  private int ticksToWait;
+
+  Step tick() {
+    if (!probing) {
+      probing = true;
+      ticksToWait = 1;
+      return Step.PROBE;
+    }
+    if (tryingPort || ticksToWait-- > 0) {
+      return Step.WAIT;
+    }
+    tryingPort = true;
+    return Step.TRY_PORT;
+  }
+
+  /**
+   * The answer to a probe shows only that one of the connections works, so a known cut stays known.
+   */
+  void answered() {
+    probing = cut;
+  }
+
+  Step portTried(boolean open) {
+    tryingPort = false;
+    if (!probing) {
+      return Step.WAIT;
+    }
+    boolean healed = cut && open;
+    cut = !open;
+    if (healed) {
+      probing = false;
+      return Step.RECONNECT;
+    }
+    ticksToWait = open ? TICKS_AFTER_OPEN_PORT : 0;
+    return open ? Step.PROBE : Step.WAIT;
+  }
+}

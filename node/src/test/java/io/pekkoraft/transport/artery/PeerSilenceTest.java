@@ -1,0 +1,47 @@
+package io.pekkoraft.transport.artery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.transport.artery.PeerSilence.Step;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PeerSilenceTest {
+  private final PeerSilence peer = new PeerSilence();
+
+  private List<Step> silence(int ticks, boolean portIsOpen) {
+    List<Step> steps = new ArrayList<>();
+    for (int i = 0; i < ticks; i++) {
+      Step step = peer.tick();
+      steps.add(step == Step.TRY_PORT ? peer.portTried(portIsOpen) : step);
+    }
+    return steps;
+  }
+
+  @Test
+  void a_peer_that_answers_is_only_probed() {
+    for (int i = 0; i < 5; i++) {
+      assertThat(peer.tick()).isEqualTo(Step.PROBE);
+      peer.answered();
+    }
+  }
+
+  @Test
+  void a_frozen_peer_keeps_its_connections() {
+    assertThat(silence(60, true)).doesNotContain(Step.RECONNECT);
+  }
+
+  @Test
+  void connections_are_replaced_once_when_a_cut_has_healed() {
+    assertThat(silence(60, false)).containsOnlyOnce(Step.PROBE).doesNotContain(Step.RECONNECT);
+    assertThat(silence(60, true)).startsWith(Step.RECONNECT).containsOnlyOnce(Step.RECONNECT);
+  }
+
+  @Test
+  void they_are_replaced_even_if_one_of_them_has_recovered() {
+    silence(60, false);
+    peer.answered();
+    assertThat(silence(1, true)).containsExactly(Step.RECONNECT);
+  }
+}
