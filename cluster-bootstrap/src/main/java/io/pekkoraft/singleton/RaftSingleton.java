@@ -134,6 +134,7 @@ public final class RaftSingleton implements Extension {
               dispatcher);
       session.offer(sessionName, new SingletonHost.Told(host));
       counters.isOffered();
+      ShutdownForwarding.register(system, name, counters);
     }
     return new Started(settings, proxy, counters);
   }

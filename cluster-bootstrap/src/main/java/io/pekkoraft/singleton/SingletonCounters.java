@@ -27,6 +27,7 @@ final class SingletonCounters {
   private final AtomicLong pauses = new AtomicLong();
   private final AtomicLong lastWarning;
   private volatile boolean offered;
+  private volatile boolean hasHosted;
   private volatile OptionalLong token = OptionalLong.empty();
   private volatile boolean paused;
   private volatile Optional<String> actingAt = Optional.empty();
@@ -45,6 +46,12 @@ final class SingletonCounters {
   void hosts(OptionalLong newToken) {
     token = newToken;
     paused = false;
+    hasHosted = true;
+  }
+
+  /** True if an instance has ever run in this process. */
+  boolean hasHosted() {
+    return hasHosted;
   }
 
   void actsAt(@Nullable String path) {
@@ -62,6 +69,10 @@ final class SingletonCounters {
 
   void buffered(int change) {
     buffered.addAndGet(change);
+  }
+
+  boolean isProxyEmpty() {
+    return buffered.get() == 0;
   }
 
   void kept(int change) {

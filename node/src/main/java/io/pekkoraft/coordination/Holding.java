@@ -158,6 +158,11 @@ public final class Holding {
     needs.leave();
   }
 
+  /** Names the version of the application. To be called before the first ping. */
+  public void appVersion(String version) {
+    needs.appVersion(version);
+  }
+
   /** From now on no caller is told that a name is held. */
   public void end() {
     held = Map.of();

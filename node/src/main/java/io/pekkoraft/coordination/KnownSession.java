@@ -2,6 +2,7 @@ package io.pekkoraft.coordination;
 
 import io.pekkoraft.coordination.Wishes.Grant;
 import io.pekkoraft.coordination.Wishes.Instance;
+import java.lang.module.ModuleDescriptor.Version;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -11,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What the leader of a term has heard of a session. */
 final class KnownSession {
+  private static final Version NO_VERSION = Version.parse("0.0.0");
+
   final SessionId id;
+  private Version appVersion = NO_VERSION;
   private long heardNanos;
   private long sentNanos;
   private long revision;
@@ -41,11 +45,25 @@ final class KnownSession {
     }
     revision = ping.revision();
     wishes = said;
+    appVersion = parse(said.appVersion());
     offers = new HashSet<>(said.offers());
     released = new HashSet<>(said.released());
     acting = new HashMap<>();
     said.acting().forEach(instance -> acting.put(instance.name(), instance));
     return true;
+  }
+
+  private static Version parse(String version) {
+    try {
+      return version.isEmpty() ? NO_VERSION : Version.parse(version);
+    } catch (IllegalArgumentException unordered) {
+      return NO_VERSION;
+    }
+  }
+
+  /** Positive if this session runs a later version of the application than the other. */
+  int compareVersion(KnownSession other) {
+    return appVersion.compareTo(other.appVersion);
   }
 
   /** When its last ping was received. */

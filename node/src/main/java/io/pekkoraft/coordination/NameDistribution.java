@@ -39,15 +39,29 @@ final class NameDistribution {
     counts.computeIfPresent(session, (id, count) -> count + change);
   }
 
-  /** The session with the fewest names of those that offer this one; null if there is none. */
+  /**
+   * The session with the fewest names of those that offer this one in the latest version of the
+   * application, which a rolling update will not stop; null if there is none.
+   */
   @Nullable KnownSession poorestOffering(String name) {
     KnownSession poorest = null;
     for (KnownSession session : receivers) {
-      if (session.offers(name) && (poorest == null || of(session.id) < of(poorest.id))) {
+      if (session.offers(name) && (poorest == null || isBetterHost(session, poorest))) {
         poorest = session;
       }
     }
     return poorest;
+  }
+
+  private boolean isBetterHost(KnownSession one, KnownSession other) {
+    int byVersion = one.compareVersion(other);
+    return byVersion == 0 ? of(one.id) < of(other.id) : byVersion > 0;
+  }
+
+  /** True during a rolling update, which moves the name anyway. */
+  private boolean hasMixedVersions(String name, KnownSession holder) {
+    return receivers.stream()
+        .anyMatch(other -> other.offers(name) && other.compareVersion(holder) != 0);
   }
 
   /** A name that would be better off elsewhere, of the session that has most; or null. */
@@ -72,7 +86,9 @@ final class NameDistribution {
     for (TableEntry entry : view.heldBy(rich.id)) {
       if (entry.isChained() && movable.test(entry)) {
         KnownSession poorest = poorestOffering(entry.name());
-        if (poorest != null && of(poorest.id) + 2 <= of(rich.id)) {
+        if (poorest != null
+            && of(poorest.id) + 2 <= of(rich.id)
+            && !hasMixedVersions(entry.name(), rich)) {
           return entry;
         }
       }

@@ -32,6 +32,7 @@ final class Needs {
   /** What the table may still say is held here, but never is again. */
   private final Set<Grant> released = new HashSet<>();
 
+  private String appVersion = "";
   private boolean leaving;
   private long revision = 1;
 
@@ -58,7 +59,8 @@ final class Needs {
         List.copyOf(watching),
         asked,
         leaving,
-        endedBootIds);
+        endedBootIds,
+        appVersion);
   }
 
   /**
@@ -220,6 +222,10 @@ final class Needs {
     if (!released.isEmpty() && released.retainAll(listed)) {
       changed();
     }
+  }
+
+  void appVersion(String version) {
+    appVersion = version;
   }
 
   void leave() {

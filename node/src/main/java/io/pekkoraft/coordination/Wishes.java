@@ -15,6 +15,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param leaving true if it shall be given nothing more
  * @param endedBootIds the boot ids of earlier runs of this process, under the same name, that are
  *     certainly over: nobody acts on what they held
+ * @param appVersion the version of the application in this process; empty if it names none
  */
 @InternalApi
 public record Wishes(
@@ -24,10 +25,11 @@ public record Wishes(
     List<String> watching,
     List<Acquisition> acquiring,
     boolean leaving,
-    List<Long> endedBootIds) {
+    List<Long> endedBootIds,
+    String appVersion) {
 
   static final Wishes NONE =
-      new Wishes(List.of(), List.of(), List.of(), List.of(), List.of(), false, List.of());
+      new Wishes(List.of(), List.of(), List.of(), List.of(), List.of(), false, List.of(), "");
 
   /** Keeps copies. */
   public Wishes {

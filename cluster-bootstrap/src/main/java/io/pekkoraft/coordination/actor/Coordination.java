@@ -72,7 +72,12 @@ public final class Coordination {
     SessionId id = new SessionId(address, world.newBootId());
     LocalSession session =
         new LocalSession(
-            id, begin.apply(id), settings, world::monotonicNanos, () -> nudge(actor.get()));
+            id,
+            begin.apply(id),
+            appVersion(system),
+            settings,
+            world::monotonicNanos,
+            () -> nudge(actor.get()));
     MemberLookup members =
         new MemberLookup(system, settings.group(), () -> addresses.get().values());
     OwnGroup own = hosted == null ? OwnGroup.UNKNOWN : hosted.own();
@@ -89,6 +94,15 @@ public final class Coordination {
                         : null);
     actor.set(speaking);
     return new ApplicationSession(system, session);
+  }
+
+  /** Empty for Pekko's default, so that it equals the version of a release that sends none. */
+  private static String appVersion(ActorSystem<?> system) {
+    String version = system.settings().config().getString("pekko.cluster.app-version");
+    return version.equals("0.0.0")
+        ? ""
+        : version.substring(
+            0, Math.min(version.length(), CoordinationSerializer.MAX_VERSION_BYTES / 4));
   }
 
   private static void nudge(@Nullable ActorRef<Object> actor) {

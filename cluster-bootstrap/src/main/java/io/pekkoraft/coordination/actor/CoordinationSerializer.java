@@ -33,6 +33,8 @@ import java.util.function.Function;
  * fields.
  */
 public final class CoordinationSerializer extends FrameSerializer {
+  static final int MAX_VERSION_BYTES = 256;
+
   private static final byte PING = 1;
   private static final byte REPLY = 2;
 
@@ -88,6 +90,7 @@ public final class CoordinationSerializer extends FrameSerializer {
     writeAll(output, wishes.acquiring(), CoordinationSerializer::writeAcquisition);
     Fields.writeBoolean(output, wishes.leaving());
     writeAll(output, wishes.endedBootIds(), Output::writeLong);
+    Fields.writeText(output, "version", wishes.appVersion(), MAX_VERSION_BYTES);
   }
 
   private static Ping readPing(Input input) {
@@ -106,7 +109,10 @@ public final class CoordinationSerializer extends FrameSerializer {
             readAll(input, CoordinationSerializer::readName),
             readAll(input, CoordinationSerializer::readAcquisition),
             Fields.readBoolean(input, "leaving"),
-            readAll(input, Input::readLong));
+            readAll(input, Input::readLong),
+            Fields.remaining(input) == 0
+                ? ""
+                : Fields.readText(input, "version", MAX_VERSION_BYTES));
     return new Ping(session, sentNanos, revision, wishes);
   }
 

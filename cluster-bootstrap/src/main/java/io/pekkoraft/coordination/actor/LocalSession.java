@@ -68,11 +68,13 @@ final class LocalSession implements Session {
   LocalSession(
       SessionId id,
       List<Long> endedBootIds,
+      String appVersion,
       CoordinationSettings settings,
       LongSupplier clock,
       Runnable nudge) {
     this.settings = settings;
     this.holding = new Holding(id, endedBootIds);
+    holding.appVersion(appVersion);
     this.leases = new LeaseRequests(holding);
     this.clock = clock;
     this.nudge = nudge;

@@ -39,7 +39,8 @@ class CoordinationSerializerTest {
               List.of("w"),
               List.of(new Acquisition("l", "größe", 1_000_000)),
               true,
-              List.of(-2L)));
+              List.of(-2L),
+              "1.2"));
   static final CoordinatorReply REPLY =
       new CoordinatorReply(
           "pekko://s@leader:1",
@@ -98,7 +99,8 @@ class CoordinationSerializerTest {
                 + "010177"
                 + "01016c076772c3b6c39f65c0843d"
                 + "01"
-                + "01feffffffffffffff");
+                + "01feffffffffffffff"
+                + "03312e32");
     assertThat(hex(serializer.toBinary(REPLY)))
         .isEqualTo(
             "5302"
