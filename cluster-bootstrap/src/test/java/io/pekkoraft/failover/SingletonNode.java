@@ -64,7 +64,7 @@ public final class SingletonNode {
   }
 
   /** Gives each line of standard input to the consumer; when there is no more, ends the process. */
-  static void endWithInput(Consumer<String> lines) {
+  public static void endWithInput(Consumer<String> lines) {
     Thread thread =
         new Thread(
             () -> {

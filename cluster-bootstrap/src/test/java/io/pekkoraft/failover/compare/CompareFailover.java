@@ -2,11 +2,13 @@ package io.pekkoraft.failover.compare;
 
 import io.pekkoraft.failover.Options;
 import io.pekkoraft.failover.Variant;
+import io.pekkoraft.failover.sharding.CompareSharding;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -32,6 +34,10 @@ public final class CompareFailover {
   }
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
+    if (arguments.length > 0 && arguments[0].equals("sharding")) {
+      CompareSharding.main(Arrays.copyOfRange(arguments, 1, arguments.length));
+      return;
+    }
     try {
       new CompareFailover(
               Options.parse(

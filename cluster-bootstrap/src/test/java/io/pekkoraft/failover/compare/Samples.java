@@ -27,7 +27,7 @@ public final class Samples {
   }
 
   /** Count, median, p99, least and most, in columns of fixed width. */
-  String columns() {
+  public String columns() {
     if (nanos.isEmpty()) {
       return String.format(Locale.ROOT, "%6d%10s%10s%10s%10s", 0, "-", "-", "-", "-");
     }
@@ -41,7 +41,7 @@ public final class Samples {
         millis(quantileNanos(1)));
   }
 
-  static String header() {
+  public static String header() {
     return String.format(Locale.ROOT, "%6s%10s%10s%10s%10s", "n", "median", "p99", "min", "max");
   }
 

@@ -145,7 +145,7 @@ public final class Namespaces implements AutoCloseable {
     Files.writeString(hostsFile, names(hosts), StandardOpenOption.WRITE);
   }
 
-  Map<String, String> members() {
+  public Map<String, String> members() {
     Map<String, String> members = new LinkedHashMap<>();
     ids.forEach(id -> members.put(id, host(id) + ":" + PORT));
     return members;

@@ -1,0 +1,31 @@
+package io.pekkoraft.failover.sharding;
+
+/** The shapes of a network partition among the nodes 0, 1, 2 and so on. */
+enum Cut {
+  ISOLATED,
+  DEAF,
+  MUTE,
+  ONE_WAY,
+  ONE_LINK,
+  HALVES,
+  /** Only node 0 reaches the others. */
+  STAR,
+  /** No node hears the one before it. */
+  RING,
+  ALL;
+
+  boolean drops(int from, int to, int nodes) {
+    return from != to
+        && switch (this) {
+          case ISOLATED -> from == 0 || to == 0;
+          case DEAF -> to == 0;
+          case MUTE -> from == 0;
+          case ONE_WAY -> from == 0 && to == 1;
+          case ONE_LINK -> from + to == 1;
+          case HALVES -> (from < nodes / 2) != (to < nodes / 2);
+          case STAR -> from != 0 && to != 0;
+          case RING -> to == (from + 1) % nodes;
+          case ALL -> true;
+        };
+  }
+}

@@ -1,0 +1,53 @@
+package io.pekkoraft.failover.sharding;
+
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** The ways to remove a failed node. All of them run with the replicated journal. */
+enum Downing {
+  RAFT(Downing.LOG),
+  SBR(Downing.RESOLVER),
+  SBR_TUNED(
+      Downing.RESOLVER
+          + """
+          pekko.cluster {
+            split-brain-resolver.stable-after = 5 s
+            gossip-interval = 150 ms
+            leader-actions-interval = 50 ms
+            unreachable-nodes-reaper-interval = 50 ms
+            sharding.retry-interval = 200 ms
+            sharded-daemon-process.keep-alive-interval = 1 s
+          }
+          """),
+  /** The first rolling restart of a switch from the Split Brain Resolver. */
+  SWITCH_PREPARED(Downing.RESOLVER + Downing.MIXED + "pekko-raft.downing.mode = grant-only\n"),
+  /** The second one. */
+  SWITCHED(Downing.LOG + Downing.MIXED);
+
+  private static final String LOG = "include required(classpath(\"pekko-raft-cluster.conf\"))\n";
+  private static final String RESOLVER =
+      "pekko.cluster.downing-provider-class ="
+          + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider\n";
+  private static final String MIXED =
+      "pekko.cluster.configuration-compatibility-check.enforce-on-join = off\n";
+
+  final String settings;
+
+  Downing(String settings) {
+    this.settings = settings;
+  }
+
+  String id() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  static Downing of(String id) {
+    return Stream.of(RAFT, SBR, SBR_TUNED)
+        .filter(downing -> downing.id().equals(id))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "no variant " + id + "; there are raft, sbr and sbr-tuned"));
+  }
+}

@@ -1,0 +1,302 @@
+package io.pekkoraft.failover.sharding;
+
+import io.pekkoraft.failover.Board;
+import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.Report;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * Starts and observes {@link ShardedNode}s. The first three are members of the groups, and the
+ * others are clients.
+ */
+final class ShardedCluster implements AutoCloseable {
+  static final int VOTERS = 3;
+  static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  /**
+   * A node's view of the Cluster; {@code up} is 0 while a member joins, leaves or is unreachable.
+   */
+  private record View(long nanos, long up, long membersHash, boolean idle) {
+    static final View NONE = new View(Long.MIN_VALUE, 0, 0, false);
+  }
+
+  /** The node that runs a projection, and when it handled its first event there. */
+  private record Projecting(String node, long sinceNanos) {}
+
+  final History history = new History();
+
+  /** The entity of each write that got no answer. */
+  final Queue<String> failedWrites = new ConcurrentLinkedQueue<>();
+
+  private final Map<String, String> addresses;
+  private final Map<String, List<String>> around;
+  private final Path directory;
+  private final int shards;
+  private final int projections;
+  private final Board board = new Board();
+  private final Map<String, ChildProcess> processes = new TreeMap<>();
+  private final Map<String, View> views = new ConcurrentHashMap<>();
+  private final Map<String, Long> sweptNanos = new ConcurrentHashMap<>();
+  private final Map<String, Projecting> projecting = new ConcurrentHashMap<>();
+  private String settings = "";
+  private int writeEveryMillis;
+  private int sweep;
+  private int restarts;
+
+  ShardedCluster(
+      Map<String, String> addresses,
+      Map<String, List<String>> around,
+      Path directory,
+      int shards,
+      int projections) {
+    this.addresses = addresses;
+    this.around = around;
+    this.directory = directory;
+    this.shards = shards;
+    this.projections = projections;
+  }
+
+  static List<String> ids(int count) {
+    return IntStream.range(0, count).mapToObj(i -> Character.toString('a' + i)).toList();
+  }
+
+  List<String> ids() {
+    return List.copyOf(addresses.keySet());
+  }
+
+  List<String> others(String id) {
+    return ids().stream().filter(other -> !other.equals(id)).toList();
+  }
+
+  ChildProcess process(String id) {
+    return Objects.requireNonNull(processes.get(id));
+  }
+
+  /** How many processes have ended, and were started again. */
+  int restarts() {
+    return restarts;
+  }
+
+  /** Applies to the processes that start from now on. */
+  void configure(Downing downing, int appVersion) {
+    settings = downing.settings + "pekko.cluster.app-version = \"" + appVersion + ".0\"";
+  }
+
+  void writeEvery(int millis) {
+    writeEveryMillis = millis;
+    processes.values().forEach(process -> process.tell("write " + millis));
+  }
+
+  private String hostAndPort(String id, String hostKey) {
+    String[] address = Objects.requireNonNull(addresses.get(id)).split(":", -1);
+    return "%s = \"%s\", port = %s".formatted(hostKey, address[0], address[1]);
+  }
+
+  private void start(String id) throws IOException {
+    boolean again = processes.containsKey(id);
+    restarts += again ? 1 : 0;
+    List<String> voters = ids().subList(0, VOTERS);
+    // A restarted node never forms a Cluster, so the loss of the first Cluster does not go
+    // unnoticed.
+    List<String> seeds = again ? others(id) : ids().subList(0, 1);
+    String config =
+        """
+        include classpath("pekko-raft-journal.conf")
+        %s
+        pekko.actor.provider = cluster
+        pekko.log-dead-letters = off
+        pekko.coordinated-shutdown.exit-jvm = on
+        pekko.remote.artery.canonical { %s }
+        pekko.cluster.seed-nodes = %s
+        pekko.cluster.seed-node-timeout = 2 s
+        # A restarted node soon has its share of the shards again.
+        pekko.cluster.sharding.rebalance-interval = 2 s
+        pekko.cluster.sharding.least-shard-allocation-strategy {
+          rebalance-absolute-limit = 200, rebalance-relative-limit = 1.0
+        }
+        pekko-raft.node.members = %s
+        pekko-raft.node { %s }
+        """
+            .formatted(
+                settings,
+                hostAndPort(id, "hostname"),
+                seeds.stream()
+                    .map(
+                        seed ->
+                            "\"pekko://%s@%s\"".formatted(ShardedNode.SYSTEM, addresses.get(seed)))
+                    .toList(),
+                voters.stream()
+                    .map(voter -> "{ id = %s, %s }".formatted(voter, hostAndPort(voter, "host")))
+                    .toList(),
+                voters.contains(id)
+                    ? "id = %s, data-dir = \"%s\"".formatted(id, directory.resolve(id))
+                    : "");
+    Path file = Files.writeString(directory.resolve(id + ".conf"), config);
+    views.remove(id);
+    processes.put(
+        id,
+        ChildProcess.start(
+            around.getOrDefault(id, List.of()),
+            List.of(
+                "-Dconfig.file=" + file,
+                "-Djava.io.tmpdir=" + directory,
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC"),
+            ShardedNode.class,
+            List.of(Integer.toString(shards), Integer.toString(projections)),
+            directory.resolve(id + ".log"),
+            report -> hear(id, report)));
+  }
+
+  private void hear(String id, Report report) {
+    switch (report.kind()) {
+      case "began" ->
+          history.began(id, report.text(0), report.number(1), report.number(2), report.number(3));
+      case "confirmed" -> history.confirmed(report.text(0), report.number(1), report.number(2));
+      case "failed" -> failedWrites.add(report.text(0));
+      case "view" ->
+          board.change(
+              () ->
+                  views.put(
+                      id,
+                      new View(
+                          report.number(0),
+                          report.number(1),
+                          report.number(2),
+                          Boolean.parseBoolean(report.text(3)))));
+      case "swept" ->
+          board.change(
+              () -> {
+                if (report.number(0) == sweep) {
+                  sweptNanos.put(id, report.number(1));
+                }
+              });
+      case "projected" ->
+          projecting.merge(
+              report.text(0),
+              new Projecting(id, report.number(1)),
+              (known, now) -> known.node().equals(id) ? known : now);
+      default -> throw new IllegalArgumentException("unknown report " + report);
+    }
+  }
+
+  private void await(String what, BooleanSupplier condition) throws InterruptedException {
+    if (!board.await(condition, PATIENCE)) {
+      throw new IllegalStateException(
+          "Waited in vain until %s. The logs are in %s, and the views are %s"
+              .formatted(what, directory, views));
+    }
+  }
+
+  private boolean anyEnded(List<String> nodes) {
+    return nodes.stream().anyMatch(id -> !process(id).isAlive());
+  }
+
+  private View view(String id) {
+    return views.getOrDefault(id, View.NONE);
+  }
+
+  private void awaitOneCluster() throws InterruptedException {
+    long since = System.nanoTime();
+    await(
+        "all nodes form one Cluster",
+        () ->
+            anyEnded(ids())
+                || ids().stream()
+                    .map(this::view)
+                    .allMatch(
+                        view ->
+                            view.nanos() > since
+                                && view.up() == addresses.size()
+                                && view.membersHash() == view(ids().get(0)).membersHash()));
+  }
+
+  /** Starts each process that is not running, until all form one Cluster and reach every entity. */
+  void settle() throws IOException, InterruptedException {
+    for (int attempt = 0; attempt < 2 * addresses.size(); attempt++) {
+      for (String id : ids()) {
+        if (!processes.containsKey(id) || !process(id).isAlive()) {
+          start(id);
+        }
+      }
+      awaitOneCluster();
+      if (!anyEnded(ids()) && sweep(ids()).isPresent()) {
+        awaitOneCluster();
+        if (!anyEnded(ids())) {
+          writeEvery(writeEveryMillis);
+          return;
+        }
+      }
+    }
+    throw new IllegalStateException("Processes keep ending. The logs are in " + directory);
+  }
+
+  /** As {@link #settle}, and waits until each node has its share of the entities. */
+  void balance() throws IOException, InterruptedException {
+    long since = System.nanoTime();
+    int share = Math.max(1, shards / addresses.size() * 9 / 10);
+    settle();
+    while (ids().stream().anyMatch(id -> history.entitiesAt(id) < share)) {
+      if (System.nanoTime() - since > PATIENCE.multipliedBy(2).toNanos()) {
+        throw new IllegalStateException("The shards stay uneven. The logs are in " + directory);
+      }
+      settle();
+    }
+  }
+
+  /** Returns when the last entity had answered all these nodes; empty if one of them has ended. */
+  OptionalLong sweep(List<String> nodes) throws InterruptedException {
+    board.change(
+        () -> {
+          sweep++;
+          sweptNanos.clear();
+        });
+    nodes.forEach(id -> process(id).tell("sweep " + sweep));
+    await("all entities answer", () -> anyEnded(nodes) || sweptNanos.keySet().containsAll(nodes));
+    return anyEnded(nodes)
+        ? OptionalLong.empty()
+        : OptionalLong.of(Collections.max(sweptNanos.values()));
+  }
+
+  /** Waits until all projections run on these nodes, and returns when the last one began there. */
+  long awaitProjections(List<String> nodes) throws InterruptedException {
+    await(
+        "all projections run",
+        () ->
+            projecting.values().stream().filter(one -> nodes.contains(one.node())).count()
+                == projections);
+    return projecting.values().stream()
+        .mapToLong(Projecting::sinceNanos)
+        .max()
+        .orElse(Long.MIN_VALUE);
+  }
+
+  /**
+   * Ends the node's own writes and waits for their outcomes, as a load balancer does before a
+   * restart.
+   */
+  void drain(String id) throws InterruptedException {
+    long since = System.nanoTime();
+    process(id).tell("write 0");
+    await(id + " has no request under way", () -> view(id).nanos() > since && view(id).idle());
+  }
+
+  @Override
+  public void close() {
+    processes.values().forEach(ChildProcess::end);
+  }
+}

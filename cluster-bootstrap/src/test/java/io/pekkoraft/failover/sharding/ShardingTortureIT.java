@@ -1,0 +1,198 @@
+package io.pekkoraft.failover.sharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.failover.Board;
+import io.pekkoraft.failover.torture.Freeze;
+import io.pekkoraft.failover.torture.Namespaces;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Freezes, cuts and restarts a Cluster with {@code pekko-raft-cluster.conf}. Each test ends with
+ * one Cluster in which all entities answer, and checks the {@link History}. Needs root and an idle
+ * machine.
+ *
+ * <p>The properties are {@code raft.torture.faults}, {@code .seed}, {@code .nodes} and {@code
+ * .load-seconds}.
+ */
+@Tag("extended")
+@Timeout(
+    value = 12,
+    unit = TimeUnit.HOURS) // the properties set the length, and each wait has a limit
+class ShardingTortureIT {
+  private static final int NODES = Integer.getInteger("raft.torture.nodes", 4);
+
+  /** Around the pause, the stop, the expulsion, and the decision about a partial cut. */
+  private static final List<Integer> FAULT_MILLIS = List.of(700, 1500, 4000, 6000, 18_000);
+
+  private final List<String> ids = ShardedCluster.ids(NODES);
+  private Namespaces network;
+  private ShardedCluster cluster;
+
+  @BeforeEach
+  void createNetwork(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
+    network = Namespaces.createForTest(ids);
+    cluster = new ShardedCluster(network.members(), network.around(), directory, 4 * NODES, 0);
+  }
+
+  @AfterEach
+  void endAll() throws IOException {
+    if (network != null) {
+      cluster.close();
+      network.close();
+    }
+  }
+
+  private void start(Downing downing) throws Exception {
+    cluster.configure(downing, 1);
+    cluster.balance();
+    cluster.writeEvery(50);
+  }
+
+  private void check(String after) throws Exception {
+    cluster.balance();
+    System.out.printf(
+        "%s: %d restarts and %d confirmed events so far%n",
+        after, cluster.restarts(), cluster.history.confirmedEvents());
+    assertThat(cluster.history.violations()).as(after).isEmpty();
+  }
+
+  private void freeze(String id, Duration time) throws IOException {
+    cluster.history.froze(Freeze.of(id, cluster.process(id).pid(), time));
+  }
+
+  private void cut(Cut cut, List<String> order, Duration time) throws Exception {
+    for (int from = 0; from < NODES; from++) {
+      for (int to = 0; to < NODES; to++) {
+        if (cut.drops(from, to, NODES)) {
+          network.cut(order.get(from), order.get(to));
+        }
+      }
+    }
+    Board.elapse(time);
+    network.heal();
+  }
+
+  @Test
+  void freezes_and_cuts_leave_one_cluster_one_instance_and_all_events() throws Exception {
+    start(Downing.RAFT);
+    Random random = new Random(Long.getLong("raft.torture.seed", 1));
+    List<Cut> shapes = new ArrayList<>(List.of(Cut.values()));
+    Collections.shuffle(shapes, random);
+    for (int fault = 0; fault < Integer.getInteger("raft.torture.faults", 14); fault++) {
+      List<String> order = new ArrayList<>(ids);
+      Collections.shuffle(order, random);
+      Duration time =
+          Duration.ofMillis(
+              FAULT_MILLIS.get(random.nextInt(FAULT_MILLIS.size())) + random.nextLong(500));
+      boolean freezes = fault % 3 == 0;
+      System.out.printf(
+          "%s %s of %s for %s%n",
+          Instant.now(), freezes ? "freeze" : shapes.get(0), freezes ? order.get(0) : order, time);
+      if (freezes) {
+        freeze(order.get(0), time);
+      } else {
+        cut(shapes.get(0), order, time);
+        Collections.rotate(shapes, 1);
+      }
+      check("fault " + (fault + 1));
+    }
+    assertThat(cluster.history.confirmedEvents()).isPositive();
+  }
+
+  @Test
+  void a_majority_lost_for_a_minute_ends_no_process() throws Exception {
+    start(Downing.RAFT);
+    cut(Cut.ALL, ids, Duration.ofMinutes(1));
+    long healed = System.nanoTime();
+    OptionalLong answered = cluster.sweep(ids);
+    assertThat(answered).as("all processes run").isPresent();
+    Duration waited = Duration.ofNanos(answered.getAsLong() - healed);
+    check("answered " + waited + " after the cut");
+    assertThat(cluster.restarts()).isZero();
+    assertThat(waited).isLessThan(Duration.ofSeconds(15));
+  }
+
+  @Test
+  void a_pause_of_one_second_expels_nobody() throws Exception {
+    start(Downing.RAFT);
+    for (String id : ids) {
+      freeze(id, Duration.ofSeconds(1));
+      check("pause of " + id);
+    }
+    assertThat(cluster.restarts()).isZero();
+  }
+
+  @Test
+  void full_load_expels_nobody() throws Exception {
+    start(Downing.RAFT);
+    ids.forEach(id -> cluster.process(id).tell("load 128"));
+    Board.elapse(Duration.ofSeconds(Long.getLong("raft.torture.load-seconds", 30)));
+    check("full load");
+    assertThat(cluster.restarts()).isZero();
+    assertThat(cluster.history.confirmedEvents()).isGreaterThan(128L * NODES);
+  }
+
+  @Test
+  void a_rolling_update_moves_the_singleton_once_and_fails_no_request_to_an_entity()
+      throws Exception {
+    start(Downing.RAFT);
+    int before = cluster.history.hosts(ShardedNode.SINGLETON).size();
+    roll(Downing.RAFT, 2);
+    for (String id : ids) {
+      cluster.drain(id);
+    }
+    assertThat(cluster.restarts()).isEqualTo(NODES);
+    assertThat(cluster.history.hosts(ShardedNode.SINGLETON)).hasSize(before + 1);
+    // Pekko's Cluster Singleton drops the messages that reach it during a handover.
+    assertThat(cluster.failedWrites)
+        .filteredOn(entity -> !entity.equals(ShardedNode.SINGLETON))
+        .isEmpty();
+  }
+
+  @Test
+  void two_rolling_restarts_switch_from_the_split_brain_resolver() throws Exception {
+    start(Downing.SBR);
+    roll(Downing.SWITCH_PREPARED, 2);
+    roll(Downing.SWITCHED, 3);
+    assertThat(cluster.restarts()).isEqualTo(2 * NODES);
+
+    String oldest = cluster.history.host(ShardedNode.SINGLETON);
+    long killed = System.nanoTime();
+    cluster.process(oldest).end();
+    assertThat(Duration.ofNanos(cluster.sweep(cluster.others(oldest)).orElseThrow() - killed))
+        .as("sooner than the Split Brain Resolver could decide")
+        .isLessThan(Duration.ofSeconds(20));
+    check("kill");
+  }
+
+  /** Restarts the oldest node last, because Pekko moves its singletons to the oldest node. */
+  private void roll(Downing downing, int appVersion) throws Exception {
+    cluster.configure(downing, appVersion);
+    String oldest = cluster.history.host(ShardedNode.SINGLETON);
+    for (String id : Stream.concat(cluster.others(oldest).stream(), Stream.of(oldest)).toList()) {
+      cluster.drain(id);
+      cluster.process(id).terminate();
+      cluster.process(id).awaitEnd(ShardedCluster.PATIENCE);
+      cluster.settle();
+    }
+    check("rolling restart to " + downing.id());
+  }
+}
