@@ -20,8 +20,10 @@ enum Downing {
           }
           """),
   /** The first rolling restart of a switch from the Split Brain Resolver. */
-  SWITCH_PREPARED(Downing.RESOLVER + Downing.MIXED + "pekko-raft.downing.mode = grant-only\n"),
+  SWITCH_PREPARED(Downing.RESOLVER + "pekko-raft.downing.mode = grant-only\n"),
   /** The second one. */
+  SWITCH_GATED(Downing.LOG + Downing.RESOLVER),
+  /** The third one. */
   SWITCHED(Downing.LOG + Downing.MIXED);
 
   private static final String LOG = "include required(classpath(\"pekko-raft-cluster.conf\"))\n";

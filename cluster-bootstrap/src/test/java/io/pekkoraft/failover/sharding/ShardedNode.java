@@ -20,7 +20,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
@@ -93,14 +92,8 @@ public final class ShardedNode {
                         EntityTypeKey.create(String.class, Tally.TYPE),
                         entity -> Tally.create(entity.getEntityId()))
                     .withMessageExtractor(new ShardPerEntity()));
-    // Pekko does not start a singleton again that has stopped after a failed write.
     singleton =
-        ClusterSingleton.get(system)
-            .init(
-                SingletonActor.of(
-                    Behaviors.supervise(Tally.create(SINGLETON))
-                        .onFailure(SupervisorStrategy.restart()),
-                    SINGLETON));
+        ClusterSingleton.get(system).init(SingletonActor.of(Tally.create(SINGLETON), SINGLETON));
   }
 
   public static void main(String[] arguments) {

@@ -168,11 +168,12 @@ class ShardingTortureIT {
   }
 
   @Test
-  void two_rolling_restarts_switch_from_the_split_brain_resolver() throws Exception {
+  void three_rolling_restarts_switch_from_the_split_brain_resolver() throws Exception {
     start(Downing.SBR);
     roll(Downing.SWITCH_PREPARED, 2);
-    roll(Downing.SWITCHED, 3);
-    assertThat(cluster.restarts()).isEqualTo(2 * NODES);
+    roll(Downing.SWITCH_GATED, 3);
+    roll(Downing.SWITCHED, 4);
+    assertThat(cluster.restarts()).isEqualTo(3 * NODES);
 
     String oldest = cluster.history.host(ShardedNode.SINGLETON);
     long killed = System.nanoTime();

@@ -1,15 +1,19 @@
 package io.pekkoraft.failover.sharding;
 
 import io.pekkoraft.failover.Report;
+import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
  * A persistent entity that counts its events, and reports its handlers for {@link History}. A
@@ -20,16 +24,26 @@ final class Tally extends EventSourcedBehavior<String, String, Long> {
 
   private final String id;
   private final ActorRefResolver resolver;
-  private final long instance = System.nanoTime();
+  private long instance;
 
   private Tally(String id, ActorRefResolver resolver) {
-    super(PersistenceId.of(TYPE, id));
+    // Pekko does not start a singleton again that has stopped because the journal was unavailable.
+    super(
+        PersistenceId.of(TYPE, id),
+        SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(1), 0));
     this.id = id;
     this.resolver = resolver;
   }
 
   static Behavior<String> create(String id) {
     return Behaviors.setup(context -> new Tally(id, ActorRefResolver.get(context.getSystem())));
+  }
+
+  @Override
+  public SignalHandler<Long> signalHandler() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.instance(), count -> instance = System.nanoTime())
+        .build();
   }
 
   @Override

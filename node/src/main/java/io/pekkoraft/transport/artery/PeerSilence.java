@@ -18,9 +18,12 @@ final class PeerSilence {
    */
   private static final int TICKS_AFTER_OPEN_PORT = 4;
 
+  /** A single try can also time out because this process is overloaded. */
+  private static final int TRIES_OF_A_CUT = 3;
+
   private boolean probing;
   private boolean tryingPort;
-  private boolean cut;
+  private int failedTries;
   private int ticksToWait;
 
   Step tick() {
@@ -40,7 +43,10 @@ final class PeerSilence {
    * The answer to a probe shows only that one of the connections works, so a known cut stays known.
    */
   void answered() {
-    probing = cut;
+    if (failedTries < TRIES_OF_A_CUT) {
+      probing = false;
+      failedTries = 0;
+    }
   }
 
   Step portTried(boolean open) {
@@ -48,8 +54,8 @@ final class PeerSilence {
     if (!probing) {
       return Step.WAIT;
     }
-    boolean healed = cut && open;
-    cut = !open;
+    boolean healed = failedTries >= TRIES_OF_A_CUT && open;
+    failedTries = open ? 0 : failedTries + 1;
     if (healed) {
       probing = false;
       return Step.RECONNECT;

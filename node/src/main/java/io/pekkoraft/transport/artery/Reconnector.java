@@ -12,7 +12,7 @@ import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -63,7 +63,8 @@ public final class Reconnector {
             system.systemActorOf(
                 Behaviors.setup(context -> new Reconnector(context, streams).behavior()),
                 "pekko-raft.reconnector",
-                Props.empty());
+                // That of Pekko's TCP, so that a stall of it fails only one try of a port.
+                DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher"));
       } catch (ReflectiveOperationException | LinkageError unknown) {
         LOG.warn(
             "pekko-raft.reconnect-remoting does not work with this version of Pekko ({}). After a"

@@ -20,6 +20,12 @@ class PeerSilenceTest {
   }
 
   @Test
+  void two_tries_that_time_out_are_no_cut() {
+    silence(4, false);
+    assertThat(silence(60, true)).doesNotContain(Step.RECONNECT);
+  }
+
+  @Test
   void a_peer_that_answers_is_only_probed() {
     for (int i = 0; i < 5; i++) {
       assertThat(peer.tick()).isEqualTo(Step.PROBE);
