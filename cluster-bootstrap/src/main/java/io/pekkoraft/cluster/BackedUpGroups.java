@@ -20,7 +20,6 @@ import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
-import io.pekkoraft.persistence.snapshot.SnapshotWriter;
 import io.pekkoraft.persistence.wal.inspection.OfflineLog;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
@@ -186,7 +185,7 @@ public final class BackedUpGroups {
     for (StoredBackup backup : groups.values()) {
       BackupHeader header = backup.header();
       int version;
-      try (InputStream state = BackupFile.openState(backup.file())) {
+      try (InputStream state = BackupFile.openProtocolState(backup.file())) {
         version = SessionSnapshot.read(state).own().version();
       }
       lines.add(
@@ -323,10 +322,10 @@ public final class BackedUpGroups {
             List.of(
                 new Member(directory.identity().node(), directory.identity().incarnation(), "")));
     try (SnapshotFiles files = SnapshotFiles.open(DirectoryStorage.open(directory.snapshots()));
-        SnapshotWriter writer = files.create(header.last().index());
         InputStream bytes = BackupFile.openState(backup.file())) {
-      bytes.transferTo(writer.stream());
-      SnapshotFile file = writer.commit(header.length(), header.contentHash());
+
+      SnapshotFile file =
+          files.copyFrom(bytes, header.last().index(), header.length(), header.contentHash());
       NodeState state = new NodeState(alone);
       state.apply(
           new RaftEvent.SnapshotInstalled(

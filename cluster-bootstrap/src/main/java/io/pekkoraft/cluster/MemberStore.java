@@ -1,9 +1,13 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.StoreView;
+import io.pekkoraft.persistence.file.StateFile;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +75,22 @@ final class MemberStore implements OrderedStore {
   @Override
   public void replaceAll(Entries sorted) throws IOException {
     open().replaceAll(sorted);
+  }
+
+  @Override
+  public CapturedFiles captureFiles() throws IOException {
+    return opened().captureFiles();
+  }
+
+  @Override
+  public void restoreFiles(List<StateFile> files) throws IOException {
+    open().restoreFiles(files);
+  }
+
+  @Override
+  public List<Path> reusableFiles() throws IOException {
+    OrderedStore present = store;
+    return present == null ? List.of() : present.reusableFiles();
   }
 
   @Override

@@ -161,6 +161,17 @@ public interface RaftGroup extends RaftClient {
   }
 
   /**
+   * Takes a backup like {@link #backup(Path, Duration)}, but stores the files of a {@link
+   * FileBackedState} in a directory whose name is that of {@code file} followed by {@code .files}.
+   * Files that another backup in the same place already has become hard links. Copy, move and
+   * delete the file and its directory together. For other state machines, the two methods do the
+   * same.
+   */
+  default CompletionStage<Long> incrementalBackup(Path file, Duration timeout) {
+    return backup(file, timeout);
+  }
+
+  /**
    * Takes a backup like {@link #backup(Duration)}, but without asking the other members, so it
    * works without a majority. It contains what this member has applied: <b>confirmed writes may be
    * missing</b>. {@code bin/raft restore} shows it as possibly stale.

@@ -112,11 +112,16 @@ final class Backups {
         new SnapshotFile(snapshot.file(), snapshot.length(), snapshot.contentHash()));
   }
 
-  CompletionStage<Long> save(CompletionStage<InputStream> backup, Path file) {
+  /** One of the ways in which {@link BackupFile} saves a backup. */
+  interface Saver {
+    BackupHeader save(InputStream backup, Path file) throws IOException;
+  }
+
+  CompletionStage<Long> save(CompletionStage<InputStream> backup, Path file, Saver saver) {
     return backup.thenApplyAsync(
         bytes -> {
           try (bytes) {
-            return BackupFile.save(bytes, file).last().index();
+            return saver.save(bytes, file).last().index();
           } catch (IOException failed) {
             throw new CompletionException(failed);
           }

@@ -28,6 +28,7 @@ import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.observe.DecisionHistory;
 import io.pekkoraft.observe.FlightRecorder;
 import io.pekkoraft.observe.StatusTexts;
+import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.AddressBook;
@@ -200,7 +201,7 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<Long> staleBackup(Path file, Duration timeout) {
-    return completions.handOver(backups.save(staleBackup(timeout), file));
+    return completions.handOver(backups.save(staleBackup(timeout), file, BackupFile::save));
   }
 
   /** All snapshots of one backup share its timeout, which begins now. */
@@ -216,7 +217,12 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<Long> backup(Path file, Duration timeout) {
-    return completions.handOver(backups.save(backup(timeout), file));
+    return completions.handOver(backups.save(backup(timeout), file, BackupFile::save));
+  }
+
+  @Override
+  public CompletionStage<Long> incrementalBackup(Path file, Duration timeout) {
+    return completions.handOver(backups.save(backup(timeout), file, BackupFile::saveIncrementally));
   }
 
   private CompletionStage<SnapshotDescriptor> take(

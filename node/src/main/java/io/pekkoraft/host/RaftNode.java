@@ -1,5 +1,6 @@
 package io.pekkoraft.host;
 
+import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.client.Clients;
@@ -306,7 +307,14 @@ public final class RaftNode {
             DispatcherSelector.fromConfig(SNAPSHOT_DISPATCHER));
     var snapshotParts =
         context.spawn(
-            SnapshotPartsActor.create(files, self, budget, time::monotonicNanos),
+            SnapshotPartsActor.create(
+                files,
+                self,
+                budget,
+                time::monotonicNanos,
+                !settings.witness() && settings.stateMachine() instanceof FileBackedState store
+                    ? store
+                    : null),
             "snapshot-parts",
             blocking);
     failWith(context, stateMachine);

@@ -42,6 +42,11 @@ final class SnapshotPace {
     };
   }
 
+  /** Returns a stream that discards its bytes, to pace work that only reads. */
+  OutputStream meter() {
+    return new PacedStream(OutputStream.nullOutputStream());
+  }
+
   /** Writing fails from now on. For any thread. */
   void stop() {
     stopped.countDown();

@@ -1,19 +1,26 @@
 package io.pekkoraft.host;
 
+import io.pekkoraft.api.FileBackedState;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.persistence.snapshot.FileList;
+import io.pekkoraft.persistence.snapshot.FileListReceiver;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.persistence.snapshot.SnapshotPartReader;
 import io.pekkoraft.persistence.snapshot.SnapshotWriter;
+import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -60,6 +67,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private record Waiting(NodeCommand.SnapshotPartRead part, long untilNanos) {}
 
   private final SnapshotFiles files;
+  private final @Nullable FileBackedState ownStore;
   private final ActorRef<NodeCommand> node;
   private final SnapshotBudget budget;
   private final LongSupplier monotonicNanos;
@@ -76,6 +84,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private @Nullable SnapshotDescriptor unreadable;
 
   private @Nullable SnapshotWriter writer;
+  private @Nullable FileListReceiver listReceiver;
   private @Nullable SnapshotDescriptor receiving;
 
   /** The one received last, so that a repeated last part is answered again. */
@@ -86,8 +95,10 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       SnapshotFiles files,
       ActorRef<NodeCommand> node,
       SnapshotBudget budget,
-      LongSupplier monotonicNanos) {
+      LongSupplier monotonicNanos,
+      @Nullable FileBackedState ownStore) {
     super(context);
+    this.ownStore = ownStore;
     this.files = files;
     this.node = node;
     this.budget = budget;
@@ -98,9 +109,10 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       SnapshotFiles files,
       ActorRef<NodeCommand> node,
       SnapshotBudget budget,
-      LongSupplier monotonicNanos) {
+      LongSupplier monotonicNanos,
+      @Nullable FileBackedState ownStore) {
     return Behaviors.setup(
-        context -> new SnapshotPartsActor(context, files, node, budget, monotonicNanos));
+        context -> new SnapshotPartsActor(context, files, node, budget, monotonicNanos, ownStore));
   }
 
   @Override
@@ -165,7 +177,11 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       return this;
     }
     try {
-      store(store);
+      if (FileList.isList(store.snapshot().contentHash())) {
+        storeListed(store);
+      } else {
+        store(store);
+      }
     } catch (SnapshotDamagedException e) {
       LOG.warn(
           "a received snapshot is not what was announced and will be asked for again: {}",
@@ -212,7 +228,39 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       node.tell(new NodeCommand.SnapshotPartStored(snapshot, open.length(), false));
       return;
     }
-    SnapshotFile file = open.commit(snapshot.length(), snapshot.contentHash());
+    completed(snapshot, open.commit(snapshot.length(), snapshot.contentHash()));
+  }
+
+  private void storeListed(Store part) throws IOException {
+    SnapshotDescriptor snapshot = part.snapshot();
+    FileListReceiver open = listReceiver;
+    if (open == null || receiving == null || !isSame(receiving, snapshot)) {
+      forget();
+      open =
+          files.receiveList(
+              snapshot.index(), snapshot.length(), snapshot.contentHash(), reusableFiles());
+      listReceiver = open;
+      receiving = snapshot;
+    }
+    SnapshotFile file = open.accept(part.offset(), part.bytes().array());
+    if (file == null) {
+      node.tell(new NodeCommand.SnapshotPartStored(snapshot, open.position(), false));
+    } else {
+      completed(snapshot, file);
+    }
+  }
+
+  private List<Path> reusableFiles() {
+    try {
+      return ownStore == null ? List.of() : List.copyOf(ownStore.reusableFiles());
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      LOG.warn("FileBackedState.reusableFiles threw, so no file of the store is reused", e);
+      return List.of();
+    }
+  }
+
+  private void completed(SnapshotDescriptor snapshot, SnapshotFile file) {
     SnapshotDescriptor local =
         new SnapshotDescriptor(
             snapshot.position(),
@@ -250,6 +298,9 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
 
   /** The next start may go on with it. */
   private Behavior<Command> onStop(PostStop stop) {
+    if (listReceiver != null) {
+      forget();
+    }
     SnapshotWriter open = writer;
     if (open != null) {
       try {
@@ -262,7 +313,8 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   }
 
   private void forget() {
-    SnapshotWriter open = writer;
+    Closeable open = writer == null ? listReceiver : writer;
+    listReceiver = null;
     writer = null;
     receiving = null;
     if (open != null) {

@@ -18,6 +18,7 @@ import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.persistence.snapshot.SnapshotWriter;
@@ -183,7 +184,9 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   static Applier applier(
       StateMachine stateMachine, SnapshotFiles files, SnapshotPace pace, GroupIdentity group) {
     return new Applier(
-        new Machine(stateMachine, stateMachine.newestVersion(), pace), new Files(files), group);
+        new Machine(stateMachine, stateMachine.newestVersion(), pace),
+        new Files(files, pace),
+        group);
   }
 
   /** On a witness. */
@@ -420,7 +423,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
-  private record Files(SnapshotFiles files) implements SnapshotFileAccess {
+  private record Files(SnapshotFiles files, SnapshotPace pace) implements SnapshotFileAccess {
 
     @Override
     public SnapshotFile write(long index, SnapshotFileAccess.Content state) throws IOException {
@@ -432,7 +435,13 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
     @Override
     public InputStream open(SnapshotFile file) throws IOException {
-      return files.openVerified(file);
+      return files.openToRestore(file);
+    }
+
+    @Override
+    public SnapshotFile writeList(long index, byte[] protocolState, List<StateFile> state)
+        throws IOException {
+      return files.createList(index, protocolState, state, pace.meter());
     }
   }
 }

@@ -12,6 +12,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.persistence.snapshot.ListedState;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -427,7 +428,11 @@ public final class Applier {
       SessionSnapshot.Parts parts = SessionSnapshot.read(in);
       UnknownVersionException.check(parts.own().version(), machine);
       machine.useVersion(parts.own().version());
-      machine.restore(index, parts.state());
+      if (in instanceof ListedState listed) {
+        machine.restoreFiles(listed.files());
+      } else {
+        machine.restore(index, parts.state());
+      }
       own = parts.own();
       carryingOut = new EffectRunner(); // what has the same place may be another effect now
       appliedIndex = index;

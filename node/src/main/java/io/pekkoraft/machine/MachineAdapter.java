@@ -4,10 +4,13 @@ import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Effect;
+import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.persistence.file.StateFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +78,16 @@ public interface MachineAdapter {
    * @param index up to where the state goes
    */
   void restore(long index, InputStream in) throws IOException;
+
+  /** Restores a snapshot that is a list of files. */
+  default void restoreFiles(List<StateFile> files) throws IOException {
+    if (!(store() instanceof FileBackedState store)) {
+      throw new IOException(
+          "the snapshot is a list of files: start this member with a state machine that implements"
+              + " FileBackedState");
+    }
+    store.restoreFiles(files);
+  }
 
   /** See {@link SessionUsage}. */
   default void sessionsUse(long bytes, Predicate<String> knowsKey) {}

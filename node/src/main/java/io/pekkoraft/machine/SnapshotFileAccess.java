@@ -1,9 +1,12 @@
 package io.pekkoraft.machine;
 
+import io.pekkoraft.persistence.file.StateFile;
+import io.pekkoraft.persistence.snapshot.ListedState;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 
 /** Where the {@link Applier} writes and reads snapshots. */
 public interface SnapshotFileAccess {
@@ -20,4 +23,10 @@ public interface SnapshotFileAccess {
    * @throws IOException if the file is not what it was
    */
   InputStream open(SnapshotFile file) throws IOException;
+
+  /** Makes a snapshot of immutable files. {@link #open} returns it as a {@link ListedState}. */
+  default SnapshotFile writeList(long index, byte[] protocolState, List<StateFile> state)
+      throws IOException {
+    throw new IOException("this member cannot store a snapshot as a list of files");
+  }
 }

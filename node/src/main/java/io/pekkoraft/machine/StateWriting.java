@@ -1,6 +1,8 @@
 package io.pekkoraft.machine;
 
+import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.machine.SnapshotFileAccess.Content;
 import io.pekkoraft.message.NodeCommand;
@@ -8,6 +10,7 @@ import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -52,6 +55,10 @@ final class StateWriting {
           new SnapshotLaterException("one is still being written"));
     }
     try {
+      if (machine.store() instanceof FileBackedState store
+          && beginList(store, index, own, beside)) {
+        return null;
+      }
       CapturedState captured = guarded(machine::capture);
       if (captured == null) {
         return written(index, out -> writeAtOnce(own, out));
@@ -64,6 +71,31 @@ final class StateWriting {
       return new NodeCommand.SnapshotNotTaken(e);
     } catch (VirtualMachineError fatal) {
       return new NodeCommand.StateMachineFailed(index, fatal);
+    }
+  }
+
+  /** Returns false if the state machine wants its snapshot written as a stream. */
+  private boolean beginList(
+      FileBackedState store, long index, ProtocolState own, Consumer<Supplier<NodeCommand>> beside)
+      throws IOException {
+    ByteArrayOutputStream protocolState = new ByteArrayOutputStream();
+    SessionSnapshot.write(own, protocolState, out -> {});
+    CapturedFiles captured = guarded(store::captureFiles);
+    if (captured == null) {
+      return false;
+    }
+    writesBeside.set(true);
+    beside.accept(() -> writeList(index, protocolState.toByteArray(), captured));
+    return true;
+  }
+
+  private NodeCommand writeList(long index, byte[] protocolState, CapturedFiles captured) {
+    try {
+      return report(
+          index, () -> guarded(() -> files.writeList(index, protocolState, captured.files())));
+    } finally {
+      UserCode.run(captured::close, e -> LOG.warn("CapturedFiles.close threw", e));
+      writesBeside.set(false);
     }
   }
 
@@ -100,8 +132,12 @@ final class StateWriting {
   }
 
   private NodeCommand written(long index, Content state) {
+    return report(index, () -> files.write(index, state));
+  }
+
+  private static NodeCommand report(long index, Step<SnapshotFile> writing) {
     try {
-      SnapshotFile file = files.write(index, state);
+      SnapshotFile file = Objects.requireNonNull(writing.run());
       return new NodeCommand.SnapshotTaken(index, file.name(), file.length(), file.contentHash());
     } catch (IOException e) {
       return new NodeCommand.SnapshotNotTaken(e); // what was there before is untouched

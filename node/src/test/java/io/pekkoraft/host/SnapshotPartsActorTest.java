@@ -56,7 +56,7 @@ class SnapshotPartsActorTest {
   private BehaviorTestKit<SnapshotPartsActor.Command> start(long bytesPerSecond) {
     SnapshotBudget budget = new SnapshotBudget(bytesPerSecond, 0, now);
     return BehaviorTestKit.create(
-        SnapshotPartsActor.create(files, node.getRef(), budget, () -> now));
+        SnapshotPartsActor.create(files, node.getRef(), budget, () -> now, null));
   }
 
   @AfterEach

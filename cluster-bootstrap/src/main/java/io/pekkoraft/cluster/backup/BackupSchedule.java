@@ -9,7 +9,6 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -230,7 +229,7 @@ public final class BackupSchedule {
       }
       BackupFile.deleteUnfinished(settings.directory(), names(name));
       return group
-          .backup(file, settings.every())
+          .incrementalBackup(file, settings.every())
           .whenComplete((index, failure) -> tried(name, failure == null))
           .thenApplyAsync(
               index -> {
@@ -314,7 +313,7 @@ public final class BackupSchedule {
     try {
       List<Path> present = own(identity, backups(identity.group()));
       for (Path old : present.subList(Math.min(settings.keep(), present.size()), present.size())) {
-        Files.deleteIfExists(old);
+        BackupFile.delete(old);
       }
     } catch (IOException failed) {
       LOG.warn("{}: an old backup stays: {}", identity.group(), failed.toString());

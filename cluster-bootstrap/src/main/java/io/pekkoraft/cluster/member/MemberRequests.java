@@ -156,6 +156,11 @@ public abstract class MemberRequests implements RaftMember {
   }
 
   @Override
+  public CompletionStage<Long> incrementalBackup(Path file, Duration timeout) {
+    return asked(running -> running.incrementalBackup(file, timeout));
+  }
+
+  @Override
   public CompletionStage<InputStream> staleBackup(Duration timeout) {
     return asked(running -> running.staleBackup(timeout));
   }

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * is verified when it is first asked for, since it may be large.
  */
 final class LeftSnapshots {
-  private static final Pattern NAME = Pattern.compile("snapshot-([0-8]\\d{18})-[0-9a-f]{16}");
+  private static final Pattern NAME =
+      Pattern.compile("snapshot-([0-8]\\d{18})-[0-9a-f]{16}(?:\\.list)?");
 
   private final Map<Long, List<Path>> unverified = new HashMap<>();
   private final Map<Long, Intact> intact = new HashMap<>();

@@ -9,6 +9,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.snapshot.SnapshotFileInspection;
 import io.pekkoraft.persistence.wal.inspection.OfflineLog;
 import io.pekkoraft.state.NodeState;
 import java.io.IOException;
@@ -230,7 +231,9 @@ public final class LostGroup {
     SnapshotDescriptor snapshot = best.state().snapshot();
     if (snapshot != null && snapshot.hasState()) {
       Path from = Objects.requireNonNull(best.snapshots().at(snapshot.index())).directory();
-      keep(from, directory.snapshots(), snapshot.file());
+      for (String file : SnapshotFileInspection.filesOf(from, snapshot.file())) {
+        keep(from, directory.snapshots(), file);
+      }
     }
   }
 

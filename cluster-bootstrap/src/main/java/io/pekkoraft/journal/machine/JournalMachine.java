@@ -1,7 +1,8 @@
 package io.pekkoraft.journal.machine;
 
+import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.CapturedState;
-import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.journal.protocol.JournalBatch;
@@ -11,9 +12,11 @@ import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.machine.ReadAtFollowers;
+import io.pekkoraft.persistence.file.StateFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * a result that says so. From then on nothing is caught: a failure of the store concerns only this
  * member, so it must stop the member and never become a result.
  */
-public final class JournalMachine implements StateMachine, ReadAtFollowers, DurableState {
+public final class JournalMachine implements StateMachine, ReadAtFollowers, FileBackedState {
 
   /**
    * The sizes that tests make small.
@@ -206,6 +209,24 @@ public final class JournalMachine implements StateMachine, ReadAtFollowers, Dura
     isWhole = false;
     store.replaceAll(entries);
     reload();
+  }
+
+  @Override
+  public CapturedFiles captureFiles() throws IOException {
+    flush();
+    return store.captureFiles();
+  }
+
+  @Override
+  public void restoreFiles(List<StateFile> files) throws IOException {
+    isWhole = false;
+    store.restoreFiles(files);
+    reload();
+  }
+
+  @Override
+  public List<Path> reusableFiles() throws IOException {
+    return store.reusableFiles();
   }
 
   /** Writes what is kept in the heap to the store. */

@@ -1,6 +1,8 @@
 package io.pekkoraft.journal.store;
 
+import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.PreparedCommit;
+import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
 import java.io.IOException;
@@ -159,6 +161,17 @@ public final class MemoryStore implements OrderedStore {
     for (var entry = sorted.next(); entry != null; entry = sorted.next()) {
       put(entry.getKey(), entry.getValue());
     }
+  }
+
+  @Override
+  public synchronized CapturedFiles captureFiles() throws IOException {
+    requireOpen();
+    return EntryFiles.of(entries);
+  }
+
+  @Override
+  public synchronized void restoreFiles(List<StateFile> files) throws IOException {
+    replaceAll(EntryFiles.read(files));
   }
 
   /** Has nothing to do, because each commit rewrites the file. */

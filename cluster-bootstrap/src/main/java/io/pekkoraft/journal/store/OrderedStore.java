@@ -1,7 +1,11 @@
 package io.pekkoraft.journal.store;
 
+import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.PreparedCommit;
+import io.pekkoraft.persistence.file.StateFile;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +67,17 @@ public interface OrderedStore extends StoreView {
    * ascending order. Until the next commit, a rollback or a crash leaves an empty store.
    */
   void replaceAll(Entries sorted) throws IOException;
+
+  /** Returns the present contents as immutable files. Close them before the next call. */
+  CapturedFiles captureFiles() throws IOException;
+
+  /** Like {@link #replaceAll}, with files that a store has captured. */
+  void restoreFiles(List<StateFile> files) throws IOException;
+
+  /** Returns the immutable files that the store has now. Any thread may call this method. */
+  default List<Path> reusableFiles() throws IOException {
+    return List.of();
+  }
 
   /**
    * Removes from the disk, in the background, the values that were deleted or overwritten before

@@ -1,11 +1,14 @@
 package io.pekkoraft.journal.store;
 
+import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -101,6 +104,7 @@ public final class RocksStore implements OrderedStore {
       StoreFormat.require(lock, "rocksdb");
       CommitDirectories commits = new CommitDirectories(root, disk);
       CommitDirectories.deleteTree(root.resolve(PURGE));
+      CheckpointFiles.deleteLeftovers(root);
       commits.requireHardLinks();
       return new RocksStore(root, lock, commits, options);
     } catch (IOException | RuntimeException e) {
@@ -222,6 +226,31 @@ public final class RocksStore implements OrderedStore {
     for (var entry = sorted.next(); entry != null; entry = sorted.next()) {
       put(entry.getKey(), entry.getValue());
     }
+  }
+
+  @Override
+  public synchronized CapturedFiles captureFiles() throws IOException {
+    requireOpen();
+    finishCommit();
+    return CheckpointFiles.create(directory, withAllWrites());
+  }
+
+  @Override
+  public synchronized void restoreFiles(List<StateFile> files) throws IOException {
+    if (!CheckpointFiles.isCheckpoint(files)) {
+      replaceAll(EntryFiles.read(files));
+      return;
+    }
+    replaceAll(() -> null);
+    closeDatabases();
+    CheckpointFiles.install(files, directory.resolve(WORK));
+    working = RocksDatabase.open(options, directory.resolve(WORK), directory);
+    changed = true;
+  }
+
+  @Override
+  public List<Path> reusableFiles() throws IOException {
+    return CheckpointFiles.tablesOf(directory.resolve(WORK));
   }
 
   /**

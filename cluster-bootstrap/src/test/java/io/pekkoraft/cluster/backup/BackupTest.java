@@ -259,7 +259,7 @@ class BackupTest {
       Systems.await("it leads", () -> a.leadership() != null);
       InvocationHandler fullDisk =
           (proxy, method, arguments) -> {
-            if (!method.getName().equals("backup")) {
+            if (!method.getName().equals("incrementalBackup")) {
               return method.invoke(a, arguments);
             }
             tried.add(minutes.get());

@@ -10,13 +10,20 @@ import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.snapshot.BackupFile;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +82,94 @@ class EntitiesOnRocksDbTest {
       BackedUpGroups.of(List.of(backup), why -> {})
           .restore(NodeId.of("a"), "", systems.data("a"), true, new Random(2)::nextLong);
       assertEntities(systems.start("a", PATIENT), "stored");
+    }
+  }
+
+  @Test
+  void a_list_of_files_is_backed_up_fetched_recovered_and_restored(@TempDir Path directory)
+      throws Exception {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    try (Systems systems = new Systems(directory, "a", "b")) {
+      ActorSystem<?> a = systems.start("a", PATIENT);
+      ActorSystem<?> b = systems.start("b", PATIENT);
+      await(new Note(ready(a), "1").append("note"));
+      await(member(a).incrementalBackup(backups.resolve("1.backup"), LIMIT));
+      await(new Diary(a, "1").append("stored"));
+      await(member(a).incrementalBackup(backups.resolve("2.backup"), LIMIT));
+      assertThat(backups.resolve("2.backup.files"))
+          .isDirectoryContaining(EntitiesOnRocksDbTest::isShared);
+      BackupFile.delete(backups.resolve("1.backup"));
+
+      Path store = systems.data("b").resolve("group-journal/store");
+      commitBetweenWrites(b, "first");
+      systems.kill("b");
+      Files.move(store, directory.resolve("lost"));
+      assertEntities(systems.start("b", PATIENT), "stored");
+      systems.kill("b");
+
+      // With an older copy of its store, the member keeps the tables of the first transfer.
+      Path older = directory.resolve("older");
+      Path table = copyAndLinkOldestTable(store, older);
+      commitBetweenWrites(systems.start("b", PATIENT), "second");
+      Path snapshots = store.resolveSibling("snapshots");
+      Systems.await(
+          "the fetched snapshot is deleted",
+          () -> Stream.of(snapshots.toFile().list()).noneMatch(name -> name.startsWith("file-")));
+      systems.kill("b");
+      Files.move(store, directory.resolve("newer"));
+      Files.move(older, store);
+      assertEntities(systems.start("b", PATIENT), "stored");
+      assertThat(Files.isSameFile(table, store.resolve("work").resolve(table.getFileName())))
+          .isTrue();
+      systems.kill("a");
+      systems.kill("b");
+
+      // Without the store, the recovery depends on the list that was fetched.
+      Files.move(store, directory.resolve("lost-again"));
+      PrintStream warnings = System.err;
+      try (LostMajority lost = LostMajority.of(List.of(systems.data("b")), warnings)) {
+        lost.recoverInPlace(new Random(1)::nextLong);
+      }
+      assertEntities(systems.start("b", PATIENT), "stored");
+      systems.kill("b");
+
+      BackedUpGroups found = BackedUpGroups.of(List.of(backups), why -> {});
+      assertThat(found.describe()).singleElement().asString().endsWith("2.backup");
+      found.restore(NodeId.of("a"), "", systems.data("a"), true, new Random(2)::nextLong);
+      assertEntities(systems.start("a", PATIENT), "stored");
+    }
+  }
+
+  /** Writes enough for a transfer of several parts. */
+  private static void commitBetweenWrites(ActorSystem<?> system, String id) throws Exception {
+    Diary diary = new Diary(ready(system), id);
+    SplittableRandom random = new SplittableRandom(1);
+    byte[] noise = new byte[200_000];
+    for (int i = 0; i < 6; i++) {
+      random.nextBytes(noise);
+      await(diary.append(HexFormat.of().formatHex(noise)));
+    }
+    await(member(system).snapshot(LIMIT));
+    await(diary.append("logged"));
+  }
+
+  /** Copies a store, and returns a link to the oldest table of the copy. */
+  private static Path copyAndLinkOldestTable(Path store, Path copy) throws IOException {
+    List<Path> tables = new ArrayList<>();
+    try (Stream<Path> all = Files.walk(store)) {
+      for (Path file : all.sorted().toList()) {
+        tables.add(Files.copy(file, copy.resolve(store.relativize(file))));
+      }
+    }
+    tables.removeIf(file -> !file.toString().endsWith(".sst"));
+    return Files.createLink(copy.resolveSibling(tables.get(0).getFileName()), tables.get(0));
+  }
+
+  private static boolean isShared(Path file) {
+    try {
+      return (int) Files.getAttribute(file, "unix:nlink") > 1;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

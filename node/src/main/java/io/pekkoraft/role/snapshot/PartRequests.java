@@ -6,6 +6,7 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.NodeCommand.SnapshotPartStored;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
+import io.pekkoraft.persistence.snapshot.FileList;
 import io.pekkoraft.role.context.NodeContext;
 import java.util.List;
 import java.util.Map;
@@ -179,6 +180,10 @@ final class PartRequests {
     movedNanos = node.monotonicNanos();
     if (part.nextOffset() == 0 && arrived == snapshot.length()) {
       return false;
+    }
+    if (part.nextOffset() > arrived && FileList.isList(snapshot.contentHash())) {
+      goOnFrom(part.nextOffset()); // this member already has the files up to there
+      return true;
     }
     if (storing == 0 && part.nextOffset() != arrived) {
       goOnFrom(part.nextOffset()); // an earlier start has stored more

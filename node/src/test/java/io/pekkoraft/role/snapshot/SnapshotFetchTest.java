@@ -132,6 +132,29 @@ class SnapshotFetchTest {
   }
 
   @Test
+  void files_that_the_member_has_are_skipped_while_other_parts_are_being_stored() {
+    SnapshotDescriptor list =
+        new SnapshotDescriptor(
+            SNAPSHOT.position(),
+            SNAPSHOT.chainHash(),
+            SNAPSHOT.configuration(),
+            "snapshot-4.list",
+            LENGTH,
+            "hash-4.list");
+    Bytes bytes = new Bytes(new byte[PART]);
+    order(C, 2);
+    node.from(B, new SnapshotPart(2, list, 0, bytes));
+    node.deliver(new SnapshotPartStored(list, 4, false));
+    node.from(B, new SnapshotPart(2, list, 4, bytes));
+    node.from(B, new SnapshotPart(2, list, 8, bytes));
+    askedOf(B);
+
+    node.deliver(new SnapshotPartStored(list, 33, false));
+
+    assertThat(askedOf(B)).containsExactly(33L, 37L);
+  }
+
+  @Test
   void one_that_finds_parts_of_an_earlier_try_says_that_it_resumes() {
     order(C, 2);
     askedOf(B);

@@ -270,6 +270,22 @@ public final class DirectoryStorage implements Storage {
     }
   }
 
+  /** Creates a hard link and flushes the file. Returns false if no link can be made there. */
+  public static boolean tryLink(Path link, Path existing) throws IOException {
+    try {
+      Files.createLink(link, existing.toRealPath());
+    } catch (IOException | UnsupportedOperationException impossible) {
+      return false;
+    }
+    sync(link);
+    return true;
+  }
+
+  /** Returns the path of a file of this directory, whether or not the file exists. */
+  public Path pathOf(String name) {
+    return resolve(name);
+  }
+
   private Path existing(String name) throws IOException {
     Path file = resolve(name);
     if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {

@@ -16,10 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -40,7 +42,14 @@ public final class BackupFile {
    * @param state of which {@code header} tells; closed with what is returned
    */
   public static InputStream of(BackupHeader header, InputStream state) {
-    return new SequenceInputStream(new ByteArrayInputStream(header.toBytes()), state);
+    ByteArrayInputStream text = new ByteArrayInputStream(header.toBytes());
+    return new SequenceInputStream(text, state) {
+      @Override
+      public long skip(long count) throws IOException {
+        // The inherited method would read the files that an incremental backup skips.
+        return text.available() > 0 ? text.skip(count) : state.skip(count);
+      }
+    };
   }
 
   /**
@@ -51,6 +60,35 @@ public final class BackupFile {
    * @throws IOException if they are no whole backup, or cannot be written; there is no file then
    */
   public static BackupHeader save(InputStream backup, Path file) throws IOException {
+    return publish(
+        file,
+        unfinished -> {
+          write(backup, unfinished);
+          return verify(unfinished, file.toString());
+        });
+  }
+
+  /** Like {@link #save}, but a list of files becomes an {@link IncrementalBackup}. */
+  public static BackupHeader saveIncrementally(InputStream backup, Path file) throws IOException {
+    BackupHeader header = BackupHeader.read(backup, file.toString());
+    if (!header.hasList()) {
+      return save(of(header, backup), file);
+    }
+    FileList list = header.readList(backup, file.toString());
+    return publish(
+        file,
+        unfinished -> {
+          write(of(header, new ByteArrayInputStream(list.bytes())), unfinished);
+          IncrementalBackup.writeFiles(list, backup, file.toAbsolutePath());
+          return header;
+        });
+  }
+
+  private interface Content {
+    BackupHeader writeTo(Path unfinished) throws IOException;
+  }
+
+  private static BackupHeader publish(Path file, Content content) throws IOException {
     Path target = file.toAbsolutePath();
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       throw new IOException(file + " exists already");
@@ -61,12 +99,14 @@ public final class BackupFile {
     }
     String name = String.valueOf(target.getFileName());
     deleteUnfinished(directory, Pattern.quote(name));
+    if (Files.exists(IncrementalBackup.directoryOf(target))) {
+      throw new IOException(IncrementalBackup.directoryOf(file) + " exists already");
+    }
     // For its owner alone, and under a name that no other writer has.
     Path unfinished = Files.createTempFile(directory, name + ".", UNFINISHED);
     BackupHeader header;
     try {
-      write(backup, unfinished);
-      header = verify(unfinished, file.toString());
+      header = content.writeTo(unfinished);
       Files.move(unfinished, target);
     } catch (FileAlreadyExistsException meanwhile) {
       throw new IOException(file + " exists already", meanwhile);
@@ -77,7 +117,7 @@ public final class BackupFile {
       }
       throw failed;
     } finally {
-      Files.deleteIfExists(unfinished);
+      discard(unfinished, target);
     }
     DirectoryStorage.sync(directory);
     return header;
@@ -101,16 +141,42 @@ public final class BackupFile {
    * @param names of the backups, as a regular expression
    */
   public static void deleteUnfinished(Path directory, String names) throws IOException {
-    Pattern unfinished = Pattern.compile(names + "(\\.\\d+)?" + Pattern.quote(UNFINISHED));
+    Pattern unfinished = Pattern.compile("(" + names + ")(\\.\\d+)?" + Pattern.quote(UNFINISHED));
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path file : files) {
-        if (unfinished.matcher(String.valueOf(file.getFileName())).matches()) {
-          Files.deleteIfExists(file);
+        Matcher name = unfinished.matcher(String.valueOf(file.getFileName()));
+        if (name.matches()) {
+          discard(file, directory.resolve(name.group(1)));
         }
       }
     } catch (AccessDeniedException onlyToWrite) {
       // They stay, and are in nobody's way.
     }
+  }
+
+  /** Deletes a backup, with its directory if it is incremental. */
+  public static void delete(Path backup) throws IOException {
+    discard(backup, backup);
+  }
+
+  /**
+   * Deletes the finished or unfinished file of a backup. The file is renamed first, so that its
+   * writer cannot finish it any more, and so that {@link #deleteUnfinished} continues after a
+   * crash.
+   */
+  private static void discard(Path file, Path backup) throws IOException {
+    if (!Files.exists(IncrementalBackup.directoryOf(backup))) {
+      Files.deleteIfExists(file);
+      return;
+    }
+    Path marker = backup.resolveSibling(backup.getFileName() + UNFINISHED);
+    try {
+      Files.move(file, marker, StandardCopyOption.ATOMIC_MOVE);
+    } catch (NoSuchFileException finishedOrDeleted) {
+      return;
+    }
+    IncrementalBackup.deleteOrphanedFiles(backup);
+    Files.deleteIfExists(marker);
   }
 
   /**
@@ -125,6 +191,10 @@ public final class BackupFile {
   private static BackupHeader verify(Path file, String name) throws IOException {
     try (InputStream in = open(file)) {
       BackupHeader header = BackupHeader.read(in, name);
+      if (header.hasList()) {
+        verifyListed(header, file, name);
+        return header;
+      }
       MessageDigest digest = SnapshotFiles.sha256();
       byte[] buffer = new byte[BUFFER];
       long length = 0;
@@ -145,6 +215,23 @@ public final class BackupFile {
     }
   }
 
+  private static void verifyListed(BackupHeader header, Path file, String name) throws IOException {
+    try (InputStream state = openState(file)) {
+      for (ListedFile listed : header.readList(state, name).files()) {
+        if (!listed.isNextIn(state)) {
+          throw new SnapshotDamagedException(
+              name
+                  + " is cut off or damaged: its file "
+                  + listed.name()
+                  + " is not as it was written");
+        }
+      }
+      if (state.read() >= 0) {
+        throw new SnapshotDamagedException(name + " is damaged: it has bytes after its last file");
+      }
+    }
+  }
+
   /** What a file says of itself; its state is not read. */
   public static BackupHeader header(Path file) throws IOException {
     try (InputStream in = open(file)) {
@@ -154,6 +241,29 @@ public final class BackupFile {
 
   /** Opens the state that a file holds, which is not verified by that. */
   public static InputStream openState(Path file) throws IOException {
+    try (InputStream in = open(file)) {
+      BackupHeader header = BackupHeader.read(in, file.toString());
+      if (header.hasList()) {
+        FileList list = header.readList(in, file.toString());
+        if (in.read() < 0 && list.length() > list.bytes().length) {
+          return IncrementalBackup.open(list, file);
+        }
+      }
+    }
+    return openAfterHeader(file);
+  }
+
+  /** Opens a stream that begins with what the protocol keeps beside the state, if there is any. */
+  public static InputStream openProtocolState(Path file) throws IOException {
+    try (InputStream in = open(file)) {
+      BackupHeader header = BackupHeader.read(in, file.toString());
+      return header.hasList()
+          ? new ByteArrayInputStream(header.readList(in, file.toString()).protocolState())
+          : openAfterHeader(file);
+    }
+  }
+
+  private static InputStream openAfterHeader(Path file) throws IOException {
     InputStream in = open(file);
     boolean opened = false;
     try {

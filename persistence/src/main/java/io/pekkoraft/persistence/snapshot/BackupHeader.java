@@ -49,6 +49,7 @@ public record BackupHeader(
 
   private static final String HEAD = "pekko-raft backup, format ";
   private static final String FORMAT = "1";
+  private static final String FORMAT_WITH_LIST = "2";
   private static final int MAX_BYTES = 4096;
   private static final List<String> KEYS =
       List.of(
@@ -79,6 +80,15 @@ public record BackupHeader(
     return time.equals(STALE) ? "an unknown time (possibly stale)" : time.toString();
   }
 
+  boolean hasList() {
+    return FileList.isList(contentHash);
+  }
+
+  /** Reads the list of files that follows this header. */
+  FileList readList(InputStream in, String name) throws IOException {
+    return FileList.read(in, length, contentHash, name);
+  }
+
   byte[] toBytes() {
     List<String> values =
         List.of(
@@ -91,7 +101,7 @@ public record BackupHeader(
             time.toString(),
             Long.toString(length),
             contentHash);
-    StringBuilder text = new StringBuilder(HEAD + FORMAT + "\n");
+    StringBuilder text = new StringBuilder(HEAD + (hasList() ? FORMAT_WITH_LIST : FORMAT) + "\n");
     for (int i = 0; i < KEYS.size(); i++) {
       text.append(KEYS.get(i)).append(" = ").append(values.get(i)).append('\n');
     }
@@ -123,10 +133,10 @@ public record BackupHeader(
       throw damaged(name);
     }
     String format = lines.get(0).substring(HEAD.length());
-    if (!format.equals(FORMAT)) {
+    if (!format.equals(FORMAT) && !format.equals(FORMAT_WITH_LIST)) {
       throw new SnapshotDamagedException(
-          "%s has format %s, and this version reads format %s: use a newer one"
-              .formatted(name, format, FORMAT));
+          "%s has format %s, and this version reads up to format %s: use a newer one"
+              .formatted(name, format, FORMAT_WITH_LIST));
     }
     try {
       return parse(lines);

@@ -1,20 +1,24 @@
 package io.pekkoraft.persistence.snapshot;
 
+import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Looks at the files of {@link SnapshotFiles} that nobody has open, changing nothing. */
 public final class SnapshotFileInspection {
   private static final Pattern NAME =
-      Pattern.compile(SnapshotFiles.SNAPSHOT + "([0-8]\\d{18})-([0-9a-f]{16})(\\.damaged)?");
+      Pattern.compile(
+          SnapshotFiles.SNAPSHOT + "([0-8]\\d{18})-([0-9a-f]{16})(?:\\.list)?(\\.damaged)?");
 
   private SnapshotFileInspection() {}
 
@@ -22,6 +26,8 @@ public final class SnapshotFileInspection {
   public enum Kind {
     /** A snapshot. */
     SNAPSHOT,
+    /** One of the files of a {@link FileList}, which is verified with its list. */
+    LISTED,
     /** One that a start has found damaged. */
     PUT_ASIDE,
     /** One that was not written to its end; the next start deletes it. */
@@ -78,6 +84,9 @@ public final class SnapshotFileInspection {
     if (name.startsWith(SnapshotFiles.TEMPORARY)) {
       return Kind.UNFINISHED;
     }
+    if (name.startsWith(ListedFile.PREFIX)) {
+      return name.endsWith(SnapshotFiles.DAMAGED) ? Kind.PUT_ASIDE : Kind.LISTED;
+    }
     Matcher matcher = NAME.matcher(name);
     if (!matcher.matches()) {
       return Kind.FOREIGN;
@@ -92,6 +101,9 @@ public final class SnapshotFileInspection {
       Matcher matcher = NAME.matcher(name);
       long index = matcher.matches() ? Long.parseLong(matcher.group(1)) : 0;
       File file = new File(name, kind, index, data.size(), 0, "", null, 0, false);
+      if (kind == Kind.SNAPSHOT && FileList.isList(name)) {
+        return verifyList(storage, file);
+      }
       return kind == Kind.SNAPSHOT ? verify(data, file, matcher.group(2)) : file;
     }
   }
@@ -130,5 +142,42 @@ public final class SnapshotFileInspection {
     }
     return new File(
         file.name(), file.kind(), file.index(), file.bytes(), length, hash, null, 0, false);
+  }
+
+  private static File verifyList(Storage storage, File file) throws IOException {
+    try {
+      FileList list = FileList.read(storage, file.name());
+      for (ListedFile listed : list.files()) {
+        if (!listed.isIn(storage, listed.storedName())) {
+          return file.damaged("its file " + listed.storedName() + " is missing or damaged", 0);
+        }
+      }
+      return new File(
+          file.name(),
+          file.kind(),
+          file.index(),
+          file.bytes(),
+          list.length(),
+          list.contentHash(),
+          null,
+          0,
+          false);
+    } catch (SnapshotDamagedException damage) {
+      return file.damaged("its list of files is not as written", 0);
+    } catch (UnsupportedSnapshotVersionException newer) {
+      return file.newer(String.valueOf(newer.getMessage()));
+    }
+  }
+
+  /** Returns the names of all files that a snapshot needs, its own last. */
+  public static List<String> filesOf(Path directory, String snapshot) throws IOException {
+    if (!FileList.isList(snapshot)) {
+      return List.of(snapshot);
+    }
+    try (Storage storage = DirectoryStorage.openExisting(directory)) {
+      Stream<String> listed =
+          FileList.read(storage, snapshot).files().stream().map(ListedFile::storedName);
+      return Stream.concat(listed.distinct(), Stream.of(snapshot)).toList();
+    }
   }
 }

@@ -1,11 +1,14 @@
 package io.pekkoraft.persistence.snapshot;
 
+import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -31,7 +34,7 @@ public final class SnapshotFiles implements AutoCloseable {
   static final String TEMPORARY = "temporary-";
 
   /** What is there of another member's snapshot: a start may go on with it. */
-  private static final String RECEIVED = TEMPORARY + "received-";
+  static final String RECEIVED = TEMPORARY + "received-";
 
   static final String SNAPSHOT = "snapshot-";
   static final String DAMAGED = ".damaged";
@@ -40,9 +43,11 @@ public final class SnapshotFiles implements AutoCloseable {
   private static final int BUFFER = 64 * 1024;
 
   private final Storage storage;
+  private final FilePool pool;
 
   private SnapshotFiles(Storage storage) {
     this.storage = storage;
+    this.pool = new FilePool(storage);
   }
 
   /**
@@ -55,7 +60,7 @@ public final class SnapshotFiles implements AutoCloseable {
     for (String name : storage.list()) {
       boolean canGoOn =
           name.startsWith(RECEIVED) && name.length() == received(0).length() + 2 * Long.BYTES;
-      if (name.startsWith(TEMPORARY) && !canGoOn) {
+      if (name.startsWith(TEMPORARY) && !canGoOn && !FileList.isList(name)) {
         storage.delete(name);
       }
     }
@@ -102,12 +107,72 @@ public final class SnapshotFiles implements AutoCloseable {
     return writer;
   }
 
+  FilePool pool() {
+    return pool;
+  }
+
+  /**
+   * Makes a durable snapshot of immutable files, by hard links where that is possible.
+   *
+   * @param meter is given the bytes that have to be hashed, and may delay or end the work
+   */
+  public SnapshotFile createList(
+      long index, byte[] protocolState, List<StateFile> files, OutputStream meter)
+      throws IOException {
+    return pool.write(index, protocolState, files, meter);
+  }
+
+  /**
+   * Like {@link #receive}, for a {@link FileList}.
+   *
+   * @param reusable immutable files of this member that the snapshot may contain too
+   */
+  public FileListReceiver receiveList(
+      long index, long length, String contentHash, List<Path> reusable) {
+    return new FileListReceiver(pool, index, length, contentHash, reusable);
+  }
+
+  /** Stores a snapshot of either kind from a stream, if it has the given length and hash. */
+  public SnapshotFile copyFrom(InputStream in, long index, long length, String contentHash)
+      throws IOException {
+    if (!FileList.isList(contentHash)) {
+      try (SnapshotWriter writer = create(index)) {
+        in.transferTo(writer.stream());
+        return writer.commit(length, contentHash);
+      }
+    }
+    try (FileListReceiver receiver = receiveList(index, length, contentHash, List.of())) {
+      long offset = 0;
+      for (byte[] part = in.readNBytes(BUFFER); part.length > 0; part = in.readNBytes(BUFFER)) {
+        SnapshotFile complete = receiver.accept(offset, part);
+        if (complete != null) {
+          return complete;
+        }
+        offset += part.length;
+      }
+      throw new SnapshotDamagedException("the snapshot of entry " + index + " is cut off");
+    }
+  }
+
+  /** Like {@link #openVerified}, but returns a {@link ListedState} for a list of files. */
+  public InputStream openToRestore(SnapshotFile file) throws IOException {
+    if (!FileList.isList(file.name())) {
+      return openVerified(file);
+    }
+    check(file.name());
+    try {
+      return ListedState.open(pool, file);
+    } catch (SnapshotDamagedException damage) {
+      throw new SnapshotDamagedException(damage.getMessage() + "; " + NEEDS_READMISSION);
+    }
+  }
+
   /** What to call the directory in messages. */
   public String describe() {
     return storage.describe();
   }
 
-  private static String received(long index) {
+  static String received(long index) {
     return RECEIVED + String.format(Locale.ROOT, "%019d", index) + "-";
   }
 
@@ -129,13 +194,17 @@ public final class SnapshotFiles implements AutoCloseable {
 
   /**
    * Opens a file after it has been checked against its length and hash. A damaged one is put aside,
-   * under a name that ends in {@code .damaged}. The file is read in pieces, never as a whole.
+   * under a name that ends in {@code .damaged}. The file is read in pieces, never as a whole. The
+   * files of a {@link FileList} are verified only as they are read.
    *
    * @throws SnapshotDamagedException if it is missing or other than it was written
    * @throws UnsupportedSnapshotVersionException if a later version wrote it; it stays
    */
   public InputStream openVerified(SnapshotFile file) throws IOException {
     check(file.name());
+    if (FileList.isList(file.name())) {
+      return pool.open(file);
+    }
     String path = path(file.name());
     StorageFile data;
     try {
@@ -249,17 +318,19 @@ public final class SnapshotFiles implements AutoCloseable {
         storage.delete(name);
       }
       if (name.startsWith(SNAPSHOT) && name.compareTo(first) < 0) {
-        if (left > 0 && !name.endsWith(DAMAGED)) {
+        // An old list would keep files that its store has deleted.
+        if (left > 0 && !name.endsWith(DAMAGED) && !FileList.isList(name)) {
           left--;
         } else if (others.stream().noneMatch(name::startsWith)) {
           storage.deleteGradually(name);
         }
       }
     }
+    pool.deleteUnused();
   }
 
   /** Names sort by index. */
-  private static String name(long index, String suffix) {
+  static String name(long index, String suffix) {
     return SNAPSHOT + String.format(Locale.ROOT, "%019d", index) + "-" + suffix;
   }
 

@@ -14,6 +14,7 @@ public final class SnapshotPartReader {
   private final SnapshotFiles files;
   private String name = "";
   private @Nullable SnapshotTrailer trailer;
+  private @Nullable FileListInput listed;
   private int chunkNumber = -1;
   private byte[] chunk = {};
 
@@ -32,6 +33,9 @@ public final class SnapshotPartReader {
     SnapshotFiles.check(file);
     if (!file.equals(name)) {
       forget();
+    }
+    if (FileList.isList(file)) {
+      return readListed(file, offset, maxBytes);
     }
     try {
       SnapshotTrailer known = trailer;
@@ -54,7 +58,21 @@ public final class SnapshotPartReader {
     }
   }
 
+  private byte[] readListed(String file, long offset, int maxBytes) throws IOException {
+    if (listed == null) {
+      listed =
+          new FileListInput(
+              FileList.read(files.storage(), file),
+              files.storage(),
+              files.pool()::putAside,
+              () -> {});
+      name = file;
+    }
+    return listed.readPart(offset, maxBytes);
+  }
+
   private void forget() {
+    listed = null;
     name = "";
     trailer = null;
     chunkNumber = -1;

@@ -168,7 +168,7 @@ public final class SnapshotWriter implements Closeable {
   }
 
   /** Writes to the end of a file that nobody else writes to. */
-  private static final class AppendingStream extends OutputStream {
+  static final class AppendingStream extends OutputStream {
     private final StorageFile file;
     private long position;
     private int unflushed;

@@ -75,6 +75,7 @@ final class SnapshotFileCommands {
           line.with("snapshotIndex", file.index())
               .with("snapshotBytes", file.length())
               .with("contentHash", file.contentHash());
+      case LISTED -> line.with("listed", true);
       case PUT_ASIDE -> line.with("putAside", true);
       case UNFINISHED -> line.with("leftOver", true);
       case FOREIGN -> line.with("foreign", true);
@@ -87,6 +88,7 @@ final class SnapshotFileCommands {
         switch (file.kind()) {
           case UNFINISHED ->
               "is a left-over of an unfinished snapshot, which the next start deletes";
+          case LISTED -> "";
           case PUT_ASIDE -> "was found damaged by an earlier start and put aside; nothing uses it";
           case FOREIGN -> "is no file of pekko-raft; it is left alone";
           case SNAPSHOT ->

@@ -104,10 +104,11 @@ class BackupFileTest {
 
   @Test
   void a_later_format_is_named() throws IOException {
-    String text = DurableText.withChecksum("pekko-raft backup, format 2\nanything = new\n");
+    String text = DurableText.withChecksum("pekko-raft backup, format 3\nanything = new\n");
     Path later = file(text.getBytes(UTF_8));
     assertThatThrownBy(() -> BackupFile.verify(later))
-        .hasMessageEndingWith("has format 2, and this version reads format 1: use a newer one");
+        .hasMessageEndingWith(
+            "has format 3, and this version reads up to format 2: use a newer one");
   }
 
   /** Gives the bytes, and has something done when they are written. */

@@ -174,6 +174,11 @@ final class ObservedGroup implements RaftGroup {
   }
 
   @Override
+  public CompletionStage<Long> incrementalBackup(Path file, Duration timeout) {
+    return ask(() -> inner.incrementalBackup(file, timeout));
+  }
+
+  @Override
   public CompletionStage<InputStream> staleBackup(Duration timeout) {
     return ask(() -> inner.staleBackup(timeout));
   }

@@ -1,0 +1,103 @@
+package io.pekkoraft.journal.store;
+
+import io.pekkoraft.api.CapturedFiles;
+import io.pekkoraft.persistence.file.StateFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+
+/** The files of a snapshot of a {@link RocksStore}: a checkpoint, which closing deletes. */
+record CheckpointFiles(Path directory) implements CapturedFiles {
+
+  private static final String EXPORT = "export";
+  private static final String TABLE = ".sst";
+
+  static CheckpointFiles create(Path store, RocksDatabase database) throws IOException {
+    deleteLeftovers(store);
+    database.checkpoint(store.resolve(EXPORT));
+    return new CheckpointFiles(store.resolve(EXPORT));
+  }
+
+  static void deleteLeftovers(Path store) throws IOException {
+    CommitDirectories.deleteTree(store.resolve(EXPORT));
+    CommitDirectories.deleteTree(store.resolve(EXPORT + ".tmp")); // RocksDB builds it there
+  }
+
+  static boolean isCheckpoint(List<StateFile> files) {
+    return files.stream().anyMatch(file -> file.name().equals("CURRENT"));
+  }
+
+  /** Creates a database that shares the tables. RocksDB may change its other files. */
+  static void install(List<StateFile> files, Path database) throws IOException {
+    CommitDirectories.deleteTree(database);
+    Files.createDirectory(database);
+    for (StateFile file : files) {
+      if (file.name().endsWith(TABLE)) {
+        file.linkTo(database.resolve(file.name()));
+      } else {
+        file.copyTo(database.resolve(file.name()));
+      }
+    }
+  }
+
+  static List<Path> tablesOf(Path database) throws IOException {
+    try (Stream<Path> all = Files.list(database)) {
+      return all.filter(file -> file.toString().endsWith(TABLE)).toList();
+    } catch (NoSuchFileException beingReplaced) {
+      return List.of();
+    }
+  }
+
+  /** Tables are numbered, so the oldest come first. */
+  @Override
+  public List<StateFile> files() throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.sorted()
+          .map(file -> file.toString().endsWith(TABLE) ? new Table(file) : StateFile.of(file))
+          .toList();
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      CommitDirectories.deleteTree(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private record Table(@Override Path path) implements StateFile {
+    @Override
+    public String name() {
+      return String.valueOf(path.getFileName());
+    }
+
+    @Override
+    public InputStream open() throws IOException {
+      return Files.newInputStream(path);
+    }
+
+    @Override
+    public void verify() throws IOException {
+      try (Options options = new Options();
+          SstFileReader reader = new SstFileReader(options)) {
+        reader.open(path.toString());
+        reader.verifyChecksum();
+      } catch (RocksDBException e) {
+        throw new IOException(
+            "The table %s of the journal's store cannot be verified: %s"
+                .formatted(name(), e.getMessage()),
+            e);
+      }
+    }
+  }
+}

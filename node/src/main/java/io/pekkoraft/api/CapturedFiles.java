@@ -1,0 +1,21 @@
+package io.pekkoraft.api;
+
+import io.pekkoraft.persistence.file.StateFile;
+import java.io.IOException;
+import java.util.List;
+import org.apache.pekko.annotation.ApiMayChange;
+
+/**
+ * The immutable files that held a {@link FileBackedState} at one point in time. They are used by a
+ * single thread, which is not the thread of the state machine.
+ */
+@ApiMayChange
+public interface CapturedFiles extends AutoCloseable {
+
+  /** Returns the files, which must exist until {@link #close}. Put the longest-lived ones first. */
+  List<StateFile> files() throws IOException;
+
+  /** Releases the files. The store may delete them from now on, but must never change them. */
+  @Override
+  default void close() {}
+}

@@ -1,0 +1,52 @@
+package io.pekkoraft.api;
+
+import io.pekkoraft.persistence.file.StateFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.pekko.annotation.ApiMayChange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link DurableState} whose store consists of immutable files, as that of RocksDB or Lucene
+ * does. Its snapshots are hard links to those files. Another member fetches only the files that it
+ * lacks, and scheduled backups store each file once.
+ *
+ * <p>Keep the store on the file system of the member's data directory. Otherwise the files are
+ * copied.
+ */
+@ApiMayChange
+public interface FileBackedState extends DurableState {
+
+  /**
+   * Returns files that hold the whole present state. The member calls this method between two
+   * commands, and only after it has closed the previous result. Commands wait until it returns, but
+   * not while the files are hashed.
+   *
+   * <p>To add this interface to an existing group, raise {@link StateMachine#newestVersion} and
+   * return null until that version is in use, because members with the older code cannot restore
+   * files.
+   *
+   * @return the files, or null to have the snapshot written as a stream
+   */
+  @Nullable CapturedFiles captureFiles() throws IOException;
+
+  /**
+   * Replaces the whole state with files that were captured, possibly on another member. They have
+   * been verified, and have their original names and order. Take each with {@link StateFile#linkTo}
+   * or {@link StateFile#copyTo} before this method returns.
+   *
+   * <p>The member calls {@link #commit} next. After a crash before that, {@link #rollback} must
+   * find either the previous commit or an empty store.
+   */
+  void restoreFiles(List<StateFile> files) throws IOException;
+
+  /**
+   * Returns immutable files of the present store, so that the member need not fetch them. The
+   * member compares their content, and ignores those that are gone. <b>Another thread calls this
+   * method</b>, possibly during any other call.
+   */
+  default List<Path> reusableFiles() throws IOException {
+    return List.of();
+  }
+}

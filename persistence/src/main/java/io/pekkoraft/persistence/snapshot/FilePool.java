@@ -1,0 +1,201 @@
+package io.pekkoraft.persistence.snapshot;
+
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.StateFile;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files that the {@link FileList}s of a snapshot directory share. A file stays while a stored
+ * list names it or a {@link Hold} has it. Any thread may use the pool.
+ */
+final class FilePool {
+
+  private final Storage storage;
+  private final Set<Hold> holds = new HashSet<>();
+
+  /** The hashes from the last snapshot that was written, by the identity of each file on disk. */
+  private final Map<String, ListedFile> hashed = new ConcurrentHashMap<>();
+
+  FilePool(Storage storage) {
+    this.storage = storage;
+  }
+
+  /** Keeps files from being deleted until it is closed. */
+  final class Hold implements Closeable {
+    private final Set<String> names = new HashSet<>();
+
+    void add(ListedFile file) {
+      synchronized (FilePool.this) {
+        holds.add(this);
+        names.add(file.storedName());
+      }
+    }
+
+    @Override
+    public void close() {
+      synchronized (FilePool.this) {
+        holds.remove(this);
+      }
+    }
+  }
+
+  Storage storage() {
+    return storage;
+  }
+
+  /** Returns null if the directory is not one of the local file system. */
+  @Nullable Path pathOf(String name) {
+    return storage instanceof DirectoryStorage local ? local.pathOf(name) : null;
+  }
+
+  /** See {@link SnapshotFiles#createList}. */
+  SnapshotFile write(long index, byte[] protocolState, List<StateFile> files, OutputStream meter)
+      throws IOException {
+    String temporary = SnapshotFiles.TEMPORARY + "own-" + index;
+    List<ListedFile> entries = new ArrayList<>();
+    try (Hold hold = new Hold()) {
+      for (StateFile file : files) {
+        ListedFile entry = hash(file, meter);
+        entries.add(entry);
+        hold.add(entry);
+        if (!has(entry)) {
+          linkOrCopy(file, temporary);
+          storage.rename(temporary, entry.storedName());
+        }
+      }
+      hashed.values().retainAll(new HashSet<>(entries));
+      FileList list = FileList.of(protocolState, entries);
+      linkOrCopy(StateFile.of(temporary, list.bytes()), temporary);
+      return publish(temporary, index, list);
+    } finally {
+      storage.delete(temporary);
+    }
+  }
+
+  private ListedFile hash(StateFile file, OutputStream meter) throws IOException {
+    String identity = identityOf(file);
+    ListedFile entry = identity == null ? null : hashed.get(identity);
+    if (entry == null) {
+      file.verify();
+      try (InputStream in = file.open()) {
+        entry = ListedFile.of(file.name(), in, meter);
+      }
+      if (identity != null) {
+        hashed.put(identity, entry);
+      }
+    }
+    return entry;
+  }
+
+  /**
+   * A small file has none, because it can be replaced within one tick of the file system's clock.
+   */
+  private static @Nullable String identityOf(StateFile file) throws IOException {
+    Path path = file.path();
+    if (path == null) {
+      return null;
+    }
+    BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
+    return found.fileKey() == null || found.size() < SnapshotTrailer.CHUNK
+        ? null
+        : "%s %s %s %s"
+            .formatted(file.name(), found.fileKey(), found.size(), found.lastModifiedTime());
+  }
+
+  /** Returns whether a file of the right name and length exists. */
+  boolean has(ListedFile file) throws IOException {
+    try {
+      file.openRaw(storage, file.storedName()).close();
+      return true;
+    } catch (SnapshotDamagedException missing) {
+      return false;
+    }
+  }
+
+  /** Gives a file's content a name in this directory, and flushes it. */
+  void linkOrCopy(StateFile file, String name) throws IOException {
+    storage.delete(name);
+    Path source = file.path();
+    Path link = pathOf(name);
+    if (source == null || link == null || !DirectoryStorage.tryLink(link, source)) {
+      try (InputStream in = file.open();
+          StorageFile copy = storage.create(name)) {
+        in.transferTo(new SnapshotWriter.AppendingStream(copy));
+        copy.flush();
+      }
+    }
+  }
+
+  /** Gives a flushed list its final name, durably. */
+  SnapshotFile publish(String temporary, long index, FileList list) throws IOException {
+    String name = SnapshotFiles.name(index, list.nameEnding());
+    storage.syncDirectory(); // the files must be durable before the list is
+    storage.rename(temporary, name);
+    storage.syncDirectory();
+    return new SnapshotFile(name, list.length(), list.contentHash());
+  }
+
+  /** Opens the range of a snapshot. Its files stay until the stream is closed. */
+  synchronized FileListInput open(SnapshotFile snapshot) throws IOException {
+    FileList list = FileList.read(storage, snapshot.name());
+    if (!list.contentHash().equals(snapshot.contentHash())) {
+      throw new SnapshotDamagedException(
+          "snapshot file " + snapshot.name() + " does not have the hash " + snapshot.contentHash());
+    }
+    for (ListedFile file : list.files()) {
+      file.openRaw(storage, file.storedName()).close();
+    }
+    Hold hold = new Hold();
+    list.files().forEach(hold::add);
+    return new FileListInput(list, storage, this::putAside, hold);
+  }
+
+  /** The next snapshot that has this file verifies, hashes and links it again. */
+  synchronized void putAside(ListedFile damaged) throws IOException {
+    if (storage.list().contains(damaged.storedName())) {
+      hashed.values().removeIf(file -> file.hash().equals(damaged.hash()));
+      storage.delete(damaged.storedName() + SnapshotFiles.DAMAGED);
+      storage.rename(damaged.storedName(), damaged.storedName() + SnapshotFiles.DAMAGED);
+    }
+  }
+
+  synchronized void deleteUnused() throws IOException {
+    List<String> names = storage.list();
+    Set<String> used = new HashSet<>();
+    holds.forEach(hold -> used.addAll(hold.names));
+    for (String name : names) {
+      if (FileList.isList(name)) {
+        filesOf(name).forEach(file -> used.add(file.storedName()));
+      }
+    }
+    for (String name : names) {
+      if (name.startsWith(ListedFile.PREFIX)
+          && !used.contains(name.replace(SnapshotFiles.DAMAGED, ""))) {
+        storage.delete(name); // not gradually, because the store may still have the file open
+      }
+    }
+  }
+
+  private List<ListedFile> filesOf(String list) throws IOException {
+    try {
+      return FileList.read(storage, list).files();
+    } catch (SnapshotDamagedException unusable) {
+      return List.of();
+    }
+  }
+}

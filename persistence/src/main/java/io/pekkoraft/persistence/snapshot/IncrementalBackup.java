@@ -1,0 +1,109 @@
+package io.pekkoraft.persistence.snapshot;
+
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A backup of a {@link FileList} whose file ends after the list. The listed files are in a
+ * directory beside it, as hard links to those of earlier backups where possible. No backup refers
+ * to another one, so each can be deleted at any time.
+ */
+final class IncrementalBackup {
+
+  private static final String SUFFIX = ".files";
+
+  private IncrementalBackup() {}
+
+  static Path directoryOf(Path backup) {
+    return backup.resolveSibling(backup.getFileName() + SUFFIX);
+  }
+
+  /**
+   * Creates the directory of a backup from a stream that stands after the list, and verifies it.
+   */
+  static void writeFiles(FileList list, InputStream in, Path backup) throws IOException {
+    Path parent = Objects.requireNonNull(backup.getParent());
+    List<Path> earlier;
+    try (Stream<Path> all = Files.list(parent)) {
+      earlier =
+          all.filter(path -> path.toString().endsWith(SUFFIX))
+              .sorted(Comparator.reverseOrder())
+              .toList();
+    }
+    DirectoryStorage.createDirectory(directoryOf(backup));
+    try (DirectoryStorage storage = DirectoryStorage.openExistingForRepair(directoryOf(backup))) {
+      Set<String> done = new HashSet<>();
+      for (ListedFile file : list.files()) {
+        if (!done.add(file.hash()) || link(file, earlier, storage)) {
+          in.skipNBytes(file.length());
+        } else {
+          copy(file, in, storage);
+        }
+      }
+      storage.syncDirectory();
+    }
+  }
+
+  private static boolean link(ListedFile file, List<Path> earlier, DirectoryStorage into)
+      throws IOException {
+    String name = file.storedName();
+    for (Path directory : earlier) {
+      if (DirectoryStorage.tryLink(into.pathOf(name), directory.resolve(name))) {
+        if (file.isIn(into, name)) {
+          return true;
+        }
+        into.delete(name);
+      }
+    }
+    return false;
+  }
+
+  private static void copy(ListedFile file, InputStream in, Storage into) throws IOException {
+    try (StorageFile copy = into.create(file.storedName())) {
+      file.copy(in, new SnapshotWriter.AppendingStream(copy));
+      copy.flush();
+    }
+    if (!file.isIn(into, file.storedName())) {
+      throw new SnapshotDamagedException(
+          "the copy of " + file.name() + " in " + into.describe() + " is cut off or damaged");
+    }
+  }
+
+  /** Opens the whole range of the snapshot. */
+  static InputStream open(FileList list, Path backup) throws IOException {
+    Path directory = directoryOf(backup.toRealPath());
+    if (!Files.isDirectory(directory)) {
+      throw new SnapshotDamagedException(
+          "%s has only a list of files. If it is an incremental backup, put its directory %s beside it. Otherwise it is cut off"
+              .formatted(backup, directory.getFileName()));
+    }
+    Storage storage = DirectoryStorage.openExisting(directory);
+    return new FileListInput(list, storage, damaged -> {}, storage::close);
+  }
+
+  /** Deletes the directory of a backup, unless the backup exists. */
+  static void deleteOrphanedFiles(Path backup) throws IOException {
+    Path directory = directoryOf(backup);
+    if (Files.notExists(backup) && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+        for (Path file : files) {
+          Files.deleteIfExists(file);
+        }
+      }
+      Files.deleteIfExists(directory);
+    }
+  }
+}

@@ -1,0 +1,321 @@
+package io.pekkoraft.persistence.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.persistence.file.CrashImages;
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.StateFile;
+import io.pekkoraft.persistence.file.TracedStorage;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Snapshots that are lists of files: how they are written, transferred, deleted and backed up. */
+class FileListTest {
+  private static final int LARGE = 300_000;
+  private static final int PART = 7_001;
+  private static final byte[] PROTOCOL = {1, 2, 3};
+
+  @TempDir Path root;
+  private SnapshotFiles source;
+  private SnapshotFiles target;
+  private Path a;
+  private Path b;
+  private Path c;
+  private final ByteArrayOutputStream hashed = new ByteArrayOutputStream();
+
+  @BeforeEach
+  void open() throws IOException {
+    source = SnapshotFiles.open(DirectoryStorage.open(root.resolve("source")));
+    target = SnapshotFiles.open(DirectoryStorage.open(root.resolve("target")));
+    a = file("a", LARGE);
+    b = file("b", LARGE);
+    c = file("c", LARGE);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    source.close();
+    target.close();
+  }
+
+  private Path file(String name, int length) throws IOException {
+    byte[] bytes = new byte[length];
+    new SplittableRandom(name.hashCode()).nextBytes(bytes);
+    return Files.write(root.resolve(name), bytes);
+  }
+
+  private SnapshotFile snapshot(long index, Path... files) throws IOException {
+    return source.createList(index, PROTOCOL, Stream.of(files).map(StateFile::of).toList(), hashed);
+  }
+
+  /** Returns null if the snapshot is not complete after {@code limit} bytes. */
+  private @Nullable SnapshotFile transfer(
+      long index, SnapshotFile snapshot, long limit, Path... reusable) throws IOException {
+    SnapshotPartReader reader = source.partReader();
+    try (FileListReceiver receiver =
+        target.receiveList(index, snapshot.length(), snapshot.contentHash(), List.of(reusable))) {
+      SnapshotFile complete = null;
+      for (long sent = 0; complete == null && sent < limit; sent += PART) {
+        complete =
+            receiver.accept(
+                receiver.position(), reader.read(snapshot.name(), receiver.position(), PART));
+      }
+      return complete;
+    }
+  }
+
+  private static void assertHolds(SnapshotFiles files, SnapshotFile snapshot, Path... expected)
+      throws IOException {
+    try (ListedState state = (ListedState) files.openToRestore(snapshot)) {
+      assertThat(state.readAllBytes()).isEqualTo(PROTOCOL);
+      assertThat(state.files()).hasSameSizeAs(expected);
+      for (int i = 0; i < expected.length; i++) {
+        assertThat(expected[i]).hasFileName(state.files().get(i).name());
+        try (InputStream in = state.files().get(i).open()) {
+          assertThat(in.readAllBytes()).isEqualTo(Files.readAllBytes(expected[i]));
+        }
+      }
+    }
+  }
+
+  private Path stored(String directory, Path content) throws IOException {
+    return root.resolve(directory)
+        .resolve(
+            "file-"
+                + HexFormat.of()
+                    .formatHex(SnapshotFiles.sha256().digest(Files.readAllBytes(content))));
+  }
+
+  private static void damage(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length - 1] ^= 1;
+    Files.write(file, bytes);
+  }
+
+  private InputStream backupOf(SnapshotFile snapshot) throws IOException {
+    return BackupFile.of(
+        new BackupHeader(
+            new GroupIdentity("c", "g", 1),
+            new LogPosition(1, 1),
+            0,
+            Instant.EPOCH,
+            snapshot.length(),
+            snapshot.contentHash()),
+        source.openVerified(snapshot));
+  }
+
+  private Path incremental(String name, SnapshotFile snapshot) throws IOException {
+    try (InputStream in = backupOf(snapshot)) {
+      BackupFile.saveIncrementally(in, root.resolve(name));
+    }
+    return root.resolve(name);
+  }
+
+  private SnapshotFile restore(Path backup) throws IOException {
+    BackupHeader header = BackupFile.verify(backup);
+    try (InputStream in = BackupFile.openState(backup)) {
+      return target.copyFrom(in, 1, header.length(), header.contentHash());
+    }
+  }
+
+  @Test
+  void a_file_is_linked_and_hashed_once() throws IOException {
+    snapshot(1, a, b);
+    assertHolds(source, snapshot(2, a, b, c), a, b, c);
+    assertThat(hashed.size()).isEqualTo(3 * LARGE);
+    assertThat(Files.isSameFile(a, stored("source", a))).isTrue();
+  }
+
+  @Test
+  void empty_lists_empty_files_and_equal_files_arrive() throws IOException {
+    Path[] odd = {
+      file("first", 0),
+      a,
+      Files.copy(a, root.resolve("twin")),
+      file("chunk", SnapshotTrailer.CHUNK),
+      file("last", 0)
+    };
+    for (Path[] files : List.of(odd, new Path[0])) {
+      SnapshotFile snapshot = snapshot(1, files);
+      assertThat(transfer(1, snapshot, 2 * LARGE)).isEqualTo(snapshot);
+      assertHolds(target, snapshot, files);
+      assertHolds(target, restore(incremental("backup" + files.length, snapshot)), files);
+    }
+  }
+
+  @Test
+  void names_that_are_paths_or_repeated_are_refused() {
+    for (String name : List.of("", "..", "x/y", "a")) {
+      List<StateFile> files = List.of(StateFile.of(a), StateFile.of(name, PROTOCOL));
+      assertThatThrownBy(() -> source.createList(1, PROTOCOL, files, hashed))
+          .hasMessageContaining("cannot name a file");
+    }
+  }
+
+  @Test
+  void an_interrupted_transfer_keeps_the_files_that_the_next_snapshot_has() throws IOException {
+    assertThat(transfer(5, snapshot(5, a, b, c), 2 * LARGE + 2 * PART)).isNull();
+    target.close();
+    target = SnapshotFiles.open(DirectoryStorage.open(root.resolve("target")));
+    target.deleteBefore(3);
+
+    SnapshotFile next = snapshot(6, b, c);
+    assertThat(transfer(6, next, LARGE + 2 * PART)).isEqualTo(next);
+    assertHolds(target, next, b, c);
+    assertThat(stored("target", a)).doesNotExist();
+  }
+
+  @Test
+  void only_intact_files_of_the_own_store_are_reused() throws IOException {
+    Path intact = Files.copy(a, root.resolve("own-a"));
+    Path damaged = Files.copy(b, root.resolve("own-b"));
+    damage(damaged);
+    SnapshotFile snapshot = snapshot(1, a, b);
+
+    assertThat(transfer(1, snapshot, LARGE + 2 * PART, damaged, root.resolve("gone"), intact))
+        .isEqualTo(snapshot);
+    assertHolds(target, snapshot, a, b);
+    assertThat(Files.isSameFile(intact, stored("target", a))).isTrue();
+  }
+
+  @Test
+  void no_changed_byte_is_accepted() throws IOException {
+    SnapshotFile snapshot = snapshot(1, file("small", 9));
+    for (int i = 0; i < snapshot.length(); i++) {
+      byte[] range = source.readPart(snapshot.name(), 0, PART);
+      range[i] ^= 1;
+      assertThatThrownBy(
+              () ->
+                  target.copyFrom(
+                      new ByteArrayInputStream(range),
+                      1,
+                      snapshot.length(),
+                      snapshot.contentHash()))
+          .isInstanceOf(SnapshotDamagedException.class);
+    }
+  }
+
+  @Test
+  void a_damaged_file_is_reported_and_neither_restored_nor_sent() throws IOException {
+    SnapshotFile snapshot = snapshot(1, a, b);
+    transfer(1, snapshot, 3 * LARGE);
+    assertThat(SnapshotFileInspection.inspect(target.storage()))
+        .allMatch(
+            file -> file.defect() == null && file.kind() != SnapshotFileInspection.Kind.FOREIGN);
+    damage(stored("target", b));
+    damage(b);
+
+    assertThat(SnapshotFileInspection.inspect(target.storage(), snapshot.name()).defect())
+        .contains("missing or damaged");
+    assertThatThrownBy(() -> target.openToRestore(snapshot))
+        .isInstanceOf(SnapshotDamagedException.class);
+    assertThatThrownBy(() -> source.readPart(snapshot.name(), snapshot.length() - 1, 1))
+        .isInstanceOf(SnapshotDamagedException.class);
+  }
+
+  @Test
+  void a_file_stays_as_long_as_a_list_or_a_reader_needs_it() throws IOException {
+    SnapshotFile old = snapshot(1, a, b);
+    SnapshotFile next = snapshot(2, b, c);
+    try (InputStream reader = source.openVerified(old)) {
+      source.deleteBefore(2, 1, Set.of());
+      assertThat(reader.transferTo(OutputStream.nullOutputStream())).isEqualTo(old.length());
+    }
+    source.deleteBefore(2, 1, Set.of());
+    assertThat(stored("source", a)).doesNotExist();
+    assertHolds(source, next, b, c);
+  }
+
+  @Test
+  void a_list_has_all_its_files_whatever_a_power_loss_leaves() throws IOException {
+    Path[] files = {file("x", 700), file("y", 900)};
+    SnapshotFile snapshot = snapshot(1, files);
+    byte[] range = source.readPart(snapshot.name(), 0, PART);
+    TracedStorage disk = TracedStorage.empty();
+    SnapshotFiles.open(disk)
+        .copyFrom(new ByteArrayInputStream(range), 1, range.length, snapshot.contentHash());
+    int confirmed = disk.position();
+
+    CrashImages images =
+        CrashImages.of(disk).randomSubsets(8).seed(1).sameFacts(at -> at >= confirmed ? 1 : 0);
+    images.forEach(
+        image -> {
+          try (SnapshotFiles after = SnapshotFiles.open(TracedStorage.of(image.files()))) {
+            if (image.crashPoint() < confirmed && !image.files().containsKey(snapshot.name())) {
+              after.copyFrom(
+                  new ByteArrayInputStream(range), 1, range.length, snapshot.contentHash());
+            }
+            assertHolds(after, snapshot, files);
+          } catch (IOException e) {
+            throw new AssertionError("crash point " + image.crashPoint(), e);
+          }
+        });
+    assertThat(images.distinct()).isGreaterThan(10);
+  }
+
+  @Test
+  void incremental_backups_share_intact_files_and_outlive_each_other() throws IOException {
+    Path first = incremental("1", snapshot(1, a, b));
+    damage(stored("1.files", b));
+    assertThatThrownBy(() -> BackupFile.verify(first)).isInstanceOf(SnapshotDamagedException.class);
+    Path second = incremental("2", snapshot(2, a, b, c));
+    assertThat(Files.isSameFile(stored("1.files", a), stored("2.files", a))).isTrue();
+    assertThat(Files.isSameFile(a, stored("2.files", a))).isFalse();
+
+    BackupFile.delete(first);
+
+    assertThat(root)
+        .isDirectoryNotContaining(path -> String.valueOf(path.getFileName()).startsWith("1"));
+    assertHolds(target, restore(second), a, b, c);
+  }
+
+  @Test
+  void only_the_files_of_unfinished_backups_are_cleaned_up() throws IOException {
+    SnapshotFile snapshot = snapshot(1, a);
+    Files.move(incremental("1", snapshot), root.resolve("1.77.part"));
+    Path moved = Files.move(incremental("2", snapshot), root.resolve("moved"));
+    Path whole = incremental("3", snapshot);
+    Files.createFile(root.resolve("3.78.part"));
+
+    BackupFile.deleteUnfinished(root, "[123]");
+
+    assertThat(root.resolve("1.files")).doesNotExist();
+    assertThatThrownBy(() -> incremental("2", snapshot))
+        .hasMessageEndingWith("2.files exists already");
+    assertThatThrownBy(() -> BackupFile.verify(moved))
+        .hasMessageContaining("put its directory moved.files beside it");
+    assertHolds(target, restore(whole), a);
+  }
+
+  @Test
+  void a_single_backup_is_one_file() throws IOException {
+    Path backup = root.resolve("single");
+    try (InputStream in = backupOf(snapshot(1, a, b))) {
+      BackupFile.save(in, backup);
+    }
+    assertThat(root.resolve("single.files")).doesNotExist();
+    assertHolds(target, restore(backup), a, b);
+    damage(backup);
+    assertThatThrownBy(() -> BackupFile.verify(backup))
+        .isInstanceOf(SnapshotDamagedException.class);
+  }
+}
