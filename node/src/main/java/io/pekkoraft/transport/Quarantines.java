@@ -2,8 +2,11 @@ package io.pekkoraft.transport;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -97,6 +100,30 @@ final class Quarantines {
       byProcess.remove(byProcess.keySet().iterator().next());
     }
     LOG.warn("{} (docs/operations/troubleshoot.md)", explanation);
+  }
+
+  /**
+   * Artery also quarantines, without an event, a process that has shut down in order. It then drops
+   * everything for that address except messages to an actor selection. One of those makes it find
+   * the restarted process, which may have no reason to speak first.
+   */
+  void lookForSuccessor(String process) {
+    if (artery == null || artery.isShutdown() || !describe(process).isEmpty()) {
+      return;
+    }
+    boolean hasEnded = AddressFromURIString.unapply(process).exists(this::isQuarantined);
+    if (hasEnded) {
+      system
+          .classicSystem()
+          .actorSelection(process + "/system")
+          .tell(new Identify(process), Adapter.toClassic(system.ignoreRef()));
+    }
+  }
+
+  private boolean isQuarantined(Address address) {
+    return artery != null
+        && artery.remoteAddresses().contains(address)
+        && artery.association(address).associationState().isQuarantined();
   }
 
   /** A new connection to the process is open, so it has restarted or Artery is not needed. */

@@ -298,6 +298,7 @@ final class TransportExtension implements Transport, Extension {
 
     @Override
     public void unreachable(String process, String reason) {
+      quarantines.lookForSuccessor(process);
       obstacles.failed(process, reason);
       ask(process);
     }
