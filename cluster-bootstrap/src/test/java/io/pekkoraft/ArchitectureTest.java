@@ -80,6 +80,7 @@ final class ArchitectureTest {
           "singleton",
           "lease",
           "journal",
+          "journal.migration",
           "journal.projection",
           "journal.query",
           "journal.plugin",
@@ -445,6 +446,15 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.apache.pekko.projection..");
+
+  @ArchTest
+  static final ArchRule only_a_migration_from_or_to_jdbc_needs_that_plugin =
+      noClasses()
+          .that()
+          .doNotHaveFullyQualifiedName("io.pekkoraft.journal.migration.JdbcTables")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("org.apache.pekko.persistence.jdbc..", "slick..");
 
   // Safety.
 

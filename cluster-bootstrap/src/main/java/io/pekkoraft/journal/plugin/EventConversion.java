@@ -20,7 +20,7 @@ public final class EventConversion {
   /**
    * @param nowMillis the timestamp of an event that has none yet
    */
-  EntityEvent toStored(PersistentRepr event, long nowMillis) {
+  public EntityEvent toStored(PersistentRepr event, long nowMillis) {
     Object payload = event.payload();
     List<String> tags = List.of();
     if (payload instanceof Tagged tagged) {

@@ -32,11 +32,16 @@ public final class Payloads {
     return serialization.deserialize(value.bytes(), value.serializerId(), value.manifest()).get();
   }
 
-  @Nullable SerializedValue serializeOptional(Option<Object> object) {
+  public @Nullable SerializedValue serializeOptional(Option<Object> object) {
     return object.isDefined() ? serialize(object.get()) : null;
   }
 
-  Option<Object> deserializeOptional(@Nullable SerializedValue value) {
+  public Option<Object> deserializeOptional(@Nullable SerializedValue value) {
     return value == null ? Option.empty() : Option.apply(deserialize(value));
+  }
+
+  /** Returns the bytes that today's serializer writes for a stored value. */
+  public SerializedValue rewrite(SerializedValue value) {
+    return serialize(deserialize(value));
   }
 }

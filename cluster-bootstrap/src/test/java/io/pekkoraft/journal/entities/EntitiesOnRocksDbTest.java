@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real actor systems, sockets and files. */
 @Tag("slow")
 class EntitiesOnRocksDbTest {
-  private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final String PATIENT =
+  static final Duration LIMIT = Duration.ofSeconds(90);
+  static final String PATIENT =
       INCLUDE
           + """
           pekko-raft.election-timeout = 2 s
@@ -178,16 +178,16 @@ class EntitiesOnRocksDbTest {
     assertThat(await(new Note(system, "1").read())).isEqualTo("note");
   }
 
-  private static ActorSystem<?> ready(ActorSystem<?> system) throws Exception {
+  static ActorSystem<?> ready(ActorSystem<?> system) throws Exception {
     await(RaftJournal.get(system).whenReady(LIMIT));
     return system;
   }
 
-  private static RaftMember member(ActorSystem<?> system) {
+  static RaftMember member(ActorSystem<?> system) {
     return RaftJournal.get(system).member().orElseThrow();
   }
 
-  private static <T> T await(CompletionStage<T> stage) throws Exception {
+  static <T> T await(CompletionStage<T> stage) throws Exception {
     return stage.toCompletableFuture().get(LIMIT.toSeconds() + 10, SECONDS);
   }
 }

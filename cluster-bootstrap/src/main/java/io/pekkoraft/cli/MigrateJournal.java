@@ -1,0 +1,216 @@
+package io.pekkoraft.cli;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.journal.JournalMigration;
+import io.pekkoraft.journal.RaftJournal;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Runs a {@link JournalMigration} with an application's class path and configuration, but without
+ * its actors.
+ */
+@InternalApi
+@Command(
+    name = "MigrateJournal",
+    sortOptions = false,
+    description =
+        "Moves data into or out of the replicated journal. See docs/journal-migration.md.")
+public final class MigrateJournal implements Callable<Integer> {
+  private static final Duration READY = Duration.ofMinutes(10);
+  private static final long PRINT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  enum Action {
+    IMPORT,
+    EXPORT,
+    UNLOCK,
+    SERVE
+  }
+
+  @Parameters(
+      paramLabel = "ACTION",
+      description = "import, export, unlock (after an export), or serve (only run this member)")
+  Action action = Action.SERVE;
+
+  @Option(
+      names = "--system",
+      required = true,
+      paramLabel = "NAME",
+      description = "the name of the application's actor system")
+  String name = "";
+
+  @Option(names = "--journal", paramLabel = "ID", description = "the other journal plugin, or none")
+  String journal = "";
+
+  @Option(
+      names = "--snapshots",
+      paramLabel = "ID",
+      description = "the other snapshot store, or none")
+  String snapshots = "";
+
+  @Option(
+      names = "--states",
+      paramLabel = "ID",
+      description = "the other durable-state store, or none")
+  String states = "";
+
+  @Option(
+      names = "--query",
+      paramLabel = "ID",
+      description = "the read journal that lists the ids to import")
+  @Nullable String query;
+
+  @Option(names = "--ids", paramLabel = "FILE", description = "the ids to import, one on each line")
+  @Nullable Path ids;
+
+  @Option(
+      names = "--tagger",
+      paramLabel = "CLASS",
+      description = "a BiFunction from an id and an event or state to its set of tags")
+  @Nullable Class<?> tagger;
+
+  @Option(names = "--no-tags", description = "the application uses no tags")
+  boolean noTags;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "show this help")
+  boolean help;
+
+  private final Supplier<Config> configuration;
+  private final PrintWriter out;
+  private long printedAt;
+
+  private MigrateJournal(Supplier<Config> configuration, PrintWriter out) {
+    this.configuration = configuration;
+    this.out = out;
+  }
+
+  public static void main(String[] arguments) {
+    System.exit(
+        run(
+            ConfigFactory::load,
+            new PrintWriter(System.out, true, StandardCharsets.UTF_8),
+            arguments));
+  }
+
+  /** Returns the exit code. */
+  public static int run(Supplier<Config> configuration, PrintWriter out, String... arguments) {
+    return new CommandLine(new MigrateJournal(configuration, out))
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .setOut(out)
+        .execute(arguments);
+  }
+
+  @Override
+  public Integer call() {
+    try {
+      boolean copies = action == Action.IMPORT || action == Action.EXPORT;
+      if (copies && List.of(journal, snapshots, states).contains("")) {
+        throw OperatorException.configuration(
+            "give --journal, --snapshots and --states, each with a plugin id or with none.");
+      }
+      ActorSystem<Void> system =
+          ActorSystem.create(Behaviors.empty(), name, withoutJoining(configuration.get()));
+      try {
+        act(system);
+      } finally {
+        system.terminate();
+        system.getWhenTerminated().toCompletableFuture().join();
+      }
+      return 0;
+    } catch (OperatorException failure) {
+      out.println("Failed: " + failure.getMessage());
+      return failure.exitCode();
+    } catch (CompletionException notReady) {
+      out.println("Failed: the journal is not ready. " + notReady.getMessage());
+      return OperatorException.FAILED;
+    } catch (ConfigException | IOException | ReflectiveOperationException wrong) {
+      out.println("Failed: check the options and the configuration. " + wrong);
+      return OperatorException.CONFIGURATION;
+    }
+  }
+
+  /** The process joins a Pekko Cluster only if the members find each other through it. */
+  private static Config withoutJoining(Config config) {
+    return config.getString("pekko-raft.addresses.from").equals("cluster")
+        ? config
+        : ConfigFactory.parseString("pekko.cluster.seed-nodes = []").withFallback(config);
+  }
+
+  private void act(ActorSystem<?> system) throws IOException, ReflectiveOperationException {
+    RaftJournal replicated = RaftJournal.get(system);
+    if (action == Action.SERVE) {
+      out.println("This member is running. Stop it when the migration has finished.");
+      system.getWhenTerminated().toCompletableFuture().join();
+      return;
+    }
+    JournalMigration migration = migration(system);
+    out.println("Waiting for the members of the replicated journal.");
+    replicated.whenReady(READY).toCompletableFuture().join();
+    if (action == Action.UNLOCK) {
+      JournalMigration.unlock(system);
+      out.println("The journal is unlocked.");
+      return;
+    }
+    JournalMigration.Report report =
+        action == Action.IMPORT ? migration.importAll() : migration.exportAll();
+    out.printf(
+        "Copied and compared %d events, %d ids with only deleted events, %d snapshots and %d"
+            + " durable states.%n",
+        report.events(), report.emptiedIds(), report.snapshots(), report.states());
+    report.notes().forEach(note -> out.println("Note: " + note));
+  }
+
+  @SuppressWarnings("unchecked") // a class of another type fails at its first use
+  private JournalMigration migration(ActorSystem<?> system)
+      throws IOException, ReflectiveOperationException {
+    JournalMigration migration =
+        JournalMigration.of(system, journal, snapshots, states).onProgress(this::print);
+    if (query != null) {
+      migration.query(query);
+    }
+    if (ids != null) {
+      migration.persistenceIds(
+          Files.readAllLines(ids).stream().filter(id -> !id.isEmpty()).sorted().toList());
+    }
+    if (tagger != null) {
+      migration.tagger(
+          (BiFunction<String, Object, Set<String>>) tagger.getConstructor().newInstance());
+    } else if (noTags) {
+      migration.tagger((id, value) -> Set.of());
+    }
+    return migration;
+  }
+
+  private void print(String step, long items) {
+    long now = System.nanoTime();
+    if (items == 0 || now - printedAt > PRINT_EVERY_NANOS) {
+      out.println(items == 0 ? step : step + ": " + items);
+      printedAt = now;
+    }
+  }
+}

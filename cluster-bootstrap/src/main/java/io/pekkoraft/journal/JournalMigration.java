@@ -1,0 +1,134 @@
+package io.pekkoraft.journal;
+
+import io.pekkoraft.journal.migration.MigrationPlan;
+import io.pekkoraft.journal.migration.MigrationRun;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.ApiMayChange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Imports the data of other Pekko Persistence plug-ins into the replicated journal, or exports it
+ * to them. The application must be stopped, and the journal must be {@linkplain
+ * RaftJournal#whenReady() ready}. {@code docs/journal-migration.md} has the procedure. An instance
+ * is not thread-safe, and a migration blocks its thread, so do not run one in an actor.
+ *
+ * <pre>{@code
+ * JournalMigration.of(system, "jdbc-journal", "jdbc-snapshot-store", JournalMigration.NONE)
+ *     .importAll();
+ * }</pre>
+ */
+@ApiMayChange
+public final class JournalMigration {
+  /** Stands in place of the id of a plug-in that the application does not use. */
+  public static final String NONE = "none";
+
+  /**
+   * What the target holds after a migration whose comparison has found no difference.
+   *
+   * @param emptiedIds the ids whose events are all deleted, and whose highest sequence number was
+   *     copied
+   * @param notes what could not be carried over, and what is left to do
+   */
+  public record Report(
+      long events, long emptiedIds, long snapshots, long states, List<String> notes) {}
+
+  private final ActorSystem<?> system;
+  private final String journal;
+  private final String snapshots;
+  private final String states;
+  private @Nullable String query;
+  private @Nullable Iterable<String> ids;
+  private @Nullable BiFunction<String, Object, Set<String>> tagger;
+  private BiConsumer<String, Long> progress = (step, items) -> {};
+
+  private JournalMigration(ActorSystem<?> system, String journal, String snapshots, String states) {
+    this.system = Objects.requireNonNull(system, "system");
+    this.journal = Objects.requireNonNull(journal, "journal");
+    this.snapshots = Objects.requireNonNull(snapshots, "snapshots");
+    this.states = Objects.requireNonNull(states, "states");
+  }
+
+  /**
+   * Takes the plug-in ids of the other journal, snapshot store and durable-state store, or {@link
+   * #NONE}.
+   */
+  public static JournalMigration of(
+      ActorSystem<?> system, String journal, String snapshots, String states) {
+    return new JournalMigration(system, journal, snapshots, states);
+  }
+
+  /** Names the read journal whose {@code currentPersistenceIds} are imported. JDBC needs none. */
+  public JournalMigration query(String pluginId) {
+    this.query = Objects.requireNonNull(pluginId, "pluginId");
+    return this;
+  }
+
+  /**
+   * Lists each persistence id to import once, in place of a query. It is iterated several times.
+   * JDBC ignores it.
+   */
+  public JournalMigration persistenceIds(Iterable<String> all) {
+    this.ids = Objects.requireNonNull(all, "all");
+    return this;
+  }
+
+  /**
+   * Computes the tags of an imported event or state from its persistence id and its stored object.
+   * All plug-ins but JDBC need it, because Pekko has no way to read tags.
+   */
+  public JournalMigration tagger(BiFunction<String, Object, Set<String>> tags) {
+    this.tagger = Objects.requireNonNull(tags, "tags");
+    return this;
+  }
+
+  /**
+   * The listener gets the name of each step and its number of items, at 0 and after every 1,000.
+   */
+  public JournalMigration onProgress(BiConsumer<String, Long> listener) {
+    this.progress = Objects.requireNonNull(listener, "listener");
+    return this;
+  }
+
+  /**
+   * Copies everything into an unused replicated journal, and compares the two. Once copying has
+   * begun, the journal refuses the application until a call has succeeded. After a failure, call
+   * this method again.
+   *
+   * @throws io.pekkoraft.cluster.OperatorException if the import is refused, fails or finds a
+   *     difference
+   */
+  public Report importAll() {
+    try (MigrationRun run = new MigrationRun(system)) {
+      return run.importAll(plan());
+    }
+  }
+
+  /**
+   * Copies everything into empty plug-ins, and compares the two. The replicated journal refuses
+   * writes from then on, until {@link #unlock}. After a failure, call this method again.
+   *
+   * @throws io.pekkoraft.cluster.OperatorException if the export is refused, fails or finds a
+   *     difference
+   */
+  public Report exportAll() {
+    try (MigrationRun run = new MigrationRun(system)) {
+      return run.exportAll(plan());
+    }
+  }
+
+  /** Lets the application use the replicated journal again after a finished or abandoned export. */
+  public static void unlock(ActorSystem<?> system) {
+    try (MigrationRun run = new MigrationRun(system)) {
+      run.unlock();
+    }
+  }
+
+  private MigrationPlan plan() {
+    return new MigrationPlan(system, journal, snapshots, states, query, ids, tagger, progress);
+  }
+}

@@ -1,0 +1,175 @@
+package io.pekkoraft.journal.migration;
+
+import com.typesafe.config.Config;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.sql.Types;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.jdbc.db.SlickDatabase;
+import org.apache.pekko.persistence.jdbc.db.SlickExtension;
+import org.apache.pekko.persistence.jdbc.db.SlickExtensionImpl;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs SQL with the connections and the names that a plug-in of pekko-persistence-jdbc is
+ * configured with. In a statement, {@code <table>} and {@code <table.column>} are keys of that
+ * configuration, and {@code <.column>} belongs to the plug-in's main table.
+ */
+final class JdbcTables implements AutoCloseable {
+  private static final Pattern NAME = Pattern.compile("<(\\w*)(?:\\.(\\w+))?>");
+  private static final int TRANSACTION_ITEMS = 1000;
+
+  interface RowReader {
+    void read(ResultSet row) throws SQLException;
+  }
+
+  interface ItemWriter {
+    void write(Connection connection, Item item) throws SQLException;
+  }
+
+  private final SlickDatabase database;
+  private final Config tables;
+  private final String mainTable;
+  private final Map<String, String> statements = new HashMap<>();
+
+  JdbcTables(ActorSystem<?> system, Config plugin, String mainTable) {
+    this.database = ((SlickExtensionImpl) SlickExtension.get(system)).database(plugin);
+    this.tables = plugin.getConfig("tables");
+    this.mainTable = mainTable;
+  }
+
+  /** Fails if the database or the main table is missing. */
+  void check() {
+    query("SELECT 1 FROM <" + mainTable + "> WHERE 1 = 0", 1, row -> {});
+  }
+
+  /** Reads through a cursor, which has {@code fetched} rows in the heap at a time. */
+  void query(String select, int fetched, RowReader reader) {
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement()) {
+      boolean isMySql = connection.getMetaData().getDriverName().startsWith("MySQL");
+      statement.setFetchSize(isMySql ? Integer.MIN_VALUE : fetched); // or it reads all rows at once
+      try (ResultSet rows = statement.executeQuery(sql(select))) {
+        while (rows.next()) {
+          reader.read(rows);
+        }
+      }
+      connection.rollback();
+    } catch (SQLException failed) {
+      throw Blocking.failure("read the table " + sql("<" + mainTable + ">"), failed);
+    }
+  }
+
+  /**
+   * Writes one row of the main table for each item. The items always come in the same order, so the
+   * rows that are there already belong to the first ones.
+   */
+  void insertRest(Items items, ItemWriter writer) {
+    AtomicLong written = new AtomicLong();
+    query("SELECT COUNT(*) FROM <" + mainTable + ">", 1, row -> written.set(-row.getLong(1)));
+    try (Connection connection = connect()) {
+      try {
+        items.forEach(item -> insert(connection, item, written.incrementAndGet(), writer));
+        connection.commit();
+      } finally {
+        connection
+            .rollback(); // some drivers would commit an event without its tags when they close
+      }
+    } catch (SQLException failed) {
+      throw Blocking.failure("write the table " + sql("<" + mainTable + ">"), failed);
+    }
+  }
+
+  private static void insert(Connection connection, Item item, long number, ItemWriter writer) {
+    try {
+      if (number > 0) {
+        writer.write(connection, item);
+        if (number % TRANSACTION_ITEMS == 0) {
+          connection.commit();
+        }
+      }
+    } catch (SQLException failed) {
+      throw Blocking.failure("export " + item.name(), failed);
+    }
+  }
+
+  /**
+   * An {@code Optional<SerializedValue>} stands for the three parameters that {@link #value} reads.
+   */
+  void update(Connection connection, String update, Object... parameters) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql(update))) {
+      int index = 0;
+      for (Object parameter : parameters) {
+        if (!(parameter instanceof Optional<?> optional)) {
+          statement.setObject(++index, parameter);
+        } else if (optional.orElse(null) instanceof SerializedValue value) {
+          statement.setInt(++index, value.serializerId());
+          statement.setString(++index, value.manifest());
+          statement.setBytes(++index, value.bytes());
+        } else {
+          statement.setNull(++index, Types.INTEGER);
+          statement.setNull(++index, Types.VARCHAR);
+          statement.setNull(++index, Types.VARBINARY);
+        }
+      }
+      statement.executeUpdate();
+    }
+  }
+
+  /** Reads a serializer id, a manifest and bytes from three columns. */
+  static Optional<SerializedValue> value(ResultSet row, int first) throws SQLException {
+    int serializer = row.getInt(first);
+    String manifest = text(row, first + 1);
+    return Optional.ofNullable(row.getBytes(first + 2))
+        .map(bytes -> new SerializedValue(serializer, manifest, bytes));
+  }
+
+  static String text(ResultSet row, int column) throws SQLException {
+    return Objects.requireNonNullElse(row.getString(column), "");
+  }
+
+  private Connection connect() throws SQLException {
+    Connection connection = database.database().source().createConnection();
+    connection.setAutoCommit(false);
+    return connection;
+  }
+
+  private String sql(String template) {
+    return statements.computeIfAbsent(
+        template,
+        absent ->
+            NAME.matcher(template)
+                .replaceAll(key -> Matcher.quoteReplacement(name(key.group(1), key.group(2)))));
+  }
+
+  private String name(String tableKey, @Nullable String column) {
+    Config table = tables.getConfig(tableKey.isEmpty() ? mainTable : tableKey);
+    if (column != null) {
+      return quote(table.getString("columnNames." + column));
+    }
+    String schema = table.hasPath("schemaName") ? table.getString("schemaName").strip() : "";
+    return (schema.isEmpty() ? "" : quote(schema) + ".") + quote(table.getString("tableName"));
+  }
+
+  private String quote(String name) {
+    return database.profile().quoteIdentifier(name);
+  }
+
+  @Override
+  public void close() {
+    if (database.allowShutdown()) {
+      database.database().close();
+    }
+  }
+}

@@ -1,0 +1,268 @@
+package io.pekkoraft.journal.migration;
+
+import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.journal.JournalMigration;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalRequestException;
+import io.pekkoraft.journal.plugin.ScalaFutures;
+import io.pekkoraft.journal.protocol.MigrationLock;
+import io.pekkoraft.journal.protocol.MigrationLock.Mode;
+import io.pekkoraft.journal.protocol.MigrationOperation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** One import or export: it locks the replicated journal, copies, and compares. */
+public final class MigrationRun implements AutoCloseable {
+  private static final int PROGRESS_EVERY = 1000;
+  private static final String EVENTS = "events";
+
+  /** One kind of data, in the replicated journal and in the other plug-in. */
+  private record Part(String name, Items own, OtherStore other) {}
+
+  private final JournalClient client;
+  private final RaftReader raft;
+  private final List<String> notes = new ArrayList<>();
+  private final Map<Class<?>, Long> copied = new HashMap<>();
+  private MigrationLock lock = MigrationLock.INITIAL;
+
+  public MigrationRun(ActorSystem<?> system) {
+    this.client = JournalGroup.of(system).separateClient();
+    this.raft = new RaftReader(client);
+  }
+
+  public JournalMigration.Report importAll(MigrationPlan plan) {
+    try (OtherStores stores = new OtherStores(plan, true, raft)) {
+      List<Part> parts = parts(plan, stores, raft::states);
+      readLock(Mode.IMPORT, plan);
+      changeLock(Mode.IMPORT, plan.plugins());
+      for (Part part : parts) {
+        new RaftWriter(client).write(copying(plan, part, part.other));
+        if (part.other instanceof PluginEvents || part.other instanceof PluginStates) {
+          notes.add(
+              "The "
+                  + part.name
+                  + " have new offsets and were copied id by id. Reset the offsets of"
+                  + " projections.");
+        }
+        if (plan.ids() == null
+            && (part.other instanceof PluginEvents || part.other instanceof PluginSnapshots)) {
+          notes.add(
+              "Only the "
+                  + part.name
+                  + " of the ids that the journal lists were read. It may omit ids without"
+                  + " events.");
+        }
+      }
+      if (copied.isEmpty()) {
+        throw OperatorException.refused(
+            "the source is empty. Check that its settings name the right database.");
+      }
+      for (Part part : parts) {
+        Items target = part.other.hasOffsets() ? part.own : mapped(part.own, Item::withoutStamp);
+        compare(plan, part, part.other, target);
+      }
+      changeLock(Mode.OPEN, "");
+      return report();
+    }
+  }
+
+  public JournalMigration.Report exportAll(MigrationPlan plan) {
+    try (OtherStores stores = new OtherStores(plan, false, raft)) {
+      List<Part> parts = parts(plan, stores, states(true));
+      readLock(Mode.EXPORT, plan);
+      if (lock.other().isEmpty()) {
+        // The lock names the target only once that is known to be empty.
+        changeLock(Mode.EXPORT, "");
+        requireEmptyTarget(parts);
+      }
+      changeLock(Mode.EXPORT, plan.plugins());
+      for (Part part : parts) {
+        part.other.write(copying(plan, part, inBestOrder(part)));
+      }
+      for (Part part : parts) {
+        UnaryOperator<Item> comparable = item -> part.other.comparable(item.withoutStamp());
+        compare(plan, part, mapped(part.own, comparable), mapped(part.other, comparable));
+      }
+      noteLosses(plan, parts);
+      changeLock(Mode.EXPORT, plan.plugins()); // fails if somebody has unlocked it meanwhile
+      return report();
+    }
+  }
+
+  public void unlock() {
+    lock = raft.lock();
+    if (lock.mode() == Mode.IMPORT) {
+      throw OperatorException.refused(
+          "an import has not finished, so the journal is incomplete. Run the import again, or"
+              + " begin with empty data directories.");
+    }
+    changeLock(Mode.OPEN, "");
+  }
+
+  private List<Part> parts(MigrationPlan plan, OtherStores stores, Items states) {
+    List<Part> parts = new ArrayList<>();
+    named(plan.journal())
+        .ifPresent(id -> parts.add(new Part(EVENTS, raft::events, stores.events(id))));
+    named(plan.snapshots())
+        .ifPresent(id -> parts.add(new Part("snapshots", raft::snapshots, stores.snapshots(id))));
+    named(plan.states())
+        .ifPresent(id -> parts.add(new Part("durable states", states, stores.states(id))));
+    return parts;
+  }
+
+  private static Optional<String> named(String plugin) {
+    return Optional.of(plugin).filter(id -> !id.equals(JournalMigration.NONE));
+  }
+
+  private Items states(boolean withValue) {
+    return receiver ->
+        raft.states(
+            item -> {
+              if ((((Item.State) item).state().value() != null) == withValue) {
+                receiver.accept(item);
+              }
+            });
+  }
+
+  private void readLock(Mode wanted, MigrationPlan plan) {
+    lock = raft.lock();
+    boolean continues =
+        lock.mode() == wanted && (lock.other().isEmpty() || lock.other().equals(plan.plugins()));
+    if (lock.mode() != Mode.OPEN && !continues) {
+      throw OperatorException.refused(
+          lock.mode() == Mode.IMPORT
+              ? "an import from "
+                  + lock.other()
+                  + " has not finished. Run it again, or begin with empty data directories."
+              : "the journal is locked by an export to " + lock.other() + ". Unlock it first.");
+    }
+  }
+
+  private void changeLock(Mode mode, String other) {
+    var changed = client.migrate(new MigrationOperation.ChangeLock(lock.generation(), mode, other));
+    String action = "change the journal's lock";
+    if (Blocking.await(
+        action, changed.handle((done, failure) -> failure != null && isConflict(failure)))) {
+      throw OperatorException.refused(
+          "the replicated journal has been used, by an application or by an import that has"
+              + " finished. An import needs members that have started with empty data"
+              + " directories.");
+    }
+    Blocking.await(action, changed);
+    lock = new MigrationLock(mode, lock.generation() + 1, 0, other);
+  }
+
+  private static boolean isConflict(Throwable failure) {
+    return ScalaFutures.cause(failure) instanceof JournalRequestException refusal
+        && refusal.reason() == JournalRequestException.Reason.CONFLICT;
+  }
+
+  private void requireEmptyTarget(List<Part> parts) {
+    for (Part part : parts) {
+      part.other.forEach(
+          item -> {
+            changeLock(Mode.OPEN, "");
+            throw OperatorException.refused(
+                "the target is not empty: it has " + item.name() + ". Export into empty tables.");
+          });
+    }
+  }
+
+  private Items inBestOrder(Part part) {
+    if (!part.name.equals(EVENTS)) {
+      return part.own;
+    }
+    Optional<Items> ordered = part.other.hasOffsets() ? raft.eventsInOrder() : Optional.empty();
+    if (ordered.isEmpty()) {
+      notes.add("The events were copied id by id, so their order across ids has changed.");
+    }
+    return ordered.orElse(part.own);
+  }
+
+  private void noteLosses(MigrationPlan plan, List<Part> parts) {
+    notes.add(
+        "The target has new offsets. Set those of all projections, or they will skip events.");
+    for (Part part : parts) {
+      if (!part.other.hasOffsets() && !(part.other instanceof JdbcSnapshots)) {
+        notes.add("The " + part.name + " may have new timestamps, and tags were not compared.");
+      }
+    }
+    noteLeftOut("deleted durable states, whose revisions begin at 1 again", true, states(false));
+    noteLeftOut(EVENTS, named(plan.journal()).isEmpty(), raft::events);
+    noteLeftOut("snapshots", named(plan.snapshots()).isEmpty(), raft::snapshots);
+    noteLeftOut("durable states", named(plan.states()).isEmpty(), states(true));
+  }
+
+  private void noteLeftOut(String name, boolean isLeftOut, Items items) {
+    AtomicLong count = new AtomicLong();
+    if (isLeftOut) {
+      items.forEach(item -> count.incrementAndGet());
+    }
+    if (count.get() > 0) {
+      notes.add("Not exported: " + count + " " + name + ".");
+    }
+  }
+
+  private static void compare(MigrationPlan plan, Part part, Items source, Items target) {
+    List<String> differences =
+        new Comparison()
+            .differences(
+                reported(plan, "checking the source's " + part.name, source),
+                reported(plan, "checking the target's " + part.name, target));
+    if (!differences.isEmpty()) {
+      throw OperatorException.failed(
+          "the copy differs from its source: "
+              + String.join("; ", differences)
+              + ". Stop everything that still writes, and run the migration again. If the"
+              + " difference remains, begin with an empty target.");
+    }
+  }
+
+  private Items copying(MigrationPlan plan, Part part, Items items) {
+    return mapped(
+        reported(plan, "copying " + part.name, items),
+        item -> {
+          copied.merge(item.getClass(), 1L, Long::sum);
+          return item;
+        });
+  }
+
+  private static Items reported(MigrationPlan plan, String step, Items items) {
+    return receiver -> {
+      AtomicLong count = new AtomicLong();
+      plan.progress().accept(step, 0L);
+      items.forEach(
+          item -> {
+            receiver.accept(item);
+            if (count.incrementAndGet() % PROGRESS_EVERY == 0) {
+              plan.progress().accept(step, count.get());
+            }
+          });
+    };
+  }
+
+  private static Items mapped(Items items, UnaryOperator<Item> change) {
+    return receiver -> items.forEach(item -> receiver.accept(change.apply(item)));
+  }
+
+  private JournalMigration.Report report() {
+    return new JournalMigration.Report(
+        copied.getOrDefault(Item.Event.class, 0L),
+        copied.getOrDefault(Item.Highest.class, 0L),
+        copied.getOrDefault(Item.Snapshot.class, 0L),
+        copied.getOrDefault(Item.State.class, 0L),
+        List.copyOf(notes));
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

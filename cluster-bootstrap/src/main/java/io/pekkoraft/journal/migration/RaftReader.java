@@ -1,0 +1,160 @@
+package io.pekkoraft.journal.migration;
+
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.FieldInput;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.MigrationLock;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.PageQuery.Table;
+import io.pekkoraft.journal.protocol.ScannedId;
+import io.pekkoraft.journal.protocol.SnapshotCriteria;
+import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.StampedEvent;
+import io.pekkoraft.journal.protocol.Stamps;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Reads everything that the locked replicated journal stores, one page at a time. */
+final class RaftReader {
+  private static final String ACTION = "read the replicated journal";
+
+  /** Reading in the order of the stamps keeps a page for each entity type in the heap. */
+  private static final int MOST_TYPES = 256;
+
+  private final JournalClient client;
+
+  RaftReader(JournalClient client) {
+    this.client = client;
+  }
+
+  MigrationLock lock() {
+    return page(new PageQuery.LockState(), MigrationLock::read).items().get(0);
+  }
+
+  /** The events come id by id, and then the highest numbers whose events are deleted. */
+  void events(Consumer<Item> receiver) {
+    scan(
+            Table.EVENTS,
+            StampedEvent::read,
+            StampedEvent::persistenceId,
+            it -> it.event().sequenceNr())
+        .forEach(event -> receiver.accept(new Item.Event(event)));
+    deletedHighest(receiver);
+  }
+
+  /** Returns the events in the order of their stamps, unless there are too many entity types. */
+  Optional<Items> eventsInOrder() {
+    Set<String> types = new TreeSet<>();
+    for (String id : eventIds()) {
+      if (types.add(Stamps.entityTypeOf(id)) && types.size() > MOST_TYPES) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(
+        receiver -> {
+          merge(types, receiver);
+          deletedHighest(receiver);
+        });
+  }
+
+  private void merge(Set<String> types, Consumer<Item> receiver) {
+    record Cursor(StampedEvent first, Iterator<StampedEvent> rest) {}
+    PriorityQueue<Cursor> cursors =
+        new PriorityQueue<>(Comparator.comparingLong(it -> it.first().stamp()));
+    Consumer<Iterator<StampedEvent>> advance =
+        events -> {
+          if (events.hasNext()) {
+            cursors.add(new Cursor(events.next(), events));
+          }
+        };
+    for (String type : types) {
+      advance.accept(items(ofType(type, 0), page -> ofType(type, page.next())));
+    }
+    while (!cursors.isEmpty()) {
+      Cursor oldest = cursors.remove();
+      receiver.accept(new Item.Event(oldest.first()));
+      advance.accept(oldest.rest());
+    }
+  }
+
+  private JournalPage<StampedEvent> ofType(String type, long after) {
+    StampSelection all = StampSelection.slices(type, 0, Stamps.SLICES - 1);
+    return page(
+        new PageQuery.EventsAfter(
+            all, new PageQuery.Window(after, Long.MAX_VALUE, Integer.MAX_VALUE)),
+        StampedEvent::read);
+  }
+
+  private void deletedHighest(Consumer<Item> receiver) {
+    for (ScannedId head : numbers(Table.HEADS)) {
+      if (head.isDeleted()) {
+        receiver.accept(new Item.Highest(head.persistenceId(), head.sequenceNr()));
+      }
+    }
+  }
+
+  void snapshots(Consumer<Item> receiver) {
+    for (ScannedId found : numbers(Table.SNAPSHOTS)) {
+      String id = found.persistenceId();
+      var loaded = client.loadSnapshot(id, SnapshotCriteria.exactly(found.sequenceNr()));
+      receiver.accept(new Item.Snapshot(id, Blocking.await(ACTION, loaded).orElseThrow()));
+    }
+  }
+
+  void states(Consumer<Item> receiver) {
+    scan(Table.STATES, EntityState::read, EntityState::persistenceId, state -> 0L)
+        .forEach(state -> receiver.accept(new Item.State(state)));
+  }
+
+  Iterable<String> eventIds() {
+    return scan(Table.HEADS, in -> ScannedId.read(in).persistenceId(), id -> id, id -> 0L);
+  }
+
+  Iterable<String> stateIds() {
+    return scan(Table.STATES, in -> EntityState.read(in).persistenceId(), id -> id, id -> 0L);
+  }
+
+  /** An id with several snapshots may come several times in a row. */
+  Iterable<String> snapshotIds() {
+    return scan(
+        Table.SNAPSHOTS, in -> ScannedId.read(in).persistenceId(), id -> id, id -> Long.MAX_VALUE);
+  }
+
+  private Iterable<ScannedId> numbers(Table table) {
+    return scan(table, ScannedId::read, ScannedId::persistenceId, ScannedId::sequenceNr);
+  }
+
+  private <T> Iterable<T> scan(
+      Table table, Function<FieldInput, T> item, Function<T, String> id, Function<T, Long> number) {
+    return () ->
+        items(
+            page(new PageQuery.Scan(table, "", 0), item),
+            page -> {
+              T last = page.items().get(page.items().size() - 1);
+              return page(new PageQuery.Scan(table, id.apply(last), number.apply(last)), item);
+            });
+  }
+
+  private <T> JournalPage<T> page(PageQuery query, Function<FieldInput, T> item) {
+    return Blocking.await(ACTION, client.read(query, item));
+  }
+
+  private static <T> Iterator<T> items(
+      JournalPage<T> first, UnaryOperator<JournalPage<T>> following) {
+    return Stream.iterate(
+            Optional.of(first),
+            Optional::isPresent,
+            page -> page.filter(it -> !it.atEnd()).map(following))
+        .flatMap(page -> page.orElseThrow().items().stream())
+        .iterator();
+  }
+}
