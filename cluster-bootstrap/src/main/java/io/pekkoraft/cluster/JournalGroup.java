@@ -116,6 +116,24 @@ public final class JournalGroup implements SystemGroup {
     return newClient(started().group());
   }
 
+  public static Optional<JournalGroup> ifEnabled(ActorSystem<?> system) {
+    return system.settings().config().getBoolean(JournalConfiguration.ENABLED)
+        ? Optional.of(of(system))
+        : Optional.empty();
+  }
+
+  /** Empty unless this process stores the journal in real files. */
+  public Optional<Path> storeDirectory() {
+    return Optional.ofNullable(groups.data())
+        .filter(data -> settings.usesRocksDb() && !data.owner().witness())
+        .map(data -> data.store(name()));
+  }
+
+  /** Returns how a process without a member sees the group. */
+  public DistantJournal fromOutside() {
+    return new DistantJournal(here, name(), started().group());
+  }
+
   /** Empty in a process without a member. */
   public Optional<RaftMember> member() {
     return Optional.ofNullable(started().member());

@@ -343,9 +343,15 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   public CompletionStage<RaftHealth> health() {
     CompletionStage<RaftHealth> ofGroups =
         awaited == null
-            ? CompletableFuture.completedFuture(RaftHealth.GOOD)
+            ? healthOfClient()
             : new ProcessHealth(awaited, groups, systemGroups).check();
     return ofGroups.thenApply(health -> health.and(DowningStatus.of(here.system()).health()));
+  }
+
+  private CompletionStage<RaftHealth> healthOfClient() {
+    return journal == null
+        ? CompletableFuture.completedFuture(RaftHealth.GOOD)
+        : journal.fromOutside().health();
   }
 
   @Override

@@ -161,7 +161,8 @@ public abstract class PekkoRaft implements Extension {
    *   <li>every group in {@code pekko-raft.node.required-groups}.
    * </ul>
    *
-   * <p>If only the coordination group is missing, this call starts it.
+   * <p>If only the coordination group is missing, this call starts it. A process without a member
+   * is ready, unless it uses the replicated journal and cannot reach its leader.
    */
   public CompletionStage<RaftHealth> health() {
     return CompletableFuture.completedFuture(RaftHealth.GOOD);

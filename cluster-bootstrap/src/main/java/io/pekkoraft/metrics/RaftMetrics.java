@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.log.GroupIdentity;
@@ -77,6 +78,8 @@ public final class RaftMetrics {
     metrics.countFlushes();
     metrics.countDrops();
     ProcessMeters.bind(system, registry);
+    JournalGroup.ifEnabled(system)
+        .ifPresent(journal -> JournalMeters.bind(journal, registry, metrics.cluster));
     var unused =
         system
             .scheduler()

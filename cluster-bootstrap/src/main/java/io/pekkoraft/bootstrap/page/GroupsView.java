@@ -1,5 +1,6 @@
 package io.pekkoraft.bootstrap.page;
 
+import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.server.health.HealthVerdict;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -18,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Gathers the data that the page shows, in the form that it is sent as JSON. */
 final class GroupsView {
+  private static final HealthVerdict UNREACHABLE =
+      new HealthVerdict(
+          HealthVerdict.Level.FAILING, "No leader: writes fail", "No member answers this process.");
+
   private final ActorSystem<?> system;
   private final Map<String, Surveyor> groups = new LinkedHashMap<>();
   private final @Nullable Supplier<ServerFacts> server;
@@ -44,6 +50,15 @@ final class GroupsView {
   }
 
   private CompletionStage<Group> look(String name, Surveyor surveyor, @Nullable ServerFacts facts) {
+    Optional<JournalGroup> distant =
+        JournalGroup.ifEnabled(system)
+            .filter(it -> it.name().equals(name) && it.member().isEmpty());
+    if (distant.isPresent()) {
+      return surveyor
+          .surveyFrom(distant.get().fromOutside()::why)
+          .thenApply(survey -> new Group(name, survey.verdict(), GroupFields.of(survey, Map.of())))
+          .exceptionally(silent -> withoutMembers(name, "no member answers", UNREACHABLE));
+    }
     return PekkoRaft.get(system)
         .group(name)
         .map(surveyor::survey)
@@ -60,16 +75,12 @@ final class GroupsView {
   }
 
   private static Group notStarted(String name) {
+    return withoutMembers(name, "it is not started in this process", HealthVerdict.NOT_STARTED);
+  }
+
+  private static Group withoutMembers(String name, String reason, HealthVerdict verdict) {
     return new Group(
-        name,
-        HealthVerdict.NOT_STARTED,
-        Map.of(
-            "name",
-            name,
-            "reason",
-            "it is not started in this process",
-            "verdict",
-            HealthVerdict.NOT_STARTED.fields()));
+        name, verdict, Map.of("name", name, "reason", reason, "verdict", verdict.fields()));
   }
 
   private Map<String, Object> page(List<Group> all, @Nullable ServerFacts facts) {

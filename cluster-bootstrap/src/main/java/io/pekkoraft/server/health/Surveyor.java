@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +34,24 @@ public final class Surveyor {
    *
    * @param local this process's member of the group
    */
-  public synchronized CompletionStage<HealthSurvey> survey(RaftGroup local) {
+  public CompletionStage<HealthSurvey> survey(RaftGroup local) {
+    return survey(local::why, local);
+  }
+
+  /**
+   * Surveys a group that has no member in this process, beginning with the answer of any member.
+   */
+  public CompletionStage<HealthSurvey> surveyFrom(Supplier<CompletionStage<Explanation>> first) {
+    return survey(first, null);
+  }
+
+  private synchronized CompletionStage<HealthSurvey> survey(
+      Supplier<CompletionStage<Explanation>> first, @Nullable RaftGroup local) {
     if (round == null || round.isDone()) {
       long start = System.nanoTime();
       round =
-          local
-              .why()
+          first
+              .get()
               .thenCompose(own -> askAll(own, since(start)))
               .thenCompose(survey -> checkProgress(survey, local))
               .toCompletableFuture();
@@ -67,7 +80,8 @@ public final class Surveyor {
    * Members whose disks or state machines hang still answer, and report a problem. Whether writes
    * succeed all the same shows only in the leader's progress.
    */
-  private CompletionStage<HealthSurvey> checkProgress(HealthSurvey survey, RaftGroup local) {
+  private CompletionStage<HealthSurvey> checkProgress(
+      HealthSurvey survey, @Nullable RaftGroup local) {
     RaftStatus before = survey.leader().orElse(null);
     if (before == null
         || before.appliedIndex() >= before.lastIndex()
@@ -97,9 +111,9 @@ public final class Surveyor {
   }
 
   private CompletionStage<RaftStatus> askAgain(
-      HealthSurvey survey, RaftStatus leader, RaftGroup local) {
+      HealthSurvey survey, RaftStatus leader, @Nullable RaftGroup local) {
     RaftStatus own = survey.own().status();
-    if (leader.node().equals(own.node())) {
+    if (local != null && leader.node().equals(own.node())) {
       return local.status();
     }
     Member member = Objects.requireNonNull(own.configuration().member(leader.node()));

@@ -1,0 +1,84 @@
+package io.pekkoraft.cluster;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.cluster.config.AddressSettings;
+import io.pekkoraft.cluster.config.ContactPoints;
+import io.pekkoraft.cluster.config.OwnAddress;
+import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.journal.protocol.PageQuery;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
+
+/** The health and the status of the journal's group, for a process that has no member of it. */
+@InternalApi
+public final class DistantJournal {
+  /** Pekko Management gives a health check one second. */
+  private static final Duration TIMEOUT = Duration.ofMillis(800);
+
+  private final ProcessContext here;
+  private final String name;
+  private final RaftClient group;
+
+  DistantJournal(ProcessContext here, String name, RaftClient group) {
+    this.here = here;
+    this.name = name;
+    this.group = group;
+  }
+
+  /** Entities need a leader with a majority, and so does a linearizable read. */
+  CompletionStage<RaftHealth> health() {
+    return group
+        .read(new PageQuery.LastStamp().encode(), ReadConsistency.linearizable(), TIMEOUT)
+        .thenApply(
+            outcome ->
+                outcome instanceof ReadOutcome.Answered
+                    ? RaftHealth.GOOD
+                    : new RaftHealth(true, false, name + ": this process reaches no leader"));
+  }
+
+  /** Returns the explanation of the most advanced member that answers, and fails if none does. */
+  public CompletionStage<Explanation> why() {
+    return addresses()
+        .thenCompose(
+            addresses -> {
+              CompletionStage<Optional<Explanation>> best =
+                  CompletableFuture.completedFuture(Optional.empty());
+              for (String address : new TreeSet<>(addresses)) {
+                best = best.thenCombine(ask(address), DistantJournal::moreAdvanced);
+              }
+              return best.thenApply(Optional::orElseThrow);
+            });
+  }
+
+  private CompletionStage<Optional<Explanation>> ask(String address) {
+    return DistantMember.at(here.system(), address)
+        .why(name, TIMEOUT)
+        .handle((why, silent) -> Optional.ofNullable(why));
+  }
+
+  private static Optional<Explanation> moreAdvanced(
+      Optional<Explanation> one, Optional<Explanation> other) {
+    return Stream.concat(one.stream(), other.stream())
+        .max(Comparator.comparingLong(why -> why.status().commitIndex()));
+  }
+
+  private CompletionStage<? extends Collection<String>> addresses() {
+    AddressSettings settings = here.configuration().addresses();
+    if (settings.from() == AddressSettings.From.CONFIGURATION) {
+      return CompletableFuture.completedFuture(
+          OwnAddress.of(here.system()).known(here.configuration(), null).values());
+    }
+    return ContactPoints.of(here.system(), settings, here.address()).look();
+  }
+}
