@@ -99,6 +99,11 @@ final class MemberStore implements OrderedStore {
   }
 
   @Override
+  public long sizeBytes() {
+    return opened().sizeBytes();
+  }
+
+  @Override
   public PreparedCommit prepareCommit(byte[] place) throws IOException {
     return opened().prepareCommit(place);
   }

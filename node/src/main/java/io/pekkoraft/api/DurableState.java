@@ -60,4 +60,15 @@ public interface DurableState {
    *     state
    */
   byte @Nullable [] rollback() throws IOException;
+
+  /**
+   * Returns a quick estimate of the store's size in bytes. The member asks before each commit and
+   * after each rollback.
+   *
+   * <p>Above 32 MiB, the members keep their log for an absent member, so that it need not fetch the
+   * whole state, and they commit at different times. With the default of 0 they do neither.
+   */
+  default long sizeBytes() {
+    return 0;
+  }
 }

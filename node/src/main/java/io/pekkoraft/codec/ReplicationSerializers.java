@@ -45,6 +45,9 @@ final class ReplicationSerializers {
         heartbeat.results().forEach(output::writeInt);
       }
       Fields.writeCounter(output, "durable index", heartbeat.durableIndex());
+      if (heartbeat.sharedIndex() != 0) {
+        Fields.writeCounter(output, "shared index", heartbeat.sharedIndex());
+      }
     }
 
     @Override
@@ -71,7 +74,8 @@ final class ReplicationSerializers {
           provenNanos,
           through,
           List.copyOf(results),
-          Fields.readAddedCounter(input, "durable index"));
+          Fields.readAddedCounter(input, "durable index"),
+          Fields.readAddedCounter(input, "shared index"));
     }
   }
 

@@ -121,7 +121,7 @@ final class ActorPorts implements NodePorts {
   @Override
   public void compact(SnapshotDescriptor snapshot, Kept kept) {
     snapshotParts.tell(new SnapshotPartsActor.Keep(kept.snapshots()));
-    journal.compact(snapshot, kept.firstIndex());
+    journal.compact(snapshot, kept.firstIndex(), kept.forAbsent());
   }
 
   @Override
@@ -167,6 +167,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public long storedIndex() {
     return stateMachine.storedIndex();
+  }
+
+  @Override
+  public long storedBytes() {
+    return stateMachine.storedBytes();
   }
 
   @Override

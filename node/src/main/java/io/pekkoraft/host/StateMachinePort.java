@@ -80,6 +80,10 @@ final class StateMachinePort {
     return applier.storedIndex();
   }
 
+  long storedBytes() {
+    return applier.storedBytes();
+  }
+
   /** Has it done after what it was asked before, when the present handler has returned. */
   void ask(StateMachineActor.Command command) {
     asked.add(command);

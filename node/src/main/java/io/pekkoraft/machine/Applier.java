@@ -89,6 +89,11 @@ public final class Applier {
     return store == null ? NO_STORE : store.usableIndex();
   }
 
+  /** The size of the state machine's own store, or 0. For any thread. */
+  public long storedBytes() {
+    return store == null ? 0 : store.sizeBytes();
+  }
+
   /** The newest version that the state machine knows. */
   public int version() {
     return machine.version();

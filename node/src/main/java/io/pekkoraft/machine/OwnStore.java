@@ -26,6 +26,7 @@ final class OwnStore {
 
   private volatile long usableIndex = Applier.UNKNOWN;
   private @Nullable BackgroundCommit background;
+  private volatile long sizeBytes;
 
   OwnStore(DurableState state, MachineAdapter machine, GroupIdentity group) {
     this.state = state;
@@ -46,6 +47,11 @@ final class OwnStore {
   /** The same for any thread; {@link Applier#UNKNOWN} if the store is not open, or of no use. */
   long usableIndex() {
     return usableIndex;
+  }
+
+  /** The last value of {@link DurableState#sizeBytes}, for any thread. */
+  long sizeBytes() {
+    return sizeBytes;
   }
 
   /** The store is of no use until it is rolled back or committed again. */
@@ -82,6 +88,7 @@ final class OwnStore {
     }
     UnknownVersionException.check(found.own().version(), machine);
     machine.useVersion(found.own().version());
+    sizeBytes = state.sizeBytes();
     stored = found;
     usableIndex = found.index();
     return found;
@@ -116,6 +123,7 @@ final class OwnStore {
     byte[] bytes = place.toBytes();
     StateWriting.guarded(
         () -> {
+          sizeBytes = state.sizeBytes();
           state.commit(bytes);
           return bytes;
         });
@@ -135,6 +143,7 @@ final class OwnStore {
     StatePosition place = new StatePosition(group, index, hash, own);
     PreparedCommit prepared;
     try {
+      StateWriting.guarded(() -> sizeBytes = state.sizeBytes());
       prepared = StateWriting.guarded(() -> state.prepareCommit(place.toBytes()));
     } catch (IOException e) {
       return new NodeCommand.SnapshotNotTaken(e);

@@ -272,6 +272,8 @@ public sealed interface PeerMessage extends Carried {
    *     whose results differ somewhere
    * @param durableIndex the end of the log on the leader's disk, by which an older copy of that
    *     disk can be recognized
+   * @param sharedIndex the index up to which all members have the committed log; 0 if that is
+   *     unknown, or if the state is so small that no log is kept for absent members
    */
   record Heartbeat(
       long term,
@@ -282,7 +284,8 @@ public sealed interface PeerMessage extends Carried {
       long provenNanos,
       long resultsThrough,
       List<Integer> results,
-      long durableIndex)
+      long durableIndex,
+      long sharedIndex)
       implements PeerMessage {
 
     /**
@@ -308,6 +311,7 @@ public sealed interface PeerMessage extends Carried {
           provenNanos,
           0,
           List.of(),
+          0,
           0);
     }
 

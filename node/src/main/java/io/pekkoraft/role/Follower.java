@@ -175,6 +175,7 @@ public final class Follower extends Role {
       subsystems.reads.provenFresh(heartbeat.commitIndex(), heartbeat.provenNanos());
     }
     subsystems.results.compare(from, heartbeat);
+    subsystems.compaction.absent().allHave(heartbeat.sharedIndex());
     replies.answer(from, heartbeat, matched);
     subsystems.forwarding.repeatLost(from);
     reads.heard(from);

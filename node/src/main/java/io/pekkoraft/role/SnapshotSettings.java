@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param everyEntries the number of entries after which a snapshot is taken, or null for never
  * @param every the time after which a snapshot is taken if anything was applied, or null for never
  * @param kept the number of snapshot files to keep, including the newest
- * @param keptLogBytes the maximum size of the log that is kept on disk for members that are
- *     receiving a snapshot
+ * @param keptLogBytes the maximum size of the log that is kept on disk for members that are absent
+ *     or receiving a snapshot
  */
 @ApiMayChange
 public record SnapshotSettings(

@@ -65,6 +65,7 @@ final class RandomMessages {
                 random.nextLong(),
                 0,
                 List.of(),
+                counter(),
                 counter()));
     makers.add(
         () ->

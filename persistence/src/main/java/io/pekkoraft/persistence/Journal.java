@@ -1,6 +1,7 @@
 package io.pekkoraft.persistence;
 
 import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import java.util.List;
@@ -32,7 +33,12 @@ public interface Journal {
    * The same, but the log stays from {@code firstIndex} on, to be {@link #read}. A restart begins
    * with the snapshot all the same.
    */
-  void compact(SnapshotDescriptor snapshot, long firstIndex);
+  default void compact(SnapshotDescriptor snapshot, long firstIndex) {
+    compact(snapshot, firstIndex, KeptLog.NONE);
+  }
+
+  /** The same, and older entries stay for absent members as far as there is room. */
+  void compact(SnapshotDescriptor snapshot, long firstIndex, KeptLog kept);
 
   /**
    * Reads the log back from an entry on: that one, the next, and more while they have no more than

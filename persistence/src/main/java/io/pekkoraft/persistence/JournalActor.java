@@ -5,12 +5,14 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.log.JournalEvent;
 import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.JournalRefusedException.Reason;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
 import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.store.EventsLostException;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -47,7 +49,8 @@ import org.slf4j.event.Level;
  * <p>Compaction: the descriptor is saved as a Pekko snapshot <em>at the sequence number of the last
  * batch that it replaces</em>, then events up to there are deleted, so that the log's tail above
  * the snapshot stays. The newest batch always stays, because it restates the hard state. Events
- * from before the snapshot stay for members that are behind; the next start does not read them.
+ * from before the snapshot stay for members that are behind. The next start does not read them; a
+ * {@link KeptLogScan} finds them when they are needed.
  */
 class JournalActor extends AbstractPersistentActor {
   private static final Logger LOG = LoggerFactory.getLogger(JournalActor.class);
@@ -65,7 +68,7 @@ class JournalActor extends AbstractPersistentActor {
   record Write(long ticket, LogBatch batch) implements NoSerializationVerificationNeeded {}
 
   /** Asks to keep a descriptor and to delete what it replaces, but for the log from an entry on. */
-  record Compact(SnapshotDescriptor snapshot, long firstIndex)
+  record Compact(SnapshotDescriptor snapshot, long firstIndex, KeptLog kept)
       implements NoSerializationVerificationNeeded {}
 
   /** Asks for a part of the log. */
@@ -90,6 +93,12 @@ class JournalActor extends AbstractPersistentActor {
   private @Nullable Saving saving;
   private @Nullable Compact compactNext;
   private long savedSequenceNr;
+
+  /** The log up to this entry may be in batches that {@link #retained} lacks; 0 if it has all. */
+  private long unscannedIndex;
+
+  private long unscannedSequenceNr;
+  private final List<Runnable> afterScan = new ArrayList<>();
   private long pageEnd;
   private boolean failed;
   private Runnable endWatch = () -> {};
@@ -154,16 +163,21 @@ class JournalActor extends AbstractPersistentActor {
   private void onSnapshotOffer(SnapshotOffer offer) {
     if (offer.snapshot() instanceof StoredSnapshot stored) {
       savedSequenceNr = offer.metadata().sequenceNr();
+      unscannedSequenceNr = savedSequenceNr;
+      unscannedIndex = stored.snapshot().index();
       recovering().onSnapshot(savedSequenceNr, stored);
     } else {
       onUnknown(offer.snapshot());
     }
   }
 
+  private Config plugin() {
+    return Persistence.get(getContext().getSystem())
+        .journalConfigFor(journalPluginId(), ConfigFactory.empty());
+  }
+
   private void replay() {
-    Config plugin =
-        Persistence.get(getContext().getSystem())
-            .journalConfigFor(journalPluginId(), ConfigFactory.empty());
+    Config plugin = plugin();
     getContext().setReceiveTimeout(plugin.getDuration("recovery-event-timeout"));
     ActorRef self = getSelf();
     endWatch =
@@ -260,7 +274,8 @@ class JournalActor extends AbstractPersistentActor {
     return receiveBuilder()
         .match(Write.class, write -> orFail(() -> onWrite(write)))
         .match(Compact.class, compact -> orFail(() -> onCompact(compact)))
-        .match(Read.class, read -> orFail(() -> onRead(read)))
+        .match(Read.class, read -> orFail(() -> whenScanned(read.firstIndex(), () -> onRead(read))))
+        .match(KeptLogScan.Found.class, found -> orFail(() -> onScanned(found.batches())))
         .match(ReplayedMessage.class, one -> orFail(() -> onReplayed(one.persistent())))
         .match(RecoverySuccess.class, page -> orFail(this::replayNextPage))
         .match(ReplayMessagesFailure.class, failure -> fail(failure.cause()))
@@ -286,6 +301,27 @@ class JournalActor extends AbstractPersistentActor {
   private void onPersisted(long ticket, LogBatch batch) {
     retained.add(lastSequenceNr(), batch);
     listener.persisted(ticket);
+  }
+
+  /** Runs a step as soon as the batches with the log from this entry on are known. */
+  private void whenScanned(long index, Runnable step) {
+    if (unscannedIndex == 0 || index > unscannedIndex) {
+      step.run();
+      return;
+    }
+    if (afterScan.isEmpty()) {
+      getContext().actorOf(KeptLogScan.props(journal(), persistenceId(), unscannedSequenceNr));
+    }
+    afterScan.add(step);
+  }
+
+  private void onScanned(RetainedBatches older) {
+    if (unscannedIndex > 0) { // or else they were deleted meanwhile
+      retained.prepend(older);
+      unscannedIndex = 0;
+    }
+    afterScan.forEach(Runnable::run);
+    afterScan.clear();
   }
 
   private void onRead(Read read) {
@@ -327,15 +363,22 @@ class JournalActor extends AbstractPersistentActor {
     }
     saving = null;
     savedSequenceNr = saved.sequenceNr();
-    long unread = retained.lastReplacedBy(saved.asked().firstIndex() - 1);
-    if (unread > 0) {
-      long deleted = Math.min(savedSequenceNr, unread);
-      retained.dropThrough(deleted);
-      deleteMessages(deleted);
-    }
+    whenScanned(saved.asked().kept().firstIndex(), () -> deleteUnneeded(saved.asked()));
     deleteSnapshots(SnapshotSelectionCriteria.create(savedSequenceNr - 1, Long.MAX_VALUE));
     listener.compacted(saved.asked().snapshot());
     compactAgain();
+  }
+
+  private void deleteUnneeded(Compact asked) {
+    boolean keeps = asked.kept().firstIndex() < asked.firstIndex();
+    long free = keeps ? WalStores.freeBytes(getContext().getSystem(), plugin()) : 0;
+    long unread = retained.lastUnneeded(asked.firstIndex(), asked.kept(), free);
+    if (unread > 0) {
+      long deleted = Math.min(savedSequenceNr, unread);
+      unscannedIndex = 0;
+      retained.dropThrough(deleted);
+      deleteMessages(deleted);
+    }
   }
 
   private void onSaveFailed(Throwable cause) {

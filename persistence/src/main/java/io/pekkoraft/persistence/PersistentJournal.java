@@ -1,6 +1,7 @@
 package io.pekkoraft.persistence;
 
 import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.log.SnapshotDescriptor;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
@@ -73,8 +74,8 @@ public final class PersistentJournal implements Journal {
   }
 
   @Override
-  public void compact(SnapshotDescriptor snapshot, long firstIndex) {
-    actor.tell(new JournalActor.Compact(snapshot, firstIndex), ActorRef.noSender());
+  public void compact(SnapshotDescriptor snapshot, long firstIndex, KeptLog kept) {
+    actor.tell(new JournalActor.Compact(snapshot, firstIndex, kept), ActorRef.noSender());
   }
 
   @Override

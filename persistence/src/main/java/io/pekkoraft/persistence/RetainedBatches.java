@@ -1,6 +1,7 @@
 package io.pekkoraft.persistence;
 
 import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import java.util.ArrayList;
@@ -16,12 +17,23 @@ final class RetainedBatches {
   /** So many batches are read back at a time, at most. */
   private static final int MOST_READ = 1024;
 
+  /** At most this many batches stay for absent members, because each takes some heap. */
+  static final int MOST_KEPT = 500_000;
+
+  // Estimates of the bytes that are stored beside the payloads.
+  private static final int BATCH_OVERHEAD = 128;
+  private static final int ENTRY_OVERHEAD = 16;
+
   /**
    * Up to {@code highestIndex} the log may rest on this batch or one before it.
    *
    * @param bytes of payload
    */
-  private record Retained(long sequenceNr, long highestIndex, int bytes) {}
+  private record Retained(long sequenceNr, long highestIndex, int bytes, int entries) {
+    long storedBytes() {
+      return BATCH_OVERHEAD + (long) entries * ENTRY_OVERHEAD + bytes;
+    }
+  }
 
   /**
    * Successive batches that hold a part of the log.
@@ -50,6 +62,9 @@ final class RetainedBatches {
   /** A received snapshot took the place of all entries up to here. */
   private long replacedIndex;
 
+  /** The lowest index to which any of the batches has cut the log back. */
+  private long lowestClamp = Long.MAX_VALUE;
+
   /** Notes a batch that is now the newest. */
   void add(long sequenceNr, LogBatch batch) {
     SnapshotDescriptor snapshot = batch.snapshot();
@@ -68,14 +83,17 @@ final class RetainedBatches {
       highest = Math.max(highest, entry.index());
       bytes += entry.payload().length;
     }
-    batches.add(new Retained(sequenceNr, highest, (int) Math.min(bytes, Integer.MAX_VALUE)));
+    batches.add(
+        new Retained(
+            sequenceNr, highest, (int) Math.min(bytes, Integer.MAX_VALUE), batch.entries().size()));
   }
 
   /** Entries above {@code index} are gone from the log, so nobody rests on them. */
   private void clamp(long index) {
+    lowestClamp = Math.min(lowestClamp, index);
     for (int at = batches.size() - 1; at >= 0 && batches.get(at).highestIndex() > index; at--) {
       Retained batch = batches.get(at);
-      batches.set(at, new Retained(batch.sequenceNr(), index, batch.bytes()));
+      batches.set(at, new Retained(batch.sequenceNr(), index, batch.bytes(), batch.entries()));
     }
   }
 
@@ -130,6 +148,39 @@ final class RetainedBatches {
         batches.get(first).sequenceNr(),
         batches.get(last).sequenceNr(),
         batches.get(last).highestIndex());
+  }
+
+  /** Adds the batches that were written before all of these. */
+  void prepend(RetainedBatches older) {
+    older.clamp(lowestClamp);
+    replacedIndex = Math.max(replacedIndex, older.replacedIndex);
+    batches.addAll(0, older.batches);
+    for (int at = 1; at < batches.size(); at++) {
+      Retained batch = batches.get(at);
+      long before = batches.get(at - 1).highestIndex();
+      if (batch.highestIndex() < before) { // it has no entries
+        batches.set(at, new Retained(batch.sequenceNr(), before, batch.bytes(), batch.entries()));
+      }
+    }
+  }
+
+  /**
+   * Returns the sequence number of the last batch that can be deleted, or 0 if there is none.
+   *
+   * @param firstIndex the log from this entry on stays in any case
+   * @param freeBytes the free space on the disk
+   */
+  long lastUnneeded(long firstIndex, KeptLog kept, long freeBytes) {
+    int end = Math.max(0, Math.min(firstBeyond(firstIndex - 1), batches.size() - 1));
+    long used = batches.subList(0, end).stream().mapToLong(Retained::storedBytes).sum();
+    long room = kept.allowedBytes(Math.min(freeBytes, Long.MAX_VALUE - used) + used);
+    long wanted = Math.max(kept.firstIndex() - 1, replacedIndex);
+    int oldest = Math.max(firstBeyond(wanted), end - MOST_KEPT);
+    while (end > oldest && room >= batches.get(end - 1).storedBytes()) {
+      end--;
+      room -= batches.get(end).storedBytes();
+    }
+    return end == 0 ? 0 : batches.get(end - 1).sequenceNr();
   }
 
   /** Forgets the batches up to this sequence number. */

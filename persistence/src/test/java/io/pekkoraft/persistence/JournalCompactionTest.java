@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
@@ -53,6 +54,28 @@ class JournalCompactionTest extends JournalActorFixture {
     RecoveredLog recovered = (RecoveredLog) reopen(false).next();
     assertThat(recovered)
         .isEqualTo(new RecoveredLog(FOUNDED, snapshot, batches.subList(8, 10), false));
+  }
+
+  @Test
+  void the_log_for_an_absent_member_is_read_and_limited_after_restarts()
+      throws InterruptedException {
+    Opened first = founded();
+    var unused = writeTen(first);
+    first.journal.compact(snapshotAt(6), 7, new KeptLog(3, 1 << 20, 1 << 20));
+    assertThat(first.next()).isEqualTo(snapshotAt(6));
+    awaitEvents(4, 5, 6, 7, 8, 9, 10, 11);
+
+    Opened second = reopen(false);
+    assertThat(((RecoveredLog) second.next()).batches()).hasSize(4);
+    second.journal.read(3, 1000);
+    assertThat(second.next()).isEqualTo(log.subList(2, 10));
+    second.journal.read(2, 1000);
+    assertThat(second.next()).isEqualTo(List.of());
+
+    Opened third = reopen(false);
+    assertThat(third.next()).isInstanceOf(RecoveredLog.class);
+    third.journal.compact(snapshotAt(8), 9, new KeptLog(0, 700, 1 << 20));
+    awaitEvents(6, 7, 8, 9, 10, 11);
   }
 
   @Test

@@ -177,6 +177,11 @@ public final class JournalMachine implements StateMachine, ReadAtFollowers, File
   }
 
   @Override
+  public long sizeBytes() {
+    return store.sizeBytes();
+  }
+
+  @Override
   public PreparedCommit prepareCommit(byte[] place) throws IOException {
     flush();
     return store.prepareCommit(place);

@@ -62,6 +62,11 @@ public interface OrderedStore extends StoreView {
    */
   byte @Nullable [] rollback() throws IOException;
 
+  /** Estimates the size of the store on disk. A store in memory counts as empty. */
+  default long sizeBytes() {
+    return 0;
+  }
+
   /**
    * Discards the contents and the last commit, and writes the given entries, which come in
    * ascending order. Until the next commit, a rollback or a crash leaves an empty store.

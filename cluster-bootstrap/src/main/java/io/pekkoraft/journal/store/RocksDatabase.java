@@ -169,7 +169,7 @@ final class RocksDatabase implements AutoCloseable {
 
   private void compactAll() throws IOException {
     awaitReaders(); // a compaction keeps the values that a view can see
-    long needed = call(() -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
+    long needed = sizeBytes();
     long free = Files.getFileStore(store).getUsableSpace();
     if (free < needed) { // filling the disk would stop the Raft log too
       throw new IOException(
@@ -190,6 +190,10 @@ final class RocksDatabase implements AutoCloseable {
           rocks.disableFileDeletions();
           rocks.enableFileDeletions(); // this removes the obsolete files now
         });
+  }
+
+  long sizeBytes() {
+    return call(() -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
   }
 
   private void awaitReaders() {

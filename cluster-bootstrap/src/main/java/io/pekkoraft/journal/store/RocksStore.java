@@ -206,6 +206,11 @@ public final class RocksStore implements OrderedStore {
   }
 
   @Override
+  public synchronized long sizeBytes() {
+    return working.sizeBytes();
+  }
+
+  @Override
   public synchronized byte @Nullable [] rollback() throws IOException {
     requireOpen();
     closeDatabases();

@@ -62,6 +62,14 @@ class RocksStoreTest {
     store.close();
   }
 
+  @Test
+  void the_size_counts_what_was_committed() throws IOException {
+    assertThat(store.sizeBytes()).isZero();
+    putAll(store, entries(4000, 1));
+    store.commit(PLACE);
+    assertThat(store.sizeBytes()).isGreaterThan(4000);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void writes_that_were_flushed_but_not_committed_are_undone(boolean restart) throws IOException {

@@ -2,6 +2,7 @@ package io.pekkoraft.role.context;
 
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
@@ -52,8 +53,17 @@ public interface NodePorts {
    *
    * @param firstIndex the log from this entry on
    * @param snapshots the files of the snapshots of these indexes
+   * @param forAbsent older entries, which stay only as far as there is room
    */
-  record Kept(long firstIndex, Set<Long> snapshots) {}
+  record Kept(long firstIndex, Set<Long> snapshots, KeptLog forAbsent) {
+    public Kept(long firstIndex, Set<Long> snapshots) {
+      this(firstIndex, snapshots, KeptLog.NONE);
+    }
+
+    public Kept with(KeptLog log) {
+      return new Kept(firstIndex, snapshots, log);
+    }
+  }
 
   /**
    * Keeps the descriptor of a durable snapshot and drops batches and snapshot files that it makes
@@ -97,6 +107,11 @@ public interface NodePorts {
   /** {@link Applier#storedIndex}. */
   default long storedIndex() {
     return Applier.NO_STORE;
+  }
+
+  /** {@link Applier#storedBytes}. */
+  default long storedBytes() {
+    return 0;
   }
 
   /** Whether the state machine is marked as {@link io.pekkoraft.machine.ReadAtFollowers}. */

@@ -79,7 +79,8 @@ final class HeartbeatSender {
             : Heartbeat.NOTHING_PROVEN,
         differsBy,
         differsBy == 0 ? List.of() : results.since(progress.agreedIndex(), differsBy),
-        node.durableIndex());
+        node.durableIndex(),
+        replication.sharedIndex());
   }
 
   /**

@@ -39,6 +39,28 @@ final class JournalSender {
     return position(progress, previous) == null ? previous : previous + 1;
   }
 
+  /** Whether the journal may have the log from this entry on. A witness's snapshot is cheaper. */
+  boolean mayHaveLogFrom(Progress progress, long index) {
+    return compaction.retention().hasLogFrom(index)
+        || (!progress.isWitness() && compaction.absent().mayHaveLogFrom(index));
+  }
+
+  /**
+   * The terms of the kept log are not in memory, so a conflicting tail would cost one read for each
+   * of its entries. The search skips to an entry that the follower is known to share.
+   */
+  void skipConflict(Progress progress, long refusedIndex) {
+    long shared = compaction.absent().sharedIndex();
+    long next = Math.max(shared, progress.appliedIndex()) + 1;
+    boolean isOneStep = progress.nextIndex() == refusedIndex;
+    if (shared > 0
+        && isOneStep
+        && next < refusedIndex
+        && !node.state().log().reaches(refusedIndex)) {
+      progress.probeAt(next);
+    }
+  }
+
   /** Asks the journal, unless it was asked already or the entries could not be sent at once. */
   void read(Progress progress, long from) {
     if (progress.readFrom() != from && hasRoomForARead(progress)) {
@@ -68,6 +90,7 @@ final class JournalSender {
     boolean isGone = entries.isEmpty() && read.firstIndex() <= node.state().snapshotIndex();
     if (isGone) {
       compaction.retention().lacks(read.firstIndex());
+      compaction.absent().lacks(read.firstIndex());
     }
     boolean isOfThisLog = !entries.isEmpty() && isOfThisLog(entries.get(entries.size() - 1));
     for (Progress progress : replication.followers()) {

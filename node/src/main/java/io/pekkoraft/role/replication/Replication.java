@@ -159,6 +159,10 @@ public final class Replication {
                     : neverNanos);
   }
 
+  long sharedIndex() {
+    return compaction.absent().sharedIndex();
+  }
+
   public List<Progress> followers() {
     return followers;
   }
@@ -291,7 +295,7 @@ public final class Replication {
   /** From the journal if it has the log from there on, else by a snapshot. */
   private void sendFromDisk(Progress progress, long previous) {
     long from = journal.firstToRead(progress, previous);
-    if (!compaction.retention().hasLogFrom(from)) {
+    if (!journal.mayHaveLogFrom(progress, from)) {
       snapshots.startSnapshot(progress);
     } else if (previous < mayHave(progress)) {
       // For a witness that may have no more yet, each read would only lead to the next one.
@@ -372,6 +376,7 @@ public final class Replication {
             long meet =
                 node.state().log().lastIndexWithTermAtMost(reply.conflictTerm(), reply.index());
             progress.probeAt(Math.min(Math.min(meet, reply.index()) + 1, reply.previousIndex()));
+            journal.skipConflict(progress, reply.previousIndex());
           }
           send(progress);
         });

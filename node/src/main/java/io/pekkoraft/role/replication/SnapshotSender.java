@@ -82,7 +82,11 @@ final class SnapshotSender {
     double entries = Math.max(1, log.lastIndex() - log.base().index());
     long most = compaction.budget().bytesAfterCut();
     boolean catchesUp = false;
+    long shared = Math.min(node.state().commitIndex(), node.durableIndex());
     for (Progress progress : replication.followers()) {
+      if (!progress.isWitness()) {
+        shared = Math.min(shared, progress.matchIndex());
+      }
       boolean answers =
           nowNanos - progress.ackedSentNanos() < node.settings().electionTimeoutNanos();
       double lagBytes =
@@ -97,5 +101,6 @@ final class SnapshotSender {
       catchesUp |= answers && lagBytes > most && retention.of(progress.follower) == null;
     }
     compaction.followerCatchesUp(catchesUp);
+    compaction.absent().allHave(shared);
   }
 }

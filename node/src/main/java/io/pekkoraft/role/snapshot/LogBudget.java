@@ -27,14 +27,21 @@ public final class LogBudget {
   private final NodePorts ports;
   private final Applying applying;
   private final Retention retention;
+  private final StateSize stateSize;
   private final long configuredBytes;
   private final UnloadRule unloading;
 
-  LogBudget(NodeContext node, NodePorts ports, Applying applying, Retention retention) {
+  LogBudget(
+      NodeContext node,
+      NodePorts ports,
+      Applying applying,
+      Retention retention,
+      StateSize stateSize) {
     this.node = node;
     this.ports = ports;
     this.applying = applying;
     this.retention = retention;
+    this.stateSize = stateSize;
     // The size of all rooms together must not overflow.
     this.configuredBytes = Math.min(node.settings().retainedLogBytes(), Long.MAX_VALUE / MAX_ROOMS);
     this.unloading = new UnloadRule(configuredBytes);
@@ -100,7 +107,8 @@ public final class LogBudget {
    */
   boolean needsSnapshot(long appliedIndex, boolean followerCatchesUp) {
     RaftLog log = log();
-    if (log.unloadedBytes() > diskBytes() && appliedIndex >= log.unloadedIndex()) {
+    if (log.unloadedBytes() > stateSize.intervalShare() * diskBytes()
+        && appliedIndex >= log.unloadedIndex()) {
       boolean isNeeded = followerCatchesUp || retention.keepsLog();
       if (!isNeeded || log.unloadedBytes() > ROOMS_FOR_FOLLOWERS * diskBytes()) {
         return true;
@@ -110,7 +118,15 @@ public final class LogBudget {
   }
 
   private boolean isFull(boolean followerCatchesUp) {
-    return log().retainedBytes() > (followerCatchesUp ? ROOMS_FOR_FOLLOWERS : 1) * heapBytes(1);
+    // A cut leaves half of the room filled, so the interval is the other half.
+    double rooms = followerCatchesUp ? ROOMS_FOR_FOLLOWERS : (1 + stateSize.intervalShare()) / 2;
+    return log().retainedBytes() > rooms * heapBytes(1);
+  }
+
+  /** Whether the settings ask for a snapshot, this many entries and this long after the last. */
+  boolean isDue(long entries, long nanos) {
+    double share = stateSize.intervalShare();
+    return node.settings().snapshots().isDue((long) (entries / share), (long) (nanos / share));
   }
 
   /** Whether the log is full because other groups have taken a part of its room. */

@@ -53,6 +53,8 @@ public final class LogCompaction implements Applying.Listener {
   private @Nullable SnapshotDescriptor installed;
   private final LogBudget budget;
   private final Retention retention;
+  private final StateSize stateSize;
+  private final AbsentMembers absent;
   private final StateExport export;
   private final ApplyStall applyStall;
 
@@ -72,7 +74,9 @@ public final class LogCompaction implements Applying.Listener {
     this.ports = ports;
     this.applying = applying;
     this.retention = new Retention(node, () -> budget().diskBytes());
-    this.budget = new LogBudget(node, ports, applying, retention);
+    this.stateSize = new StateSize(node, ports);
+    this.absent = new AbsentMembers(node, stateSize);
+    this.budget = new LogBudget(node, ports, applying, retention, stateSize);
     this.export = new StateExport(node, retention);
     this.applyStall = new ApplyStall(node);
     this.takenNanos = ports.monotonicNanos();
@@ -102,6 +106,10 @@ public final class LogCompaction implements Applying.Listener {
   /** What stays on disk for members that catch up. */
   public Retention retention() {
     return retention;
+  }
+
+  public AbsentMembers absent() {
+    return absent;
   }
 
   /** {@link NodePorts#readLog}. */
@@ -273,11 +281,8 @@ public final class LogCompaction implements Applying.Listener {
 
   private boolean isDue(NodeState state) {
     return !followerCatchesUp
-        && node.settings()
-            .snapshots()
-            .isDue(
-                applying.appliedIndex() - state.snapshotIndex(),
-                node.monotonicNanos() - takenNanos);
+        && budget.isDue(
+            applying.appliedIndex() - state.snapshotIndex(), node.monotonicNanos() - takenNanos);
   }
 
   private boolean mayTake() {
@@ -446,7 +451,8 @@ public final class LogCompaction implements Applying.Listener {
     SnapshotDescriptor snapshot = descriptor(state, taken);
     long before = size(state.log());
     node.record(new RaftEvent.LogCompacted(snapshot, budget.firstIndexToKeep(taken.index())));
-    ports.compact(snapshot, export.cut(snapshot, before - size(state.log())));
+    ports.compact(
+        snapshot, export.cut(snapshot, before - size(state.log())).with(absent.keptLog()));
   }
 
   private static long size(RaftLog log) {

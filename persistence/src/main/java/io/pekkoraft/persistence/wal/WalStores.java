@@ -137,6 +137,23 @@ public final class WalStores implements Extension {
     return found == null ? () -> {} : found.watch(persistenceId, onLoss);
   }
 
+  /**
+   * Returns the free space that a journal may still use: 0 if its log has failed, and {@link
+   * Long#MAX_VALUE} for other plug-ins.
+   */
+  public static long freeBytes(org.apache.pekko.actor.ActorSystem system, Config journal) {
+    if (!isWal(journal)) {
+      return Long.MAX_VALUE;
+    }
+    WalSettings settings = WalSettings.from(journal, system.settings().config());
+    try {
+      return get(system).store(settings.directory()).usableBytes() - settings.freeSpaceReserve();
+    } catch (IOException | IllegalStateException failure) {
+      LOG.warn("The free space of [{}] is unknown", settings.directory(), failure);
+      return 0;
+    }
+  }
+
   private static boolean isWal(Config journal) {
     return journal.getString("class").equals(WalJournal.class.getName());
   }

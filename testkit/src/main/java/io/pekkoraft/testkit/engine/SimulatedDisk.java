@@ -4,6 +4,7 @@ import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.RecoveredLog;
@@ -158,11 +159,22 @@ public final class SimulatedDisk {
     return true;
   }
 
-  /** But for the log from an entry on. */
-  void dropReplacedBatches(long firstIndex) {
+  /** But for the log from an entry on, and for as much of the kept log as is allowed. */
+  void dropReplacedBatches(long firstIndex, KeptLog kept) {
     int dropped = 0;
     while (dropped < replaced && endsBy(batches.get(dropped), firstIndex - 1)) {
       dropped++;
+    }
+    long room = kept.allowedBytes(Long.MAX_VALUE);
+    int unwanted = 0;
+    while (unwanted < dropped && endsBy(batches.get(unwanted), kept.firstIndex() - 1)) {
+      unwanted++;
+    }
+    for (; dropped > unwanted; dropped--) {
+      room -= batches.get(dropped - 1).entries().stream().mapToLong(LogEntry::payloadBytes).sum();
+      if (room < 0) {
+        break;
+      }
     }
     batches.subList(0, dropped).clear();
     replaced -= dropped;

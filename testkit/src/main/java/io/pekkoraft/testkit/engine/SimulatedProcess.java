@@ -209,6 +209,11 @@ public final class SimulatedProcess implements NodePorts {
     return machine.storedIndex();
   }
 
+  @Override
+  public long storedBytes() {
+    return machine.storedBytes();
+  }
+
   public void slowApply(long factor, long longestNanos) {
     machine.slow(factor, longestNanos);
   }

@@ -90,6 +90,10 @@ final class SimulatedStateMachine {
     return applier.storedIndex();
   }
 
+  long storedBytes() {
+    return applier.storedBytes();
+  }
+
   boolean hasEffects() {
     return applier.own().effectIndex() > 0;
   }

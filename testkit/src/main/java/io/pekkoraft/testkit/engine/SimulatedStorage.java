@@ -165,7 +165,7 @@ public final class SimulatedStorage {
   }
 
   private void afterDescriptor(SimulatedDisk disk, Kept kept) {
-    disk.dropReplacedBatches(kept.firstIndex());
+    disk.dropReplacedBatches(kept.firstIndex(), kept.forAbsent());
     tellDisk();
     onDisk(simulation.options().diskLatency(), () -> disk.deleteOldFiles(kept.snapshots()));
   }

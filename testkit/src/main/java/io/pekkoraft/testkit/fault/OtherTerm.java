@@ -67,7 +67,8 @@ record OtherTerm(long term) implements PeerMessage.Visitor<PeerMessage> {
         heartbeat.provenNanos(),
         heartbeat.resultsThrough(),
         heartbeat.results(),
-        heartbeat.durableIndex());
+        heartbeat.durableIndex(),
+        heartbeat.sharedIndex());
   }
 
   @Override

@@ -71,6 +71,11 @@ final class ScriptedPorts implements NodePorts {
   }
 
   @Override
+  public long storedBytes() {
+    return honest.storedBytes();
+  }
+
+  @Override
   public void write(long ticket, LogBatch batch) {
     honest.write(ticket, batch);
   }

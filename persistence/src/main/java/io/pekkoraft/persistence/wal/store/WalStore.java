@@ -308,6 +308,11 @@ public final class WalStore implements AutoCloseable {
     return writer.counters();
   }
 
+  /** The free space on the disk of this store. */
+  public long usableBytes() throws IOException {
+    return storage.usableBytes();
+  }
+
   public void closeQuietly() {
     try {
       close();

@@ -1,0 +1,25 @@
+package io.pekkoraft.log;
+
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * The log that should stay on disk for absent members, although a snapshot covers it. If it does
+ * not fit, its oldest entries are deleted.
+ *
+ * @param firstIndex the first entry that an absent member may need
+ * @param maxBytes the configured limit
+ * @param stateBytes the size of the state. A larger log costs more to send than a snapshot
+ */
+@InternalApi
+public record KeptLog(long firstIndex, long maxBytes, long stateBytes) {
+  public static final KeptLog NONE = new KeptLog(Long.MAX_VALUE, 0, 0);
+
+  /**
+   * Returns how much may stay. The log leaves space for a snapshot, and takes half of the rest.
+   *
+   * @param freeBytes the space that would be free if nothing were kept
+   */
+  public long allowedBytes(long freeBytes) {
+    return Math.min(Math.min(maxBytes, stateBytes), Math.max(0, freeBytes - stateBytes) / 2);
+  }
+}
