@@ -27,6 +27,11 @@ final class Rejoin {
       " No other member votes, so keep this data directory. Put back what is missing, or stop this"
           + " process and run bin/raft recover; if too little is left for that, restore a backup.";
 
+  /** A log that has lost events of unknown groups cannot tell a new group from one of those. */
+  private static final String DELETE_IF_NEW =
+      " If this group is new and has never had any data, stop it, call PekkoRaft.delete"
+          + " for it, and then start it again.";
+
   private static final String COMES_BACK = "this member comes back as a new one, since ";
 
   /** In a row, without voting in between. */
@@ -66,7 +71,8 @@ final class Rejoin {
 
   /** The formation has found the loss. The run ends even if the member does not come back. */
   void afterLoss(String reason) {
-    String whatHelps = membership.isAlone() ? RECOVER_OR_RESTORE : REMOVE_AND_JOIN;
+    String ifNew = membership.directory().wasStarted() ? "" : DELETE_IF_NEW;
+    String whatHelps = membership.isAlone() ? RECOVER_OR_RESTORE + ifNew : REMOVE_AND_JOIN;
     Rejoining ending = new Rejoining(reason);
     // The member's log may report the same damage, before or after this.
     lifecycle.endRun(

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.OperatedGroup;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.Disk;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +42,32 @@ class GrownGroupTest {
     group.write("a");
     assertThat(group.members("b")).isEqualTo("a, b, c");
     assertThat(group.failures).isEmpty();
+  }
+
+  private RaftStatus startNewGroup() {
+    RaftMember member =
+        group.cluster.on("a", system -> PekkoRaft.get(system).start("new", new Structures()));
+    group.elapse(5);
+    return ask(raft -> member.status());
+  }
+
+  private <T> T ask(Function<PekkoRaft, CompletionStage<T>> request) {
+    CompletionStage<T> answer =
+        group.cluster.on("a", system -> request.apply(PekkoRaft.get(system)));
+    return group.cluster.await("an answer", Duration.ofSeconds(30), answer);
+  }
+
+  @Test
+  void a_new_group_on_a_log_that_was_damaged_is_refused_with_advice_that_works() {
+    GroupIdentity established = grow();
+    group.restartWithoutLog("a");
+    awaitReturnOfFounder(established);
+
+    assertThat(startNewGroup().toString()).contains("FAILED", "PekkoRaft.delete");
+
+    ask(raft -> raft.group("new").orElseThrow().stop(Duration.ofSeconds(20)));
+    ask(raft -> raft.delete("new", Duration.ofSeconds(20)));
+    assertThat(startNewGroup().role()).isEqualTo(RaftStatus.Role.LEADER);
   }
 
   @Test
