@@ -9,10 +9,12 @@ import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.journal.client.BatchingJournalClient;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.machine.JournalMachine;
+import io.pekkoraft.journal.store.DamagedFiles;
 import io.pekkoraft.journal.store.MemoryStore;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.RocksStore;
 import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.time.Deadlines;
 import java.io.IOException;
@@ -185,7 +187,8 @@ public final class JournalGroup implements SystemGroup {
   }
 
   private Started host(DataDirectory data) {
-    MemberStore store = new MemberStore(() -> open(data.store(name())));
+    MemberStore store =
+        new MemberStore(() -> open(data.store(name())), () -> setAside(data.store(name())));
     data.beforeReplacing(name(), store::release);
     // These callbacks run in reverse order, so the store is closed before the directory is
     // unlocked.
@@ -207,9 +210,22 @@ public final class JournalGroup implements SystemGroup {
     if (settings.usesRocksDb()) {
       return RocksStore.open(directory, settings.store());
     }
+    return MemoryStore.open(storage(directory));
+  }
+
+  private Storage storage(Path directory) throws IOException {
     ClassLoader loader = here.system().dynamicAccess().classLoader();
-    return MemoryStore.open(
-        StorageProvider.named(settings.storageProvider(), loader).open(directory));
+    return StorageProvider.named(settings.storageProvider(), loader).open(directory);
+  }
+
+  private void setAside(Path directory) throws IOException {
+    if (settings.usesRocksDb()) {
+      DamagedFiles.setAside(directory);
+    } else {
+      try (Storage files = storage(directory)) {
+        DamagedFiles.setAside(files, files.list());
+      }
+    }
   }
 
   /** A quiet journal seldom fills its log, and files with deleted data go only at a commit. */

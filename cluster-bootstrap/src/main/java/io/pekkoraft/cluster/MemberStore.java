@@ -3,6 +3,7 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.StoreDamagedException;
 import io.pekkoraft.journal.store.StoreView;
 import io.pekkoraft.persistence.file.StateFile;
 import java.io.IOException;
@@ -24,11 +25,19 @@ final class MemberStore implements OrderedStore {
     OrderedStore open() throws IOException;
   }
 
+  /** Sets the files of the closed store aside. */
+  interface Mover {
+    void setAside() throws IOException;
+  }
+
   private final Opener opener;
+  private final Mover mover;
+  private volatile @Nullable IOException damageAtOpen;
   private volatile @Nullable OrderedStore store;
   private boolean isClosed;
 
-  MemberStore(Opener opener) {
+  MemberStore(Opener opener, Mover mover) {
+    this.mover = mover;
     this.opener = opener;
   }
 
@@ -56,6 +65,7 @@ final class MemberStore implements OrderedStore {
   synchronized void release() {
     OrderedStore present = store;
     store = null;
+    damageAtOpen = null;
     if (present != null) {
       present.close();
     }
@@ -69,7 +79,26 @@ final class MemberStore implements OrderedStore {
 
   @Override
   public byte @Nullable [] rollback() throws IOException {
-    return open().rollback();
+    try {
+      return open().rollback();
+    } catch (StoreDamagedException e) {
+      damageAtOpen = e;
+      throw e;
+    }
+  }
+
+  @Override
+  public @Nullable IOException damage() {
+    OrderedStore present = store;
+    return damageAtOpen != null || present == null ? damageAtOpen : present.damage();
+  }
+
+  @Override
+  public synchronized void setAside() throws IOException {
+    if (!isClosed) {
+      release();
+      mover.setAside();
+    }
   }
 
   @Override
@@ -125,6 +154,11 @@ final class MemberStore implements OrderedStore {
   @Override
   public void scan(byte[] from, byte[] to, Visitor visitor) {
     opened().scan(from, to, visitor);
+  }
+
+  @Override
+  public boolean scanBounded(byte[] from, byte[] to, int maxDeleted, Visitor visitor) {
+    return opened().scanBounded(from, to, maxDeleted, visitor);
   }
 
   @Override

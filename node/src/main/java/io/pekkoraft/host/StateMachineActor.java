@@ -1,19 +1,13 @@
 package io.pekkoraft.host;
 
-import io.pekkoraft.api.CapturedState;
-import io.pekkoraft.api.CommandContext;
-import io.pekkoraft.api.DurableState;
-import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
-import io.pekkoraft.machine.MachineAdapter;
-import io.pekkoraft.machine.SessionUsage;
+import io.pekkoraft.machine.BackgroundReads;
 import io.pekkoraft.machine.SnapshotFileAccess;
-import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
@@ -24,17 +18,12 @@ import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.persistence.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -103,6 +92,14 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
+  /** A read in the background has ended. */
+  private record ReadEnded() implements Command {
+    @Override
+    public @Nullable NodeCommand perform(Applier applier) {
+      return applier.checkStore();
+    }
+  }
+
   /** On a thread of its own always: nobody knows what the application does there. */
   record CarryOut() implements Command {
     @Override
@@ -155,6 +152,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   /** Commits do not share the snapshot writer, where an export may take minutes. */
   private final BackgroundWorker committer;
 
+  private final BackgroundReads slowReads;
+
   /** What is left of each query. */
   private final Deque<Deque<ReadRequest>> reads = new ArrayDeque<>();
 
@@ -179,12 +178,23 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     this.node = node;
     this.monotonicNanos = monotonicNanos;
     this.committer = new BackgroundWorker(context, "committer");
+    BackgroundWorker reader = new BackgroundWorker(context, "reader");
+    ActorRef<Command> self = context.getSelf();
+    this.slowReads =
+        new BackgroundReads(
+            applier,
+            task ->
+                reader.run(
+                    () -> {
+                      task.run();
+                      self.tell(new ReadEnded());
+                    }));
   }
 
   static Applier applier(
       StateMachine stateMachine, SnapshotFiles files, SnapshotPace pace, GroupIdentity group) {
     return new Applier(
-        new Machine(stateMachine, stateMachine.newestVersion(), pace),
+        new ApplicationMachine(stateMachine, stateMachine.newestVersion(), pace),
         new Files(files, pace),
         group);
   }
@@ -232,6 +242,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
         .onMessage(Query.class, this::onQuery)
         .onMessage(GoOn.class, goOn -> onGoOn())
         .onMessage(Restore.class, this::onRestore)
+        .onMessage(ReadEnded.class, this::onReadEnded)
         .onMessage(TakeSnapshot.class, this::isCommit, take -> onCommit())
         .onMessage(Command.class, this::onOther)
         .onSignal(PostStop.class, stop -> onStop())
@@ -252,6 +263,12 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     return this;
   }
 
+  private Behavior<Command> onReadEnded(ReadEnded ended) {
+    tell(ended.perform(applier));
+    slowReads.proceed();
+    return this;
+  }
+
   private Behavior<Command> onGoOn() {
     isTurnOver = false;
     readNanos = 0;
@@ -262,6 +279,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   /** No read is to see an older state than one before it. */
   private Behavior<Command> onRestore(Restore restore) {
     read(Long.MAX_VALUE);
+    slowReads.finish();
     return onOther(restore);
   }
 
@@ -280,6 +298,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   private Behavior<Command> done(@Nullable NodeCommand report) {
     readNanos = 0;
     tell(report);
+    tell(applier.checkStore());
     unfinished.decrementAndGet();
     return this;
   }
@@ -297,7 +316,10 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
         continue;
       }
       long began = monotonicNanos.getAsLong();
-      tell(applier.query(List.of(next)));
+      if (!slowReads.take(next)) {
+        tell(applier.query(List.of(next)));
+      }
+      tell(applier.checkStore());
       long nanos = monotonicNanos.getAsLong() - began;
       took(nanos);
       readNanos += nanos;
@@ -333,93 +355,6 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     if (report instanceof NodeCommand.StateMachineFailed failed
         && UserCode.isFatal(failed.cause())) {
       throw (Error) failed.cause();
-    }
-  }
-
-  /** The application's state machine, as the applier needs it. */
-  private record Machine(StateMachine stateMachine, int version, SnapshotPace pace)
-      implements MachineAdapter {
-
-    @Override
-    public long stateHash() {
-      return stateMachine.hashOfState();
-    }
-
-    @Override
-    public @Nullable VaryingResults varyingResults() {
-      return stateMachine instanceof VaryingResults varying ? varying : null;
-    }
-
-    @Override
-    public void useVersion(int inForce) {
-      stateMachine.useVersion(inForce);
-    }
-
-    @Override
-    public void sessionsUse(long bytes, Predicate<String> knowsKey) {
-      if (stateMachine instanceof SessionUsage interested) {
-        interested.sessionsUse(bytes, knowsKey);
-      }
-    }
-
-    @Override
-    public byte[] apply(CommandContext context, LogEntry command) {
-      return Objects.requireNonNull(
-          stateMachine.apply(context, command.payload()),
-          () ->
-              stateMachine.getClass().getName() + ".apply returned null, not even an empty array");
-    }
-
-    @Override
-    public void timer(CommandContext context, String name) {
-      stateMachine.timer(context, name);
-    }
-
-    @Override
-    public void sessionEnded(CommandContext context, long session) {
-      stateMachine.sessionEnded(context, session);
-    }
-
-    @Override
-    public CompletionStage<?> carryOut(Effect effect) {
-      CompletionStage<?> done =
-          UserCode.<CompletionStage<?>>call(
-              () -> stateMachine.carryOut(effect), CompletableFuture::failedFuture);
-      return done.whenComplete(
-          (result, failure) -> {
-            if (failure != null) {
-              LOG.warn("effect {} failed, and will be tried again", effect.id(), failure);
-            }
-          });
-    }
-
-    @Override
-    public byte[] query(byte[] query) {
-      return Objects.requireNonNull(
-          stateMachine.query(query),
-          () ->
-              stateMachine.getClass().getName() + ".query returned null, not even an empty array");
-    }
-
-    @Override
-    public void writeSnapshot(OutputStream out) throws IOException {
-      stateMachine.writeSnapshot(out);
-    }
-
-    @Override
-    public @Nullable CapturedState capture() {
-      CapturedState captured = stateMachine.capture();
-      return captured == null ? null : pace.paced(captured);
-    }
-
-    @Override
-    public @Nullable DurableState store() {
-      return stateMachine instanceof DurableState store ? store : null;
-    }
-
-    @Override
-    public void restore(long index, InputStream in) throws IOException {
-      stateMachine.restore(in);
     }
   }
 

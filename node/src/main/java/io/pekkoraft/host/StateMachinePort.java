@@ -3,6 +3,7 @@ package io.pekkoraft.host;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.SlowQueries;
 import io.pekkoraft.message.NodeCommand;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -63,6 +64,9 @@ final class StateMachinePort {
 
   /** What the state machine says; false if it throws, which is always safe. */
   static boolean appliesQuickly(StateMachine stateMachine) {
+    if (stateMachine instanceof SlowQueries) {
+      return false; // its actor captures views whenever a read has ended
+    }
     return UserCode.call(
         stateMachine::appliesQuickly,
         thrown -> {

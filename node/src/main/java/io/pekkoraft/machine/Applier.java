@@ -2,7 +2,6 @@ package io.pekkoraft.machine;
 
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.ChainHash;
@@ -17,7 +16,6 @@ import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -49,6 +47,7 @@ public final class Applier {
   private final MachineAdapter machine;
   private final SnapshotFileAccess files;
   private final StateWriting writing;
+  private final QueryAnswers answers;
 
   /** Null if the state is in memory alone. */
   private final @Nullable OwnStore store;
@@ -68,6 +67,7 @@ public final class Applier {
     this.files = files;
     this.writing = new StateWriting(machine, files);
     DurableState durable = machine.store();
+    this.answers = new QueryAnswers(machine, durable);
     this.store = durable == null ? null : new OwnStore(durable, machine, group);
   }
 
@@ -118,7 +118,7 @@ public final class Applier {
     } else if (stopped == null && store == null && appliedIndex == 0 && first == null) {
       first = writing.inMemory(own);
     }
-    Set<Long> skipped = skippedBy(entries);
+    Set<Long> skipped = SkippedEntry.indexesIn(entries);
     int[] results = new int[entries.size()];
     boolean hasResults = skipped.isEmpty(); // else they are of two histories
     for (int i = 0; i < entries.size(); i++) {
@@ -150,7 +150,8 @@ public final class Applier {
           }
         } catch (Throwable e) {
           stopped = "the state machine failed at this entry, " + entry.index() + ": " + e;
-          failure = new NodeCommand.StateMachineFailed(entry.index(), e);
+          Throwable cause = store == null ? e : store.explain(e);
+          failure = new NodeCommand.StateMachineFailed(entry.index(), cause);
         }
       }
       if (stopped == null) {
@@ -235,6 +236,7 @@ public final class Applier {
   private NodeCommand restore(OwnStore from, SnapshotDescriptor snapshot) {
     long index = snapshot.index();
     try {
+      from.setAsideIfDamaged(snapshot);
       StatePosition found = goBack(from, index, snapshot.chainHash());
       if (found.reaches(index, snapshot.chainHash())) {
         appliedIndex = index;
@@ -276,17 +278,26 @@ public final class Applier {
    * @return null if there is nothing to say
    */
   public @Nullable NodeCommand query(List<ReadRequest> reads) {
-    for (ReadRequest read : reads) {
-      byte[] query = read.command();
-      if (!read.isDone()) { // else the query may be gone
-        try {
-          read.complete(answer(query));
-        } catch (VirtualMachineError fatal) {
-          return new NodeCommand.StateMachineFailed(appliedIndex, fatal);
-        }
-      }
+    try {
+      answers.answer(reads, stateIndex(), stopped);
+      return null;
+    } catch (VirtualMachineError fatal) {
+      return new NodeCommand.StateMachineFailed(appliedIndex, fatal);
     }
-    return null;
+  }
+
+  QueryAnswers answers() {
+    return answers;
+  }
+
+  boolean isStopped() {
+    return stopped != null;
+  }
+
+  /** Stops applying if a query, a commit or an export has found the store damaged. */
+  public @Nullable NodeCommand checkStore() {
+    StateLostException lost = stopped == null && store != null ? store.damage() : null;
+    return lost == null || appliedIndex == 0 ? null : failed(appliedIndex, lost);
   }
 
   /**
@@ -298,21 +309,6 @@ public final class Applier {
     return stopped == null && stateIndex() == appliedIndex
         ? carryingOut.goOn(own.effects().waiting(), machine::carryOut)
         : List.of();
-  }
-
-  private ReadOutcome answer(byte[] query) {
-    if (stopped != null) {
-      return new ReadOutcome.Refused(new Outcome.MemberFailed(stopped));
-    }
-    try {
-      return new ReadOutcome.Answered(stateIndex(), machine.query(query));
-    } catch (UnsupportedOperationException e) {
-      return new ReadOutcome.Refused(new Outcome.Rejected(String.valueOf(e.getMessage())));
-    } catch (Throwable e) {
-      UserCode.rethrowIfFatal(e);
-      return new ReadOutcome.Refused(
-          new Outcome.Rejected("the state machine threw at this read: " + e));
-    }
   }
 
   private NodeCommand.Applied applied(int[] results) {
@@ -350,17 +346,6 @@ public final class Applier {
     return entry.kind().mayHoldCommand()
         ? new Outcome.Indeterminate("committed, and not applied here: " + why)
         : new Outcome.Committed(entry.index(), NOTHING);
-  }
-
-  private static Set<Long> skippedBy(List<LogEntry> entries) {
-    Set<Long> skipped = Set.of();
-    for (int i = 0; i < entries.size(); i++) {
-      if (entries.get(i).kind() == LogEntry.Kind.SKIP) {
-        skipped = skipped.isEmpty() ? new HashSet<>() : skipped;
-        skipped.add(SkippedEntry.ofPayload(entries.get(i).payload()).index());
-      }
-    }
-    return skipped;
   }
 
   /**

@@ -2,9 +2,11 @@ package io.pekkoraft.machine;
 
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.PreparedCommit;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.NodeCommand;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -75,7 +77,7 @@ final class OwnStore {
    */
   StatePosition rollBack(long index, long hash) throws IOException {
     finishBackgroundCommit();
-    byte[] place = state.rollback();
+    byte[] place = rollBackUndamaged();
     StatePosition found = place == null ? StatePosition.before(group) : StatePosition.read(place);
     if (!found.group().hasSameNames(group)) {
       throw new IOException(
@@ -165,6 +167,49 @@ final class OwnStore {
     if (background != null) {
       background.finish(); // the background task still reports the outcome
       background = null;
+    }
+  }
+
+  private byte @Nullable [] rollBackUndamaged() throws IOException {
+    requireUndamaged();
+    try {
+      return state.rollback();
+    } catch (IOException | RuntimeException e) {
+      requireUndamaged();
+      throw e;
+    }
+  }
+
+  private void requireUndamaged() throws StateLostException {
+    StateLostException lost = damage();
+    if (lost != null) {
+      throw lost;
+    }
+  }
+
+  /** Null unless the store has found that it is damaged. */
+  @Nullable StateLostException damage() {
+    IOException found = state instanceof ReplaceableStore store ? store.damage() : null;
+    return found == null ? null : new StateLostException(String.valueOf(found.getMessage()));
+  }
+
+  /**
+   * Blames a damaged store rather than the command, which the operator must not be told to skip.
+   */
+  Throwable explain(Throwable thrown) {
+    StateLostException lost = UserCode.isFatal(thrown) ? null : damage();
+    if (lost == null) {
+      return thrown;
+    }
+    markUnusable();
+    return lost;
+  }
+
+  /** A damaged store may be the only copy, so it stays until a snapshot can take its place. */
+  void setAsideIfDamaged(SnapshotDescriptor replacement) throws IOException {
+    finishBackgroundCommit();
+    if (replacement.hasState() && damage() != null) {
+      ((ReplaceableStore) state).setAside();
     }
   }
 }

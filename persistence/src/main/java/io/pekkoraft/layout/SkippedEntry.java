@@ -3,6 +3,9 @@ package io.pekkoraft.layout;
 import com.esotericsoftware.kryo.kryo5.io.Input;
 import com.esotericsoftware.kryo.kryo5.io.Output;
 import io.pekkoraft.log.LogEntry;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * The payload of an entry of kind {@link LogEntry.Kind#SKIP}: index (counter) and chain hash (8
@@ -37,5 +40,17 @@ public record SkippedEntry(long index, long chainHash) {
     } catch (RuntimeException e) {
       throw new MalformedBytesException("no entry to skip can be read: " + e.getMessage(), e);
     }
+  }
+
+  /** The indexes of the entries that are skipped by those in the list. */
+  public static Set<Long> indexesIn(List<LogEntry> entries) {
+    Set<Long> skipped = Set.of();
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i).kind() == LogEntry.Kind.SKIP) {
+        skipped = skipped.isEmpty() ? new HashSet<>() : skipped;
+        skipped.add(ofPayload(entries.get(i).payload()).index());
+      }
+    }
+    return skipped;
   }
 }

@@ -8,6 +8,7 @@ import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.protocol.SnapshotHeader;
 import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -19,12 +20,10 @@ import java.util.function.Predicate;
 final class EntitySnapshotTable {
   private final OrderedStore store;
   private final UploadTable uploads;
-  private final int maxKeys;
 
-  EntitySnapshotTable(OrderedStore store, UploadTable uploads, int maxKeys) {
+  EntitySnapshotTable(OrderedStore store, UploadTable uploads) {
     this.store = store;
     this.uploads = uploads;
-    this.maxKeys = maxKeys;
   }
 
   OperationResult addPart(long bootId, JournalOperation.AddPart add) {
@@ -76,7 +75,7 @@ final class EntitySnapshotTable {
       return continueWith(criteria.maxSequenceNr());
     }
     List<SnapshotHeader> headers = new ArrayList<>();
-    newestFirst(id, SnapshotCriteria.ALL, header -> !headers.add(header));
+    newestFirst(store, id, SnapshotCriteria.ALL, header -> !headers.add(header));
     if (headers.isEmpty()) {
       return OperationResult.DONE;
     }
@@ -87,6 +86,7 @@ final class EntitySnapshotTable {
       return continueWith(newest);
     }
     newestFirst(
+        store,
         id,
         criteria,
         header -> {
@@ -105,10 +105,11 @@ final class EntitySnapshotTable {
         : OperationResult.DONE;
   }
 
-  byte[] snapshotOf(PageQuery.SnapshotOf query) {
+  static byte[] snapshotOf(StoreView store, int maxKeys, PageQuery.SnapshotOf query) {
     PageBuilder page = new PageBuilder(1, 0);
     List<SnapshotHeader> skipped = new ArrayList<>();
     newestFirst(
+        store,
         query.persistenceId(),
         query.criteria(),
         header -> {
@@ -128,8 +129,8 @@ final class EntitySnapshotTable {
   }
 
   /** Visits the snapshots with the selected sequence numbers, until the visitor returns false. */
-  private void newestFirst(
-      String id, SnapshotCriteria criteria, Predicate<SnapshotHeader> visitor) {
+  private static void newestFirst(
+      StoreView store, String id, SnapshotCriteria criteria, Predicate<SnapshotHeader> visitor) {
     long min = Math.max(0, criteria.minSequenceNr());
     if (min <= criteria.maxSequenceNr()) {
       byte[] prefix = StoreKeys.snapshots(id);

@@ -13,6 +13,7 @@ import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,19 +22,12 @@ final class EventTable {
   private final OrderedStore store;
   private final JournalCounters counters;
   private final HeadTable heads;
-  private final StampScan scan;
   private final int emptyHeads;
 
-  EventTable(
-      OrderedStore store,
-      JournalCounters counters,
-      HeadTable heads,
-      StampScan scan,
-      int emptyHeads) {
+  EventTable(OrderedStore store, JournalCounters counters, HeadTable heads, int emptyHeads) {
     this.store = store;
     this.counters = counters;
     this.heads = heads;
-    this.scan = scan;
     this.emptyHeads = emptyHeads;
   }
 
@@ -179,9 +173,8 @@ final class EventTable {
     return head.deletedTo == to ? OperationResult.DONE : more;
   }
 
-  byte[] eventsOf(PageQuery.EventsOf query) {
+  static byte[] eventsOf(StoreView store, EntityHead head, PageQuery.EventsOf query) {
     String id = query.persistenceId();
-    EntityHead head = heads.get(id);
     long from = Math.max(query.from(), head.deletedTo + 1);
     long to = Math.min(query.to(), head.highest);
     PageBuilder page = new PageBuilder(query.max(), Math.max(from, to + 1));
@@ -203,7 +196,7 @@ final class EventTable {
     return page.encode(head.highest);
   }
 
-  byte[] eventsAfter(PageQuery.EventsAfter query) {
+  static byte[] eventsAfter(StoreView store, StampScan scan, PageQuery.EventsAfter query) {
     StampSelection selection = query.selection();
     return scan.page(
         StoreKeys.eventIndex(selection.byTag(), selection.name()),
@@ -213,7 +206,7 @@ final class EventTable {
             out.putText(StoreKeys.nameOf(key)).putRaw(StampScan.referenced(store, key)));
   }
 
-  byte[] idsAfter(PageQuery.IdsAfter query) {
+  static byte[] idsAfter(StampScan scan, PageQuery.IdsAfter query) {
     return scan.page(
         StoreKeys.IDS,
         query.window(),

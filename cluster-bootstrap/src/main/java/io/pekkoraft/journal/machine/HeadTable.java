@@ -1,9 +1,11 @@
 package io.pekkoraft.journal.machine;
 
 import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.StoreView;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The heads in the store, behind a cache of the most recently used ones. A changed head is written
@@ -23,9 +25,15 @@ final class HeadTable {
   /** Returns the head, which is all zeros if there is none. After a change, call {@link #put}. */
   EntityHead get(String id) {
     EntityHead head = cached.get(id);
-    if (head != null) {
-      return head;
-    }
+    return head == null ? read(store, id) : head;
+  }
+
+  @Nullable EntityHead copyIfCached(String id) {
+    EntityHead head = cached.get(id);
+    return head == null ? null : EntityHead.decode(head.encode());
+  }
+
+  static EntityHead read(StoreView store, String id) {
     byte[] stored = store.get(StoreKeys.head(id));
     return stored == null ? new EntityHead() : EntityHead.decode(stored);
   }

@@ -11,7 +11,10 @@ import io.pekkoraft.journal.protocol.MigrationOperation;
 import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.StoreView;
 import io.pekkoraft.machine.ReadAtFollowers;
+import io.pekkoraft.machine.ReplaceableStore;
+import io.pekkoraft.machine.SlowQueries;
 import io.pekkoraft.persistence.file.StateFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * a result that says so. From then on nothing is caught: a failure of the store concerns only this
  * member, so it must stop the member and never become a result.
  */
-public final class JournalMachine implements StateMachine, ReadAtFollowers, FileBackedState {
+public final class JournalMachine
+    implements StateMachine, ReadAtFollowers, SlowQueries, ReplaceableStore, FileBackedState {
 
   /**
    * The sizes that tests make small.
@@ -46,6 +50,7 @@ public final class JournalMachine implements StateMachine, ReadAtFollowers, File
 
   private final OrderedStore store;
   private final int deletionUnits;
+  private final int scannedKeys;
   private final JournalCounters counters = new JournalCounters();
   private final HeadTable heads;
   private final EventTable events;
@@ -65,12 +70,12 @@ public final class JournalMachine implements StateMachine, ReadAtFollowers, File
   JournalMachine(OrderedStore store, Bounds bounds) {
     this.store = store;
     this.deletionUnits = bounds.deletionUnits;
-    StampScan scan = new StampScan(store, counters, bounds.scannedKeys);
+    this.scannedKeys = bounds.scannedKeys;
     this.heads = new HeadTable(store, bounds.cachedHeads);
-    this.events = new EventTable(store, counters, heads, scan, bounds.emptyHeads);
+    this.events = new EventTable(store, counters, heads, bounds.emptyHeads);
     this.uploads = new UploadTable(store, counters);
-    this.snapshots = new EntitySnapshotTable(store, uploads, bounds.scannedKeys);
-    this.states = new StateTable(store, counters, scan);
+    this.snapshots = new EntitySnapshotTable(store, uploads);
+    this.states = new StateTable(store, counters);
     this.migration = new MigrationWrites(store, counters, heads, events, states);
   }
 
@@ -143,25 +148,35 @@ public final class JournalMachine implements StateMachine, ReadAtFollowers, File
   public byte[] query(byte[] bytes) {
     requireWhole();
     PageQuery query = PageQuery.decode(bytes);
-    byte[] ofMigration = MigrationReads.answer(store, query);
-    if (ofMigration != null) {
-      return ofMigration;
-    } else if (query instanceof PageQuery.EventsOf ofId) {
-      return events.eventsOf(ofId);
-    } else if (query instanceof PageQuery.EventsAfter after) {
-      return events.eventsAfter(after);
-    } else if (query instanceof PageQuery.IdsAfter after) {
-      return events.idsAfter(after);
-    } else if (query instanceof PageQuery.StatesAfter after) {
-      return states.statesAfter(after);
-    } else if (query instanceof PageQuery.StateOf ofId) {
-      return states.stateOf(ofId);
-    } else if (query instanceof PageQuery.SnapshotOf ofId) {
-      return snapshots.snapshotOf(ofId);
-    } else if (query instanceof PageQuery.PartOf part) {
-      return uploads.partOf(part);
-    }
-    return new PageBuilder(0, 0).encode(counters.lastStamp());
+    return bind(query, store).answer();
+  }
+
+  @Override
+  public boolean isSlow(byte[] bytes) {
+    return bind(PageQuery.decode(bytes), store).isSlow();
+  }
+
+  @Override
+  public Captured captureQuery(byte[] bytes) {
+    requireWhole();
+    return bind(PageQuery.decode(bytes), store.capture());
+  }
+
+  private BoundQuery bind(PageQuery query, StoreView view) {
+    EntityHead head =
+        query instanceof PageQuery.EventsOf ofId ? heads.copyIfCached(ofId.persistenceId()) : null;
+    return new BoundQuery(query, view, counters.lastStamp(), head, scannedKeys);
+  }
+
+  @Override
+  public @Nullable IOException damage() {
+    return store.damage();
+  }
+
+  @Override
+  public void setAside() throws IOException {
+    isWhole = false;
+    store.setAside();
   }
 
   /** Results do not contain stamps, so only this shows a member that gives out different ones. */

@@ -13,41 +13,73 @@ final class StampScan {
     void write(long stamp, byte[] reference, FieldOutput out);
   }
 
-  /** Each item costs a lookup in the store, and writes wait meanwhile, so these pages are short. */
+  /**
+   * Each item costs a lookup in the store, and writes may wait meanwhile, so these pages are short.
+   */
   private static final int ITEMS = 256;
 
   private final StoreView store;
-  private final JournalCounters counters;
+  private final long lastStamp;
   private final int maxKeys;
   private int visited;
 
-  /** A page looks at no more than {@code maxKeys} keys, however few of them are selected. */
-  StampScan(StoreView store, JournalCounters counters, int maxKeys) {
+  /** The page covers the stamps up to this one. */
+  private long reached;
+
+  /**
+   * For one page, which looks at no more than {@code maxKeys} keys, however few of them are
+   * selected. It also ends at about that many deleted keys.
+   */
+  StampScan(StoreView store, long lastStamp, int maxKeys) {
     this.store = store;
-    this.counters = counters;
+    this.lastStamp = lastStamp;
     this.maxKeys = maxKeys;
   }
 
   byte[] page(byte[] prefix, PageQuery.Window window, LongPredicate selected, ItemWriter item) {
-    long after = Math.max(0, window.after());
-    long upTo = Math.min(window.upTo(), counters.lastStamp());
-    PageBuilder page = new PageBuilder(Math.min(window.max(), ITEMS), Math.max(after, upTo));
-    if (after < upTo) {
-      visited = 0;
-      store.scan(
-          StoreKeys.numbered(prefix, after + 1),
-          StoreKeys.numbered(prefix, upTo + 1),
-          (key, reference) -> {
-            long stamp = StoreKeys.numberOf(key);
-            if (page.isFull() || ++visited > maxKeys) {
-              page.continueAt(stamp - 1);
-            } else if (selected.test(stamp)) {
-              item.write(stamp, reference, page.add());
-            }
-            return page.atEnd;
-          });
+    reached = Math.max(0, window.after());
+    long upTo = Math.min(window.upTo(), lastStamp);
+    PageBuilder page = new PageBuilder(Math.min(window.max(), ITEMS), Math.max(reached, upTo));
+    StoreView.Visitor visitor =
+        (key, reference) -> {
+          long stamp = StoreKeys.numberOf(key);
+          if (page.isFull() || ++visited > maxKeys) {
+            page.continueAt(stamp - 1);
+          } else if (selected.test(stamp)) {
+            item.write(stamp, reference, page.add());
+          }
+          reached = stamp;
+          return page.atEnd;
+        };
+    if (reached < upTo && !scanTo(prefix, upTo, maxKeys, visitor)) {
+      // The store does not say where it gave up, so ranges of doubling width find out how far the
+      // page gets. The first has no limit, so that each page makes progress.
+      long start = reached;
+      while (visited == 0 && page.atEnd && reached < upTo) {
+        long width = Math.min(Math.max(maxKeys, reached - start), upTo - reached);
+        if (!scanTo(
+            prefix, reached + width, reached == start ? Integer.MAX_VALUE : maxKeys, visitor)) {
+          break;
+        }
+      }
+      if (page.atEnd && reached < upTo) {
+        page.continueAt(reached);
+      }
     }
-    return page.encode(counters.lastStamp());
+    return page.encode(lastStamp);
+  }
+
+  private boolean scanTo(byte[] prefix, long last, int maxDeleted, StoreView.Visitor visitor) {
+    boolean ended =
+        store.scanBounded(
+            StoreKeys.numbered(prefix, reached + 1),
+            StoreKeys.numbered(prefix, last + 1),
+            maxDeleted,
+            visitor);
+    if (ended) {
+      reached = last;
+    }
+    return ended;
   }
 
   /** Returns the value that an index refers to. Its absence means that the store is damaged. */

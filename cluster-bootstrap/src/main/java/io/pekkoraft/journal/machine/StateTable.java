@@ -10,6 +10,7 @@ import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.StoreView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +30,10 @@ final class StateTable {
 
   private final OrderedStore store;
   private final JournalCounters counters;
-  private final StampScan scan;
 
-  StateTable(OrderedStore store, JournalCounters counters, StampScan scan) {
+  StateTable(OrderedStore store, JournalCounters counters) {
     this.store = store;
     this.counters = counters;
-    this.scan = scan;
   }
 
   OperationResult put(JournalBatch batch, JournalOperation.PutState put) {
@@ -114,7 +113,7 @@ final class StateTable {
             byType, StoreKeys.numbered(StoreKeys.stateIndex(true, state.tag()), state.stamp()));
   }
 
-  byte[] stateOf(PageQuery.StateOf query) {
+  static byte[] stateOf(StoreView store, PageQuery.StateOf query) {
     PageBuilder page = new PageBuilder(1, 0);
     byte[] value = store.get(StoreKeys.state(query.persistenceId()));
     if (value != null) {
@@ -123,7 +122,7 @@ final class StateTable {
     return page.encode(0);
   }
 
-  byte[] statesAfter(PageQuery.StatesAfter query) {
+  static byte[] statesAfter(StoreView store, StampScan scan, PageQuery.StatesAfter query) {
     StampSelection selection = query.selection();
     return scan.page(
         StoreKeys.stateIndex(selection.byTag(), selection.name()),

@@ -4,6 +4,7 @@ import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.FieldOutput;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +101,7 @@ final class UploadTable {
     }
   }
 
-  byte[] partOf(PageQuery.PartOf query) {
+  static byte[] partOf(StoreView store, PageQuery.PartOf query) {
     PageBuilder page = new PageBuilder(1, 0);
     byte[] part = store.get(StoreKeys.part(query.blob(), query.part()));
     if (part != null) {

@@ -90,4 +90,17 @@ public interface OrderedStore extends StoreView {
    * closed first.
    */
   CompletionStage<Void> purge();
+
+  /** Returns the damage that a read, a write or a compaction has met, or null. For any thread. */
+  default @Nullable IOException damage() {
+    return null;
+  }
+
+  /**
+   * Replaces a damaged store with an empty one, and keeps its files. That takes a store that can
+   * open itself again.
+   */
+  default void setAside() throws IOException {
+    throw new IOException("This store cannot replace itself. Move its directory aside.");
+  }
 }

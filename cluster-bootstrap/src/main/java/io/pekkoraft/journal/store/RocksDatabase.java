@@ -21,8 +21,6 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
@@ -42,6 +40,7 @@ final class RocksDatabase implements AutoCloseable {
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
   private final Set<Reader> readers = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
+  private volatile @Nullable IOException damage;
 
   /** How much may be written to a new memtable without any risk that RocksDB flushes it. */
   private final long safeBytes;
@@ -95,7 +94,11 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   void scan(byte[] from, byte[] to, boolean backward, Visitor visitor) {
-    visit(call(() -> register(new Cursor(null, from, to, backward))), visitor);
+    visit(call(() -> register(new Cursor(null, from, to, backward, RocksScan.UNBOUNDED))), visitor);
+  }
+
+  boolean scanBounded(byte[] from, byte[] to, int maxDeleted, Visitor visitor) {
+    return visit(call(() -> register(new Cursor(null, from, to, false, maxDeleted))), visitor);
   }
 
   StoreView capture() {
@@ -200,6 +203,11 @@ final class RocksDatabase implements AutoCloseable {
     List.copyOf(readers).forEach(reader -> reader.released.join());
   }
 
+  /** A compaction that meets damage makes the next write fail with it. */
+  @Nullable IOException damage() {
+    return damage;
+  }
+
   boolean isClosed() {
     return closed;
   }
@@ -241,7 +249,14 @@ final class RocksDatabase implements AutoCloseable {
       }
       return call.call();
     } catch (RocksDBException e) {
-      throw closed ? StoreErrors.closed(store) : new StoreException(explain(e, store));
+      if (closed) {
+        throw StoreErrors.closed(store);
+      }
+      IOException failure = explain(e, store);
+      if (failure instanceof StoreDamagedException) {
+        damage = failure;
+      }
+      throw new StoreException(failure);
     } finally {
       lock.readLock().unlock();
     }
@@ -270,12 +285,13 @@ final class RocksDatabase implements AutoCloseable {
     return reader;
   }
 
-  private void visit(Cursor cursor, Visitor visitor) {
+  private boolean visit(Cursor cursor, Visitor visitor) {
     try (cursor) {
       Map.Entry<byte[], byte[]> entry;
       do {
-        entry = callOrNull(cursor::next);
+        entry = callOrNull(cursor.scan::next);
       } while (entry != null && visitor.visit(entry.getKey(), entry.getValue()));
+      return !cursor.scan.gaveUp();
     }
   }
 
@@ -306,49 +322,15 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   private final class Cursor extends Reader {
-    private final ReadOptions options = new ReadOptions();
-    private final Slice lower;
-    private final Slice upper;
-    private final RocksIterator iterator;
-    private final boolean backward;
-    private boolean started;
+    final RocksScan scan;
 
-    Cursor(@Nullable Snapshot snapshot, byte[] from, byte[] to, boolean backward) {
-      this.backward = backward;
-      lower = new Slice(from);
-      upper = new Slice(Arrays.compareUnsigned(from, to) < 0 ? to : from);
-      options.setIterateLowerBound(lower).setIterateUpperBound(upper);
-      if (snapshot != null) {
-        // A view is read from end to end, which would push everything else out of the cache.
-        options.setSnapshot(snapshot).setFillCache(false);
-      }
-      iterator = rocks.newIterator(options);
-    }
-
-    Map.@Nullable Entry<byte[], byte[]> next() throws RocksDBException {
-      if (started && backward) {
-        iterator.prev();
-      } else if (started) {
-        iterator.next();
-      } else if (backward) {
-        iterator.seekToLast();
-      } else {
-        iterator.seekToFirst();
-      }
-      started = true;
-      if (iterator.isValid()) {
-        return Map.entry(iterator.key(), iterator.value());
-      }
-      iterator.status(); // a checksum error must not look like the end of the range
-      return null;
+    Cursor(@Nullable Snapshot snapshot, byte[] from, byte[] to, boolean backward, int maxDeleted) {
+      scan = new RocksScan(rocks, snapshot, from, to, backward, maxDeleted);
     }
 
     @Override
     void free() {
-      iterator.close();
-      options.close();
-      lower.close();
-      upper.close();
+      scan.free();
     }
   }
 
@@ -363,12 +345,26 @@ final class RocksDatabase implements AutoCloseable {
 
     @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {
-      visit(call(whileOpen(() -> register(new Cursor(snapshot, from, to, false)))), visitor);
+      visit(
+          call(
+              whileOpen(
+                  () -> register(new Cursor(snapshot, from, to, false, RocksScan.UNBOUNDED)))),
+          visitor);
+    }
+
+    @Override
+    public boolean scanBounded(byte[] from, byte[] to, int maxDeleted, Visitor visitor) {
+      return visit(
+          call(whileOpen(() -> register(new Cursor(snapshot, from, to, false, maxDeleted)))),
+          visitor);
     }
 
     @Override
     public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
-      visit(call(whileOpen(() -> register(new Cursor(snapshot, from, to, true)))), visitor);
+      visit(
+          call(
+              whileOpen(() -> register(new Cursor(snapshot, from, to, true, RocksScan.UNBOUNDED)))),
+          visitor);
     }
 
     private <T> NativeCall<T> whileOpen(NativeCall<T> read) {

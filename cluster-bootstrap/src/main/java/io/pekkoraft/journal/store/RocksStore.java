@@ -60,7 +60,7 @@ public final class RocksStore implements OrderedStore {
       new BackgroundRuns("pekko-raft-journal-purge", this::purgeNow);
 
   /** Stays closed after a failed rollback, until another one succeeds. */
-  private RocksDatabase working;
+  private volatile RocksDatabase working;
 
   /** The copy of the last commit that a purge is rewriting. */
   private @Nullable RocksDatabase purged;
@@ -123,6 +123,11 @@ public final class RocksStore implements OrderedStore {
   @Override
   public void scan(byte[] from, byte[] to, Visitor visitor) {
     withAllWrites().scan(from, to, false, visitor);
+  }
+
+  @Override
+  public boolean scanBounded(byte[] from, byte[] to, int maxDeleted, Visitor visitor) {
+    return withAllWrites().scanBounded(from, to, maxDeleted, visitor);
   }
 
   @Override
@@ -268,6 +273,11 @@ public final class RocksStore implements OrderedStore {
   @Override
   public CompletionStage<Void> purge() {
     return purges.request();
+  }
+
+  @Override
+  public @Nullable IOException damage() {
+    return working.damage();
   }
 
   private void purgeNow() throws IOException {

@@ -10,10 +10,9 @@ final class StoreErrors {
   private StoreErrors() {}
 
   static IOException damaged(Object directory, String detail, @Nullable Throwable cause) {
-    return new IOException(
-        ("The journal's store in %s is damaged: %s. Stop this process, check its disk, move the"
-                + " directory aside and start again. The member then gets the state from the"
-                + " other members. If there are none, restore a backup.")
+    return new StoreDamagedException(
+        ("The journal's store in %s is damaged: %s. Check the disk. The member replaces the store"
+                + " when another member has sent the state. If there is none, restore a backup.")
             .formatted(directory, detail),
         cause);
   }

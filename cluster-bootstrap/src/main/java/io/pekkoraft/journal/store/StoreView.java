@@ -25,6 +25,17 @@ public interface StoreView extends AutoCloseable {
    */
   void scan(byte[] from, byte[] to, Visitor visitor);
 
+  /**
+   * Scans like {@link #scan}, but gives up after stepping over about {@code maxDeleted} deleted
+   * entries that the store still holds. Members differ in those, so only queries may use this.
+   *
+   * @return false if it gave up, somewhere after the last entry that it visited
+   */
+  default boolean scanBounded(byte[] from, byte[] to, int maxDeleted, Visitor visitor) {
+    scan(from, to, visitor);
+    return true;
+  }
+
   /** Visits the same range as {@link #scan} in descending order. */
   void scanBackward(byte[] from, byte[] to, Visitor visitor);
 

@@ -13,6 +13,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -170,6 +171,55 @@ class EntitiesOnRocksDbTest {
       return (int) Files.getAttribute(file, "unix:nlink") > 1;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void a_leader_replaces_a_store_that_is_damaged_in_a_query_in_a_command_or_at_its_start(
+      @TempDir Path directory) throws Exception {
+    try (Systems systems = new Systems(directory, "a", "b")) {
+      ActorSystem<?> a = systems.start("a", PATIENT);
+      ActorSystem<?> b = systems.start("b", PATIENT);
+      byte[] noise = new byte[200_000];
+      new Random(1).nextBytes(noise);
+      String text = HexFormat.of().formatHex(noise);
+      await(new Diary(ready(a), "1").append(text));
+      String name = member(a).leadership() != null ? "a" : "b";
+      ActorSystem<?> leader = name.equals("a") ? a : b;
+      Path store = systems.data(name).resolve("group-journal/store");
+
+      await(member(leader).snapshot(LIMIT));
+      damage(store, ".sst");
+      assertThat(await(new Diary(leader, "1").read())).isEqualTo(text);
+      assertThat(store.resolve("damaged-1-format")).exists();
+
+      Note note = new Note(leader, "1");
+      await(note.append(text));
+      await(member(leader).snapshot(LIMIT));
+      damage(store, ".sst");
+      assertThat(await(note.append("!"))).isEqualTo(text + "!"); // reads the stored revision
+      assertThat(await(new Note(leader, "1").read())).isEqualTo(text + "!");
+      assertThat(store.resolve("damaged-2-format")).exists();
+
+      systems.kill(name);
+      damage(store, "place");
+      assertThat(await(new Diary(systems.start(name, PATIENT), "1").read())).isEqualTo(text);
+      assertThat(store.resolve("damaged-3-format")).exists();
+    }
+  }
+
+  /** Flips a bit in the middle of each such file of the last commit. */
+  private static void damage(Path store, String suffix) throws Exception {
+    try (var commits = Files.newDirectoryStream(store, "commit-*");
+        var files = Files.newDirectoryStream(commits.iterator().next(), "*" + suffix)) {
+      for (Path path : files) {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+          file.seek(file.length() / 2);
+          int old = file.read();
+          file.seek(file.length() / 2);
+          file.write(old ^ 1);
+        }
+      }
     }
   }
 

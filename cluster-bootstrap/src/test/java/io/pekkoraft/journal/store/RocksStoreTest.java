@@ -28,7 +28,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -128,6 +127,7 @@ class RocksStoreTest {
     assertThatThrownBy(() -> store.commit(PLACE))
         .isInstanceOf(IOException.class)
         .hasMessageContainingAll(directory.toString(), "input/output error");
+    assertThat(store.damage()).isNull();
     broken.set(false);
     store.commit(PLACE);
     assertThat(store.rollback()).isEqualTo(PLACE);
@@ -232,7 +232,6 @@ class RocksStoreTest {
     // Nothing more is written, so only the age of the files can cause a compaction.
     while (!filesWith(marker).isEmpty()) {
       store.commit(PLACE);
-      TimeUnit.MILLISECONDS.sleep(500); // RocksDB reads the real clock
     }
     assertThat(store.get(bytes("a"))).isNull();
   }
@@ -289,8 +288,7 @@ class RocksStoreTest {
         .isInstanceOf(DirectoryInUseException.class);
   }
 
-  @Test
-  void a_checksum_error_is_not_taken_for_the_end_of_the_data() throws IOException {
+  private void openWithDamagedTable() throws IOException {
     putAll(store, entries(200, 1));
     store.commit(PLACE);
     close();
@@ -299,9 +297,40 @@ class RocksStoreTest {
     content[content.length / 2] ^= 1;
     Files.write(table, content);
     open();
+    assertThat(store.damage()).isNull();
+  }
+
+  @Test
+  void damage_that_a_view_meets_is_remembered() throws IOException {
+    openWithDamagedTable();
+    try (StoreView view = store.capture()) {
+      assertThatThrownBy(() -> view.scanBounded(FIRST, BEYOND, 10, (key, value) -> true))
+          .isInstanceOf(StoreException.class);
+    }
+    assertThat(store.damage()).isInstanceOf(StoreDamagedException.class);
+  }
+
+  @Test
+  void damage_that_a_compaction_meets_is_reported_by_a_later_write() throws IOException {
+    openWithDamagedTable();
+    // RocksDB stops these writes until a compaction has run.
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 1000; i++) {
+                putAll(store, entries(200, i));
+              }
+            })
+        .isInstanceOf(StoreException.class);
+    assertThat(store.damage()).isInstanceOf(StoreDamagedException.class);
+  }
+
+  @Test
+  void a_checksum_error_is_not_taken_for_the_end_of_the_data() throws IOException {
+    openWithDamagedTable();
     assertThatThrownBy(() -> contents(store))
         .isInstanceOf(StoreException.class)
-        .hasMessageContainingAll(directory + " is damaged", "move the directory aside");
+        .hasMessageContainingAll(directory + " is damaged", "restore a backup");
+    assertThat(store.damage()).isInstanceOf(StoreDamagedException.class);
   }
 
   @ParameterizedTest

@@ -1,0 +1,72 @@
+package io.pekkoraft.journal.machine;
+
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.journal.store.StoreView;
+import io.pekkoraft.machine.SlowQueries;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A query with everything that its answer depends on. If the store is a captured view, any thread
+ * may answer it.
+ *
+ * @param cachedHead a copy of the head that the query needs, or null if the store has the latest
+ * @param maxKeys how many keys the query looks at
+ */
+record BoundQuery(
+    PageQuery query, StoreView store, long lastStamp, @Nullable EntityHead cachedHead, int maxKeys)
+    implements SlowQueries.Captured {
+  /** The writes of the last second are almost always still in memory. */
+  private static final long RECENT_STAMPS = Stamps.of(1_000_000, 0);
+
+  /** False for live queries that have caught up, which should not wait behind replays. */
+  boolean isSlow() {
+    if (query instanceof PageQuery.EventsOf ofId) {
+      return cachedHead == null
+          || Math.max(1, ofId.from()) <= Math.min(ofId.to(), cachedHead.highest);
+    } else if (query instanceof PageQuery.EventsAfter events) {
+      return isOld(events.window());
+    } else if (query instanceof PageQuery.StatesAfter states) {
+      return isOld(states.window());
+    } else if (query instanceof PageQuery.IdsAfter ids) {
+      return isOld(ids.window());
+    }
+    return !(query instanceof PageQuery.LastStamp);
+  }
+
+  private boolean isOld(PageQuery.Window window) {
+    return window.after() < Math.min(window.upTo(), lastStamp - RECENT_STAMPS);
+  }
+
+  @Override
+  public byte[] answer() {
+    StampScan scan = new StampScan(store, lastStamp, maxKeys);
+    byte[] ofMigration = MigrationReads.answer(store, query);
+    if (ofMigration != null) {
+      return ofMigration;
+    } else if (query instanceof PageQuery.EventsOf ofId) {
+      return EventTable.eventsOf(
+          store,
+          cachedHead == null ? HeadTable.read(store, ofId.persistenceId()) : cachedHead,
+          ofId);
+    } else if (query instanceof PageQuery.EventsAfter after) {
+      return EventTable.eventsAfter(store, scan, after);
+    } else if (query instanceof PageQuery.IdsAfter after) {
+      return EventTable.idsAfter(scan, after);
+    } else if (query instanceof PageQuery.StatesAfter after) {
+      return StateTable.statesAfter(store, scan, after);
+    } else if (query instanceof PageQuery.StateOf ofId) {
+      return StateTable.stateOf(store, ofId);
+    } else if (query instanceof PageQuery.SnapshotOf ofId) {
+      return EntitySnapshotTable.snapshotOf(store, maxKeys, ofId);
+    } else if (query instanceof PageQuery.PartOf part) {
+      return UploadTable.partOf(store, part);
+    }
+    return new PageBuilder(0, 0).encode(lastStamp);
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

@@ -1,0 +1,108 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.Effect;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.machine.MachineAdapter;
+import io.pekkoraft.machine.SessionUsage;
+import io.pekkoraft.machine.VaryingResults;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The application's state machine, as the applier needs it. */
+record ApplicationMachine(StateMachine stateMachine, int version, SnapshotPace pace)
+    implements MachineAdapter {
+  private static final Logger LOG = LoggerFactory.getLogger(StateMachineActor.class);
+
+  @Override
+  public long stateHash() {
+    return stateMachine.hashOfState();
+  }
+
+  @Override
+  public @Nullable VaryingResults varyingResults() {
+    return stateMachine instanceof VaryingResults varying ? varying : null;
+  }
+
+  @Override
+  public void useVersion(int inForce) {
+    stateMachine.useVersion(inForce);
+  }
+
+  @Override
+  public void sessionsUse(long bytes, Predicate<String> knowsKey) {
+    if (stateMachine instanceof SessionUsage interested) {
+      interested.sessionsUse(bytes, knowsKey);
+    }
+  }
+
+  @Override
+  public byte[] apply(CommandContext context, LogEntry command) {
+    return Objects.requireNonNull(
+        stateMachine.apply(context, command.payload()),
+        () -> stateMachine.getClass().getName() + ".apply returned null, not even an empty array");
+  }
+
+  @Override
+  public void timer(CommandContext context, String name) {
+    stateMachine.timer(context, name);
+  }
+
+  @Override
+  public void sessionEnded(CommandContext context, long session) {
+    stateMachine.sessionEnded(context, session);
+  }
+
+  @Override
+  public CompletionStage<?> carryOut(Effect effect) {
+    CompletionStage<?> done =
+        UserCode.<CompletionStage<?>>call(
+            () -> stateMachine.carryOut(effect), CompletableFuture::failedFuture);
+    return done.whenComplete(
+        (result, failure) -> {
+          if (failure != null) {
+            LOG.warn("effect {} failed, and will be tried again", effect.id(), failure);
+          }
+        });
+  }
+
+  @Override
+  public byte[] query(byte[] query) {
+    return Objects.requireNonNull(
+        stateMachine.query(query),
+        () -> stateMachine.getClass().getName() + ".query returned null, not even an empty array");
+  }
+
+  @Override
+  public void writeSnapshot(OutputStream out) throws IOException {
+    stateMachine.writeSnapshot(out);
+  }
+
+  @Override
+  public @Nullable CapturedState capture() {
+    CapturedState captured = stateMachine.capture();
+    return captured == null ? null : pace.paced(captured);
+  }
+
+  @Override
+  public @Nullable DurableState store() {
+    return stateMachine instanceof DurableState store ? store : null;
+  }
+
+  @Override
+  public void restore(long index, InputStream in) throws IOException {
+    stateMachine.restore(in);
+  }
+}

@@ -1,0 +1,106 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.message.ReadRequest;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has {@link SlowQueries} answered by another thread. Each read sees the state at one moment after
+ * it was handed over, and reports the index of that state, so it is as consistent as any other
+ * read. Used by the thread of the {@link Applier}.
+ */
+public final class BackgroundReads {
+  /** Views keep old values in the store, so further reads wait without one. */
+  private static final int MAX_VIEWS = 32;
+
+  private final Applier applier;
+  private final @Nullable SlowQueries queries;
+  private final Consumer<Runnable> worker;
+  private final Queue<ReadRequest> waiting = new ArrayDeque<>();
+  private final Queue<Task> begun = new ArrayDeque<>();
+
+  /** The worker runs its tasks in order, and has {@link #proceed} called after each. */
+  public BackgroundReads(Applier applier, Consumer<Runnable> worker) {
+    this.applier = applier;
+    this.queries = applier.answers().slowQueries();
+    this.worker = worker;
+  }
+
+  /** Takes a read if it is slow. Otherwise the caller has to answer it. */
+  public boolean take(ReadRequest read) {
+    SlowQueries slow = queries;
+    if (slow == null || !UserCode.call(() -> slow.isSlow(read.command()), malformed -> false)) {
+      return false;
+    }
+    waiting.add(read);
+    proceed();
+    return true;
+  }
+
+  /** Begins as many of the waiting reads as the limit allows, and drops those that have expired. */
+  public void proceed() {
+    while (!begun.isEmpty() && begun.element().ended) {
+      begun.remove();
+    }
+    while (queries != null
+        && !waiting.isEmpty()
+        && (begun.size() < MAX_VIEWS || waiting.element().isDone())) {
+      begin(queries, waiting.remove());
+    }
+  }
+
+  private void begin(SlowQueries slow, ReadRequest read) {
+    byte[] query = read.command();
+    if (read.isDone() || applier.isStopped()) {
+      applier.query(List.of(read));
+      return;
+    }
+    UserCode.run(
+        () -> {
+          Task task = new Task(read, applier.stateIndex(), slow.captureQuery(query));
+          begun.add(task);
+          worker.accept(task);
+        },
+        thrown -> read.complete(applier.answers().refusal(thrown)));
+  }
+
+  /** Answers all reads and closes their views, before the state is replaced. */
+  public void finish() {
+    while (!begun.isEmpty()) {
+      begun.element().run();
+      proceed();
+    }
+  }
+
+  /** Runs once, on the first thread that gets to it. */
+  private final class Task implements Runnable {
+    private final ReadRequest read;
+    private final long index;
+    private final SlowQueries.Captured query;
+    private volatile boolean ended;
+
+    Task(ReadRequest read, long index, SlowQueries.Captured query) {
+      this.read = read;
+      this.index = index;
+      this.query = query;
+    }
+
+    @Override
+    public synchronized void run() {
+      if (ended) {
+        return;
+      }
+      try (query) {
+        if (!read.isDone()) {
+          read.complete(applier.answers().outcome(index, query::answer));
+        }
+      } finally {
+        ended = true;
+      }
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.message.ReadRequest;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the state machine's answers and exceptions into the outcomes of reads. */
+final class QueryAnswers {
+  private final MachineAdapter machine;
+  private final @Nullable DurableState store;
+
+  QueryAnswers(MachineAdapter machine, @Nullable DurableState store) {
+    this.machine = machine;
+    this.store = store;
+  }
+
+  @Nullable SlowQueries slowQueries() {
+    return store instanceof SlowQueries slow ? slow : null;
+  }
+
+  /** Answers from the present state, or refuses if {@code stopped} says why that is unusable. */
+  void answer(List<ReadRequest> reads, long index, @Nullable String stopped) {
+    for (ReadRequest read : reads) {
+      byte[] query = read.command();
+      if (!read.isDone()) { // else the query may be gone
+        read.complete(
+            stopped == null
+                ? outcome(index, () -> machine.query(query))
+                : new ReadOutcome.Refused(new Outcome.MemberFailed(stopped)));
+      }
+    }
+  }
+
+  /** For any thread. */
+  ReadOutcome outcome(long index, Supplier<byte[]> query) {
+    try {
+      return new ReadOutcome.Answered(index, query.get());
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      return refusal(e);
+    }
+  }
+
+  ReadOutcome refusal(Throwable thrown) {
+    if (store instanceof ReplaceableStore replaceable && replaceable.damage() != null) {
+      // The query is not at fault, so the client may try again.
+      return new ReadOutcome.Refused(new Outcome.MemberFailed(thrown.toString()));
+    }
+    return new ReadOutcome.Refused(
+        new Outcome.Rejected(
+            thrown instanceof UnsupportedOperationException
+                ? String.valueOf(thrown.getMessage())
+                : "the state machine threw at this read: " + thrown));
+  }
+}
