@@ -15,7 +15,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
 /** The files of a snapshot of a {@link RocksStore}: a checkpoint, which closing deletes. */
-record CheckpointFiles(Path directory) implements CapturedFiles {
+record CheckpointFiles(Path directory, RocksDatabase source) implements CapturedFiles {
 
   private static final String EXPORT = "export";
   private static final String TABLE = ".sst";
@@ -23,7 +23,7 @@ record CheckpointFiles(Path directory) implements CapturedFiles {
   static CheckpointFiles create(Path store, RocksDatabase database) throws IOException {
     deleteLeftovers(store);
     database.checkpoint(store.resolve(EXPORT));
-    return new CheckpointFiles(store.resolve(EXPORT));
+    return new CheckpointFiles(store.resolve(EXPORT), database);
   }
 
   static void deleteLeftovers(Path store) throws IOException {
@@ -61,7 +61,7 @@ record CheckpointFiles(Path directory) implements CapturedFiles {
   public List<StateFile> files() throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       return all.sorted()
-          .map(file -> file.toString().endsWith(TABLE) ? new Table(file) : StateFile.of(file))
+          .map(this::stateFile)
           .toList();
     }
   }
@@ -75,7 +75,11 @@ record CheckpointFiles(Path directory) implements CapturedFiles {
     }
   }
 
-  private record Table(@Override Path path) implements StateFile {
+  private StateFile stateFile(Path file) {
+    return file.toString().endsWith(TABLE) ? new Table(file, source) : StateFile.of(file);
+  }
+
+  private record Table(@Override Path path, RocksDatabase source) implements StateFile {
     @Override
     public String name() {
       return String.valueOf(path.getFileName());
@@ -96,7 +100,7 @@ record CheckpointFiles(Path directory) implements CapturedFiles {
         throw new IOException(
             "The table %s of the journal's store cannot be verified: %s"
                 .formatted(name(), e.getMessage()),
-            e);
+            source.noteFailure(e));
       }
     }
   }

@@ -252,14 +252,19 @@ final class RocksDatabase implements AutoCloseable {
       if (closed) {
         throw StoreErrors.closed(store);
       }
-      IOException failure = explain(e, store);
-      if (failure instanceof StoreDamagedException) {
-        damage = failure;
-      }
-      throw new StoreException(failure);
+      throw new StoreException(noteFailure(e));
     } finally {
       lock.readLock().unlock();
     }
+  }
+
+  /** Explains a failure, and remembers it if it is damage. */
+  IOException noteFailure(RocksDBException e) {
+    IOException failure = explain(e, store);
+    if (failure instanceof StoreDamagedException) {
+      damage = failure;
+    }
+    return failure;
   }
 
   private void run(NativeAction action) {

@@ -195,6 +195,7 @@ class EntitiesOnRocksDbTest {
 
       Note note = new Note(leader, "1");
       await(note.append(text));
+      await(new Note(leader, "1").read()); // it may follow now, and has to apply before it commits
       await(member(leader).snapshot(LIMIT));
       damage(store, ".sst");
       assertThat(await(note.append("!"))).isEqualTo(text + "!"); // reads the stored revision

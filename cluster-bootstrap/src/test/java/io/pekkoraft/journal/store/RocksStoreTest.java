@@ -301,6 +301,16 @@ class RocksStoreTest {
   }
 
   @Test
+  void damage_that_an_export_meets_is_remembered() throws IOException {
+    openWithDamagedTable();
+    try (var export = store.captureFiles()) {
+      var tables = export.files().stream().filter(file -> file.name().endsWith(".sst")).toList();
+      assertThatThrownBy(tables.get(0)::verify).isInstanceOf(IOException.class);
+    }
+    assertThat(store.damage()).isInstanceOf(StoreDamagedException.class);
+  }
+
+  @Test
   void damage_that_a_view_meets_is_remembered() throws IOException {
     openWithDamagedTable();
     try (StoreView view = store.capture()) {
