@@ -106,7 +106,12 @@ final class CoordinationGroup implements SystemGroup {
           here.system(),
           settings,
           hosted,
-          new Downing.Groups(here.book()::addresses, groups::byName));
+          new Downing.Groups(
+              here.book()::addresses,
+              groups::byName,
+              (leader, to) ->
+                  DistantMember.at(here.system(), leader)
+                      .transferLeadership(name(), to, settings.electionTimeout())));
     }
   }
 

@@ -16,6 +16,8 @@ import io.pekkoraft.codec.EnvelopeSerializer;
 import io.pekkoraft.codec.RequestFailureSerializer;
 import io.pekkoraft.coordination.actor.CoordinationExamples;
 import io.pekkoraft.coordination.actor.CoordinationSerializer;
+import io.pekkoraft.downing.actor.DowningExamples;
+import io.pekkoraft.downing.actor.DowningSerializer;
 import io.pekkoraft.layout.Frame;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientEnvelope;
@@ -73,6 +75,7 @@ class WireTest {
           entry("introduction", said -> again(new IntroductionSerializer(), said)),
           entry("formation", said -> again(new FormationSerializer(), said)),
           entry("coordination", said -> again(new CoordinationSerializer(), said)),
+          entry("downing", said -> again(new DowningSerializer(), said)),
           entry("sent", said -> again(new AdminMessageSerializer(), said)),
           entry("question", QuestionExamples::questionAgain),
           entry("answer", QuestionExamples::answerAgain),
@@ -222,6 +225,7 @@ class WireTest {
     CoordinationSerializer coordination = new CoordinationSerializer();
     CoordinationExamples.all()
         .forEach((name, value) -> all.put("coordination " + name, coordination.toBinary(value)));
+    all.putAll(DowningExamples.all());
     all.putAll(QuestionExamples.all());
     return all;
   }

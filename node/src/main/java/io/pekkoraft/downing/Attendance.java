@@ -12,17 +12,18 @@ import java.util.function.Predicate;
  * depend on this rule: it only keeps the arbiter from giving up on a node too early.
  */
 final class Attendance {
-  /** In election timeouts: a longer pause of all nodes was more than a change of leader. */
-  private static final int OUTAGE = 4;
-
   private record Heard(Report report, long atNanos) {}
 
   private final DowningTimes times;
   private final Map<ClusterNode, Heard> heard = new LinkedHashMap<>();
   private long sinceNanos;
 
-  /** The shortest pause that an admitted node had behind it when this leader first heard it. */
-  private long shortestPauseNanos;
+  private boolean hasHeardAdmitted;
+
+  /**
+   * Whether a node has stayed admitted through a pause for which a leader would have expelled it.
+   */
+  private boolean hadOutage;
 
   Attendance(DowningTimes times) {
     this.times = times;
@@ -32,14 +33,14 @@ final class Attendance {
   void restart(long nowNanos) {
     heard.clear();
     sinceNanos = nowNanos;
-    shortestPauseNanos = Long.MAX_VALUE;
+    hasHeardAdmitted = false;
+    hadOutage = false;
   }
 
   void hear(Report report, boolean isAdmitted, long nowNanos) {
     Heard before = heard.get(report.node());
-    if (before == null && isAdmitted) {
-      shortestPauseNanos = Math.min(shortestPauseNanos, report.pausedNanos());
-    }
+    hasHeardAdmitted |= isAdmitted;
+    hadOutage |= isAdmitted && report.pausedNanos() > 2 * times.windDownNanos();
     if (before == null || report.sentNanos() - before.report().sentNanos() >= 0) {
       heard.put(report.node(), new Heard(report, nowNanos));
     }
@@ -58,14 +59,17 @@ final class Attendance {
 
   boolean isSilent(ClusterNode node, long nowNanos) {
     Heard last = heard.get(node);
-    if (last != null) {
-      return isOverdue(last, nowNanos);
-    }
-    // Connections take time to come back after an outage, but not to a process that was replaced.
-    boolean mayReconnect =
-        shortestPauseNanos > OUTAGE * times.electionNanos()
-            && heard.keySet().stream().noneMatch(other -> other.address().equals(node.address()));
-    return mayReconnect ? isComplete(nowNanos) : nowNanos - sinceNanos >= times.windDownNanos();
+    boolean isLate =
+        last == null ? nowNanos - sinceNanos >= times.windDownNanos() : isOverdue(last, nowNanos);
+    return isLate && !mayReconnect(node, nowNanos);
+  }
+
+  /** Connections take time to come back after an outage, but not to a process that was replaced. */
+  private boolean mayReconnect(ClusterNode node, long nowNanos) {
+    return (hadOutage || !hasHeardAdmitted)
+        && !isComplete(nowNanos)
+        && heard.keySet().stream()
+            .noneMatch(other -> !other.equals(node) && other.address().equals(node.address()));
   }
 
   /** Whether every node has had the time to report, even after an outage. */

@@ -17,6 +17,9 @@ enum Trial {
   /** A member that is two processes, or runs on an older copy of its disk. */
   IDENTITY("io.pekkoraft.testkit.IdentityTrial"),
 
+  /** Node leases and expulsions on a simulated group. */
+  DOWNING("io.pekkoraft.testkit.DowningTrial"),
+
   /** Whole actor systems on virtual time, under faults, down to the bytes on their disks. */
   FULLSTACK("io.pekkoraft.testkit.fullstack.FullStackTrial"),
 

@@ -172,12 +172,6 @@ final class AgentActor extends AbstractBehavior<Object> {
     if (!refusal.isEmpty() && now - answeredNanos < settings.times().electionNanos()) {
       return refusal;
     }
-    String silence = "no leader of the group '" + settings.group() + "' has answered it in time";
-    return agent.state() == NodeAgent.State.PAUSED
-        ? silence
-        : silence
-            + ". The group needs a majority, and none of its members may have "
-            + DowningSettings.MODE
-            + " = off";
+    return "no leader of the group '" + settings.group() + "' has answered it in time";
   }
 }

@@ -47,6 +47,11 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   private final Arbiter arbiter;
   private final Map<String, Configuration> configurations = new HashMap<>();
   private @Nullable NodeId leader;
+  private long term;
+
+  /** In how many intervals reports were relayed since the leader last answered one. */
+  private long unanswered;
+
   private boolean needsLeader;
   private boolean needsVoters;
 
@@ -77,6 +82,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     DowningMessage message = envelope.message();
     Leadership leadership = group.leadership();
     if (!(message instanceof Report report)) {
+      unanswered = 0;
       sender.send(message.node().address(), settings.agentName(), true, message);
     } else if (leadership != null) {
       needsVoters |= !report.unreachable().isEmpty();
@@ -87,7 +93,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
       }
     } else if (!envelope.relayed()) {
       needsLeader = true;
-      String address = leader == null ? null : groups.addresses().get().get(leader);
+      String address = leaderAddress();
       if (address != null) {
         sender.send(address, settings.arbiterName(), true, report);
       }
@@ -133,6 +139,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     } else if (needsLeader) {
       group.status().thenAccept(self::tell);
     }
+    unanswered += needsLeader ? 1 : 0;
     needsVoters = false;
     needsLeader = false;
   }
@@ -140,9 +147,40 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   private Behavior<Object> onStatus(RaftStatus status) {
     configurations.put(status.group().group(), status.configuration());
     if (status.group().group().equals(settings.group())) {
+      if (status.term() != term || leader == null) {
+        unanswered = 0;
+      }
+      term = status.term();
       leader = status.leader();
+      takeOverIfUnanswered(status);
     }
     return this;
+  }
+
+  /**
+   * A leader of an earlier release, or one with downing off, would leave all nodes without leases.
+   */
+  private void takeOverIfUnanswered(RaftStatus own) {
+    String address = leaderAddress();
+    boolean canLead =
+        own.role() == RaftStatus.Role.FOLLOWER
+            && own.configuration().isVoter(own.node())
+            && !own.configuration().isWitness(own.node());
+    if (address != null
+        && canLead
+        && unanswered * settings.interval().toNanos() >= 2 * settings.times().electionNanos()) {
+      unanswered = 0;
+      LOG.warn(
+          "The leader {} grants no node leases, so this member asks for the leadership. Check that"
+              + " process's version and its {}.",
+          leader,
+          DowningSettings.MODE);
+      groups.askToHandOver().accept(address, own.node());
+    }
+  }
+
+  private @Nullable String leaderAddress() {
+    return leader == null ? null : groups.addresses().get().get(leader);
   }
 
   private Majorities majorities() {

@@ -9,6 +9,7 @@ import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.transport.Transport;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -38,10 +39,13 @@ public final class Downing {
    *
    * @param addresses of the processes that have members
    * @param members those that run here, by the name of their group
+   * @param askToHandOver asks the coordination group's leader at an address to transfer its
+   *     leadership to a member
    */
   public record Groups(
       Supplier<Map<NodeId, String>> addresses,
-      Supplier<Map<String, ? extends RaftGroup>> members) {}
+      Supplier<Map<String, ? extends RaftGroup>> members,
+      BiConsumer<String, NodeId> askToHandOver) {}
 
   private Downing() {}
 
@@ -78,6 +82,7 @@ public final class Downing {
 
   private static void startAgent(
       ActorSystem<?> system, DowningSettings settings, Groups groups, LongSupplier epoch) {
+    GateCheck.require(system);
     PekkoCluster cluster = new PekkoCluster(system);
     MemberLookup members =
         new MemberLookup(system, settings.group(), () -> groups.addresses().get().values());

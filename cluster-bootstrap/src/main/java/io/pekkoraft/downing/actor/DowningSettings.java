@@ -66,7 +66,7 @@ public record DowningSettings(
     return new ConfigException.BadValue(config.getValue(key).origin(), key, problem);
   }
 
-  Duration electionTimeout() {
+  public Duration electionTimeout() {
     return Duration.ofNanos(times.electionNanos());
   }
 

@@ -101,6 +101,11 @@ final class Gate implements Extension {
 
   // --- leases
 
+  /** Pekko appends the path of the singleton's manager. */
+  static String singletonLeasePrefix(String system) {
+    return system + "-singleton-";
+  }
+
   synchronized CompletionStage<Boolean> acquire(String name, Runnable onLost, Duration timeout) {
     Request earlier = wanted.get(name);
     Request request =
@@ -148,7 +153,7 @@ final class Gate implements Extension {
    * loss first, or it would never start the singleton again.
    */
   synchronized void revokeLeases() {
-    String prefix = system.name() + "-singleton-";
+    String prefix = singletonLeasePrefix(system.name());
     List<ActorRef> singletons =
         actors.stream()
             .collect(Collectors.groupingBy(actor -> actor.path().parent()))

@@ -7,8 +7,10 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.downing.Expulsion.Cause;
 import io.pekkoraft.downing.NodeAgent.State;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.metrics.RaftMetrics;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.pekko.cluster.Cluster;
@@ -46,8 +48,7 @@ class DowningIT {
                   .functionCounter()
                   .count())
           .isEqualTo(1);
-      var member = PekkoRaft.get(nodes.get(1)).group("coordination").orElseThrow();
-      assertThat(member.why().toCompletableFuture().join().changes())
+      assertThat(nodes.member(1).why().toCompletableFuture().join().changes())
           .anyMatch(change -> change.what().endsWith("because it stopped renewing its lease"));
     }
   }
@@ -146,6 +147,58 @@ class DowningIT {
       assertThat(nodes.runsAnything(3)).isFalse();
       assertThat(PekkoRaft.get(nodes.get(3)).health().toCompletableFuture().join().ready())
           .isFalse();
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void a_member_without_downing_does_not_stay_the_leader() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.start(0, 0, INCLUDE);
+      nodes.start(1, 0, INCLUDE);
+      nodes.start(
+          2,
+          2,
+          "include classpath(\"pekko-raft-application.conf\")\npekko.cluster.seed-nodes = []");
+      var unused = PekkoRaft.get(nodes.get(2)).session();
+      nodes.untilIs(State.RUNNING, 0, 1);
+
+      nodes.until(
+          "it leads",
+          () -> {
+            for (int node = 0; node < 2; node++) {
+              nodes
+                  .member(node)
+                  .transferLeadership(NodeId.of("n2"), Duration.ofSeconds(20))
+                  .toCompletableFuture()
+                  .join();
+            }
+            return nodes.member(2).leadership() != null;
+          });
+
+      nodes.until("it has handed over", () -> nodes.member(2).leadership() == null);
+      nodes.untilAllAnswer(0);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void entities_that_the_replicated_journal_remembers_return_after_a_stop_and_a_failover() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(
+          3,
+          INCLUDE
+              + "include classpath(\"pekko-raft-journal.conf\")\n"
+              + "pekko.cluster.sharding.remember-entities = on");
+      nodes.untilAllRun();
+      nodes.link(false, 0, 1, 2);
+      nodes.link(false, 1, 2);
+      nodes.until("nothing runs", () -> IntStream.range(0, 3).noneMatch(nodes::runsAnything));
+
+      nodes.link(true, 1, 2);
+
+      nodes.untilAllRun();
+      assertThat(nodes.runsAnything(0)).isFalse();
     }
   }
 

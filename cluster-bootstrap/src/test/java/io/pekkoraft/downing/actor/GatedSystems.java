@@ -3,7 +3,9 @@ package io.pekkoraft.downing.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.downing.NodeAgent.State;
 import io.pekkoraft.lease.StockSystems;
 import java.nio.file.Path;
@@ -34,18 +36,20 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ShardedDaemonProcess;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
 /**
- * A real Pekko Cluster in this JVM, with sharded entities and a singleton that record where they
- * run. The first three nodes are the voters.
+ * A real Pekko Cluster in this JVM, with sharded entities, a daemon process and a singleton that
+ * record where they run. The first three nodes are the voters.
  */
 final class GatedSystems implements AutoCloseable {
   static final String INCLUDE = "include classpath(\"pekko-raft-cluster.conf\")\n";
 
   private static final EntityTypeKey<String> KEY = EntityTypeKey.create(String.class, "thing");
   private static final List<String> ENTITIES = List.of("0", "1", "2", "3", "4", "5", "6", "7");
+  private static final String DAEMON = "daemon";
   private static final String SINGLETON = "one";
 
   /**
@@ -106,7 +110,7 @@ final class GatedSystems implements AutoCloseable {
                 ports.get(node),
                 ports.get(seed),
                 node < 3 ? "n" + node : "",
-                directory.resolve("n" + node),
+                node < 3 ? directory.resolve("n" + node) : "",
                 members);
     ActorSystem<Void> system =
         ActorSystem.create(
@@ -117,6 +121,7 @@ final class GatedSystems implements AutoCloseable {
     var unused =
         ClusterSharding.get(system)
             .init(Entity.of(KEY, entity -> recording(entity.getEntityId(), node)));
+    ShardedDaemonProcess.get(system).init(String.class, DAEMON, 1, id -> recording(DAEMON, node));
     singletons.put(
         node,
         ClusterSingleton.get(system)
@@ -153,6 +158,10 @@ final class GatedSystems implements AutoCloseable {
     return Objects.requireNonNull(systems.get(node));
   }
 
+  RaftGroup member(int node) {
+    return PekkoRaft.get(get(node)).group("coordination").orElseThrow();
+  }
+
   DowningStatus status(int node) {
     return DowningStatus.of(get(node));
   }
@@ -185,6 +194,11 @@ final class GatedSystems implements AutoCloseable {
           return answered.values().stream().filter(last -> last >= question).count()
               > ENTITIES.size();
         });
+  }
+
+  /** Sends nothing, so the entities have to be remembered. */
+  void untilAllRun() {
+    until("all actors run", () -> nodeOfInstance.size() == ENTITIES.size() + 2);
   }
 
   void untilUp(int seenBy, int count) {

@@ -1,0 +1,81 @@
+package io.pekkoraft.downing.actor;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.pekko.ConfigurationException;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorPaths;
+import org.apache.pekko.actor.Deploy;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.Option;
+
+/** Refuses a configuration that would let entities or singletons run on a node without a lease. */
+final class GateCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
+  private static final String MAILBOX = "pekko-raft.downing.mailbox";
+  private static final String SINGLETONS = "singletonManager";
+  private static final String GUARDIAN = "pekko.cluster.sharding.guardian-name";
+
+  private GateCheck() {}
+
+  static void require(ActorSystem<?> system) {
+    Config config = system.settings().config();
+    String guardian = config.hasPath(GUARDIAN) ? config.getString(GUARDIAN) : "sharding";
+    requireGate(system, List.of(guardian), 4);
+    requireGate(system, List.of(SINGLETONS + "*"), 2);
+    // Pekko follows the most specific entry, even if that leads to no deployment for the actor.
+    for (String key : config.getObject("pekko.actor.deployment").keySet()) {
+      List<String> path = List.of(key.replaceFirst("^/", "").split("/", -1));
+      if (path.get(0).equals(guardian)) {
+        requireGate(system, path, 4);
+      } else if (path.get(0).startsWith(SINGLETONS)) {
+        requireGate(system, path, 2);
+      }
+    }
+    for (String key :
+        List.of("pekko.cluster.sharding.use-lease", "pekko.cluster.singleton.use-lease")) {
+      if (config.hasPath(key) && config.getString(key).isEmpty()) {
+        throw new ConfigurationException(
+            key
+                + " is empty, so a node without a lease could not stop its work. Keep the value"
+                + " that pekko-raft-cluster.conf sets.");
+      }
+    }
+  }
+
+  /** The path of a classic singleton is known only when its manager asks for a lease. */
+  static void warnOfClassicSingleton(ExtendedActorSystem system, String lease) {
+    String prefix = Gate.singletonLeasePrefix(system.name());
+    if (lease.startsWith(prefix)) {
+      ActorPath manager = ActorPaths.fromString(lease.substring(prefix.length()));
+      String name = system.settings().config().getString("pekko.cluster.singleton.singleton-name");
+      if (!hasGate(system, manager.child(name))) {
+        LOG.warn(
+            "The singleton of {} does not pause when this node loses its lease, and its proxies do"
+                + " not find it after a stop. Give both the mailboxes that docs/cluster.md names.",
+            manager);
+      }
+    }
+  }
+
+  private static boolean hasGate(ExtendedActorSystem system, ActorPath path) {
+    Option<Deploy> deploy = system.provider().deployer().lookup(path);
+    return deploy.isDefined() && deploy.get().mailbox().equals(MAILBOX);
+  }
+
+  private static void requireGate(ActorSystem<?> system, List<String> prefix, int depth) {
+    ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
+    List<String> names =
+        Stream.concat(prefix.stream(), Stream.generate(() -> "*")).limit(depth).toList();
+    ActorPath path = classic.systemGuardian().path().descendant(names);
+    if (!hasGate(classic, path)) {
+      throw new ConfigurationException(
+          "Some entities or singletons would run without the node's lease. Include pekko-raft-cluster.conf, remove deployments that begin with \"/*\", and set pekko.actor.deployment.\"/%s\".mailbox = \"%s\""
+              .formatted(String.join("/", names), MAILBOX));
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.pekkoraft.downing.actor;
+
+import static io.pekkoraft.downing.actor.GatedSystems.INCLUDE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.List;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code pekko-raft-cluster.conf} together with other settings. */
+@ExtendWith(QuietLog.class)
+class ClusterIncludeTest {
+  private static final String JOURNAL = "include classpath(\"pekko-raft-journal.conf\")\n";
+
+  private static Config load(String application) {
+    return ConfigFactory.load(ConfigFactory.parseString(application));
+  }
+
+  @Test
+  void the_order_of_the_two_includes_does_not_matter() {
+    assertThat(load(INCLUDE + JOURNAL)).isEqualTo(load(JOURNAL + INCLUDE));
+  }
+
+  @Test
+  void no_shard_coordinator_inherits_a_lease() {
+    assertThat(load(INCLUDE).entrySet())
+        .filteredOn(entry -> entry.getKey().endsWith("coordinator-singleton.use-lease"))
+        .extracting(entry -> entry.getValue().unwrapped())
+        .containsExactly("", "");
+  }
+
+  @Test
+  void an_application_with_both_includes_becomes_ready_in_the_test_kit() {
+    Duration limit = Duration.ofSeconds(30);
+    try (ApplicationCluster cluster =
+        ApplicationTestKit.of(system -> {})
+            .config(JOURNAL + INCLUDE + "pekko.actor.provider = cluster")
+            .start()) {
+      for (String group : List.of("coordination", "journal")) {
+        var ready =
+            cluster.on(
+                "a", system -> PekkoRaft.get(system).group(group).orElseThrow().whenReady(limit));
+        cluster.await(group, limit, ready);
+      }
+      var health = cluster.on("a", system -> PekkoRaft.get(system).health());
+      assertThat(cluster.await("health", limit, health)).isEqualTo(RaftHealth.GOOD);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "mode, maybe",
+    "stop-after, 0s",
+    "stop-after, 61m",
+    "heal-within, -1s",
+    "heal-within, 9999999d"
+  })
+  void a_wrong_value_is_refused_with_its_key(String key, String value) {
+    Config config = load(INCLUDE + "pekko-raft.downing." + key + " = " + value);
+    assertThatThrownBy(() -> DowningSettings.of(config))
+        .hasMessageContaining("pekko-raft.downing." + key);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "actor.deployment.\"/sharding/Cart\".dispatcher = mine, /sharding/Cart/*/*",
+    "actor.deployment.\"/singletonManagerBilling/*\".mailbox = mine, /singletonManagerBilling/*",
+    "actor.deployment.\"/*/workers\".dispatcher = mine, /singletonManager*/*",
+    "cluster.sharding.guardian-name = shards, /shards/*/*/*",
+    "cluster.sharding.use-lease = \"\", sharding.use-lease is empty"
+  })
+  void a_setting_that_takes_the_gate_away_is_refused(String setting, String advice) {
+    ActorTestKit kit =
+        ActorTestKit.create(load(INCLUDE + "pekko-raft.downing.mode = off\npekko." + setting));
+    try {
+      assertThatThrownBy(() -> GateCheck.require(kit.system())).hasMessageContaining(advice);
+    } finally {
+      kit.shutdownTestKit();
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.pekkoraft.downing.actor;
+
+import io.pekkoraft.downing.ClusterNode;
+import io.pekkoraft.downing.DowningMessage;
+import io.pekkoraft.downing.DowningMessage.Report;
+import io.pekkoraft.downing.DowningMessage.Verdict;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.Expulsion.Cause;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The bytes of each kind of downing message. */
+public final class DowningExamples {
+  private static final ClusterNode A = new ClusterNode("pekko://s@h:1", -7);
+  private static final ClusterNode B = new ClusterNode("pekko://s@h:2", 8);
+
+  private DowningExamples() {}
+
+  public static Map<String, byte[]> all() {
+    List<Expulsion> expelled =
+        Stream.of(Cause.values()).map(cause -> new Expulsion(B, cause)).toList();
+    return Map.of(
+        "downing report",
+            bytes(new Report(A, -1, 2, true, null, List.of(-7L, 8L), List.of(), List.of(B))),
+        "downing resignation",
+            bytes(new Report(A, 1, 0, false, Cause.LEFT, List.of(), List.of(B), List.of())),
+        "downing lease", bytes(new Verdict(A, -1, 400, "", expelled)),
+        "downing refusal", bytes(new Verdict(A, 1, 0, "no", List.of())));
+  }
+
+  private static byte[] bytes(DowningMessage message) {
+    return new DowningSerializer().toBinary(new DowningEnvelope(B.address(), true, -9, message));
+  }
+}

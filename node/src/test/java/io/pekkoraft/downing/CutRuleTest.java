@@ -1,0 +1,75 @@
+package io.pekkoraft.downing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.downing.CutRule.Link;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class CutRuleTest {
+  private static final List<ClusterNode> NODES =
+      IntStream.range(0, 50).mapToObj(i -> new ClusterNode("n" + i, i + 1L)).toList();
+  private static final Majorities VOTERS =
+      new Majorities(DowningWorld.group("n1", "n2", "n3"), Set.of("n1", "n2", "n3"));
+
+  private static Link link(int from, int to) {
+    return new Link(NODES.get(from), NODES.get(to));
+  }
+
+  @Test
+  void of_two_nodes_a_voter_stays_and_otherwise_the_older_one() {
+    assertThat(CutRule.fewest(NODES, List.of(link(0, 1)), VOTERS)).containsExactly(NODES.get(0));
+    assertThat(CutRule.fewest(NODES, List.of(link(4, 5)), VOTERS)).containsExactly(NODES.get(5));
+  }
+
+  @Test
+  void the_choice_is_as_small_as_the_best_of_all_subsets() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int round = 0; round < 200; round++) {
+      List<Link> broken =
+          random
+              .ints(random.nextInt(1, 16), 0, 8)
+              .mapToObj(from -> link(from, (from + random.nextInt(1, 8)) % 8))
+              .toList();
+      int least =
+          IntStream.range(0, 256)
+              .mapToObj(
+                  bits ->
+                      IntStream.range(0, 8)
+                          .filter(i -> (bits >> i & 1) == 1)
+                          .mapToObj(NODES::get)
+                          .toList())
+              .filter(subset -> isSolution(subset, broken))
+              .mapToInt(List::size)
+              .min()
+              .orElse(0);
+
+      List<ClusterNode> chosen = CutRule.fewest(NODES, broken, VOTERS);
+
+      assertThat(chosen).as("%s", broken).hasSize(least);
+      assertThat(isSolution(chosen, broken)).isEqualTo(least > 0);
+    }
+  }
+
+  @Test
+  void fifty_nodes_in_two_parts_lose_no_more_than_the_smaller_part() {
+    SplittableRandom random = new SplittableRandom(2);
+    for (int round = 0; round < 20; round++) {
+      List<Link> broken =
+          random.ints(220, 0, 26).mapToObj(from -> link(from, random.nextInt(26, 50))).toList();
+
+      List<ClusterNode> chosen = CutRule.fewest(NODES, broken, VOTERS);
+
+      assertThat(isSolution(chosen, broken)).isTrue();
+      assertThat(chosen).hasSizeLessThanOrEqualTo(24);
+    }
+  }
+
+  private static boolean isSolution(List<ClusterNode> gone, List<Link> broken) {
+    return NODES.subList(1, 4).stream().filter(gone::contains).count() < 2
+        && broken.stream().allMatch(link -> gone.contains(link.from()) || gone.contains(link.to()));
+  }
+}

@@ -1,0 +1,213 @@
+package io.pekkoraft.downing;
+
+import static io.pekkoraft.downing.DowningWorld.MILLI_IN_NANOS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.coordination.Grants;
+import io.pekkoraft.coordination.GrantsSettings;
+import io.pekkoraft.downing.DowningWorld.Node;
+import io.pekkoraft.downing.NodeAgent.State;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** When nodes pause, stop and are expelled, with the default settings. */
+class DowningRulesTest {
+  private final DowningWorld world = new DowningWorld();
+  private final List<Node> all = world.cluster("a", "b", "c", "d", "e");
+  private final Node a = all.get(0);
+  private final Node b = all.get(1);
+  private final Node c = all.get(2);
+  private final Node d = all.get(3);
+  private final Node e = all.get(4);
+
+  @Test
+  void a_silent_node_pauses_then_stops_and_is_then_expelled() {
+    d.silent = true;
+    world.elapse(400);
+    assertThat(d.agent.state()).isEqualTo(State.PAUSED);
+    world.elapse(1150);
+    assertThat(d.stops).isEqualTo(1);
+    assertThat(world.expulsions()).isEmpty();
+    world.elapse(150);
+    assertThat(a.downed).containsExactly(d.id);
+    assertThat(d.downed).isEmpty();
+
+    d.silent = false;
+    world.elapse(50);
+    assertThat(d.downed).containsExactly(d.id);
+    assertThat(d.runs()).isFalse();
+  }
+
+  @Test
+  void a_pause_of_one_second_costs_nothing() {
+    d.silent = true;
+    world.elapse(1000);
+    d.silent = false;
+    world.elapse(5000);
+    assertThat(all).allMatch(node -> node.runs() && node.stops == 0);
+  }
+
+  @Test
+  void a_lease_ends_with_that_of_the_leader() {
+    world.hasMajority = false;
+    world.elapse(400);
+    assertThat(all).noneMatch(Node::runs);
+  }
+
+  @Test
+  void a_new_leader_expels_a_dead_node_without_waiting_for_its_lease_again() {
+    a.silent = true;
+    world.hasMajority = false;
+    world.elapse(600);
+    world.elect();
+    world.elapse(1200);
+    assertThat(world.expulsions()).containsExactly("a SILENT");
+  }
+
+  @Test
+  void after_a_lost_majority_nodes_have_time_to_reconnect() {
+    world.hasMajority = false;
+    world.elapse(60_000);
+    assertThat(all).allMatch(node -> node.stops == 1);
+    d.silent = true;
+    e.silent = true;
+    world.elect();
+    world.elapse(9000);
+    d.silent = false;
+    world.elapse(3000);
+    assertThat(world.expulsions()).containsExactly("e SILENT");
+    assertThat(d.runs()).isTrue();
+  }
+
+  @Test
+  void a_report_from_before_the_outage_does_not_shorten_the_time_to_reconnect() {
+    DowningMessage.Report delayed = Objects.requireNonNull(d.agent.report(world.now));
+    world.hasMajority = false;
+    world.elapse(60_000);
+    d.silent = true;
+    e.silent = true;
+    world.elect();
+    world.arbiter.onReport(delayed, world.leadership, world.now);
+    world.elapse(9000);
+    assertThat(world.expulsions()).isEmpty();
+  }
+
+  @Test
+  void a_second_cluster_is_served_only_when_the_first_is_gone() {
+    List<Node> second = world.cluster("x", "y");
+    world.elapse(20_000);
+    assertThat(second).noneMatch(Node::runs);
+    all.forEach(node -> node.silent = true);
+    world.elapse(2000);
+    assertThat(second).allMatch(Node::runs);
+  }
+
+  @Test
+  void a_cut_that_heals_in_time_costs_no_node() {
+    for (int i = 0; i < 2; i++) {
+      d.cutFrom.add(e.id);
+      world.elapse(9500);
+      d.cutFrom.clear();
+      world.elapse(2000);
+    }
+    assertThat(all).allMatch(Node::runs);
+  }
+
+  @Test
+  void a_lasting_cut_costs_the_node_that_the_others_cannot_reach() {
+    d.cutFrom.add(b.id);
+    world.elapse(1000);
+    e.cutFrom.add(b.id);
+    world.elapse(30_000);
+    assertThat(world.expulsions()).containsExactly("b CUT");
+  }
+
+  @Test
+  void a_cut_never_costs_a_group_its_majority() {
+    c.silent = true;
+    a.cutFrom.add(b.id);
+    world.elapse(30_000);
+    assertThat(world.expulsions()).containsExactly("c SILENT");
+    assertThat(world.arbiter.isStuckAtCut()).isTrue();
+  }
+
+  @Test
+  void a_member_that_died_before_its_first_report_is_expelled() {
+    ClusterNode dead = new ClusterNode("x", 99);
+    a.agent.onMember(dead);
+    a.cutFrom.add(dead);
+    world.elapse(11_000);
+    assertThat(a.downed).containsExactly(dead);
+  }
+
+  @Test
+  void an_old_decision_does_not_down_the_next_node_at_the_address() {
+    d.silent = true;
+    a.agent.onRemoved(d.id);
+    a.agent.onMember(new ClusterNode("d", 99));
+    assertThat(a.agent.mayStart(world.now)).isFalse();
+    world.elapse(2000);
+    assertThat(a.agent.mayStart(world.now)).isTrue();
+    assertThat(a.downed).isEmpty();
+  }
+
+  @Test
+  void of_two_nodes_that_down_each_other_one_stays() {
+    d.agent.onDowned(e.id);
+    e.agent.onDowned(d.id);
+    world.elapse(5000);
+    assertThat(world.expulsions()).containsExactly("e DOWNED");
+  }
+
+  @Test
+  void a_node_that_leaves_is_not_waited_for() {
+    d.agent.resign(Expulsion.Cause.LEFT);
+    world.elapse(200);
+    assertThat(world.expulsions()).containsExactly("d LEFT");
+  }
+
+  @Test
+  void the_log_leaves_the_decision_to_another_downing_provider() {
+    DowningWorld switching = new DowningWorld();
+    switching.logDecides = false;
+    List<Node> nodes = switching.cluster("a", "b", "c");
+    nodes.get(2).silent = true;
+    switching.elapse(30_000);
+    assertThat(switching.expulsions()).isEmpty();
+    nodes.get(0).agent.onDowned(nodes.get(2).id);
+    switching.elapse(100);
+    assertThat(switching.expulsions()).containsExactly("c DOWNED");
+  }
+
+  @Test
+  void old_expulsions_are_forgotten_unless_a_node_still_has_the_member() {
+    d.silent = true;
+    world.elapse(2000);
+    LongStream.range(100, 400).forEach(uid -> a.agent.onRemoved(new ClusterNode("x", uid)));
+    world.elapse(12_000);
+    assertThat(world.expulsions()).hasSize(Arbiter.KEPT_EXPULSIONS + 1).startsWith("d SILENT");
+  }
+
+  @Test
+  void the_coordinator_of_singletons_leaves_the_entries_of_nodes_alone() {
+    d.silent = true;
+    Grants grants =
+        new Grants(
+            new GrantsSettings(
+                500 * MILLI_IN_NANOS,
+                0.1,
+                50 * MILLI_IN_NANOS,
+                100 * MILLI_IN_NANOS,
+                1_000_000_000),
+            world.table::view,
+            world.now);
+    world.elect();
+    grants.leading(world.leadership, 1, world.now);
+    for (int i = 0; i < 300; i++) {
+      world.elapse(50);
+      assertThat(grants.tick(world.now)).isEmpty();
+    }
+  }
+}

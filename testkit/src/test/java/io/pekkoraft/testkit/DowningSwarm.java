@@ -1,0 +1,324 @@
+package io.pekkoraft.testkit;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.coordination.CoordinationTable;
+import io.pekkoraft.coordination.TableCommand;
+import io.pekkoraft.downing.Arbiter;
+import io.pekkoraft.downing.ClusterNode;
+import io.pekkoraft.downing.DowningMessage.Report;
+import io.pekkoraft.downing.DowningMessage.Verdict;
+import io.pekkoraft.downing.DowningTimes;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.Majorities;
+import io.pekkoraft.downing.NodeAgent;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.SimulatedClock;
+import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.fault.RandomFaults;
+import io.pekkoraft.testkit.invariant.CheckedSimulator;
+import io.pekkoraft.testkit.workload.HashedState;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One random run of downing: the production arbiters and agents on a simulated coordination group.
+ * Beside the group's usual faults, nodes are frozen, cut off, restarted and downed by an operator,
+ * and some form a second Cluster.
+ */
+final class DowningSwarm {
+  static final Duration INTERVAL = Duration.ofMillis(100);
+  private static final long SECOND = 1_000_000_000;
+  static final DowningTimes TIMES = new DowningTimes(SECOND, SECOND / 5, SECOND, 2 * SECOND, 0.1);
+
+  private static final String EXPELLED_EARLY = "no node is expelled while it may run";
+  private static final NodeSettings SETTINGS =
+      new NodeSettings(INTERVAL, Duration.ofSeconds(1), 0.1, 16, 4096, 4, 1024, 30_000, 2_000, 400);
+
+  private final SplittableRandom random;
+  private final Simulator simulation;
+  private final Map<SimulatedMember, Arbiter> arbiters = new HashMap<>();
+
+  /** The latest run on each machine, by its index. */
+  private final Map<Integer, SimulatedClusterNode> nodes = new TreeMap<>();
+
+  private final Map<ClusterNode, Expulsion> expelled = new LinkedHashMap<>();
+
+  /** It freezes after its next report, so that the verdict waits for it. */
+  private @Nullable SimulatedClusterNode freezing;
+
+  private boolean calm;
+
+  private DowningSwarm(long seed) {
+    random = new SplittableRandom(seed);
+    int voters = random.nextInt(4) == 0 ? 5 : 3;
+    int clients = random.nextInt(1, 4);
+    simulation =
+        CheckedSimulator.of(
+            voters, clients, SETTINGS, TIMES.driftBound(), seed, "DowningSwarm.run(" + seed + ")");
+    simulation.workload().useTables();
+    simulation.whenProcessStarts(this::startArbiter);
+    simulation.nodes().forEach(SimulatedMember::start);
+    for (int i = voters; i < voters + clients; i++) {
+      ClientMachine client =
+          new ClientMachine(
+              simulation,
+              "client" + i,
+              i,
+              SimulatedClock.drawn(simulation.random(), TIMES.driftBound()));
+      client.start();
+      startNode(client);
+    }
+  }
+
+  /**
+   * @return the expulsions of the run
+   * @throws InvariantViolation if a promise was broken
+   */
+  static List<Expulsion> run(long seed) {
+    return new DowningSwarm(seed).run();
+  }
+
+  private List<Expulsion> run() {
+    RandomFaults faults = new RandomFaults(simulation, random.split());
+    if (random.nextBoolean()) {
+      faults.begin();
+    } else {
+      simulation.network().calm();
+    }
+    for (int i = 0; i < 30; i++) {
+      simulation.elapse(Duration.ofNanos(random.nextLong(2 * SECOND)));
+      strike(anyNode());
+    }
+    calm = true;
+    faults.end();
+    simulation.network().calm();
+    for (int round = 0; !nodes.values().stream().allMatch(this::mayStart); round++) {
+      require(round < 6, "all nodes run again after the faults", nodes.keySet());
+      // A supervisor restarts the nodes that have ended, or that belong to another Cluster.
+      List.copyOf(nodes.values()).stream().filter(this::needsRestart).forEach(this::restart);
+      simulation.elapse(Duration.ofSeconds(8));
+    }
+    return List.copyOf(expelled.values());
+  }
+
+  private boolean needsRestart(SimulatedClusterNode node) {
+    NodeAgent.State state = node.agent.state();
+    return !node.isAlive() || state == NodeAgent.State.ENDED || state == NodeAgent.State.WAITING;
+  }
+
+  // --- faults
+
+  private void strike(SimulatedClusterNode node) {
+    if (node.isAlive() && needsRestart(node)) {
+      restart(node);
+      return;
+    }
+    switch (random.nextInt(9)) {
+      case 0 -> restart(node);
+      case 1, 2 -> node.down(anyNode().id);
+      case 3 -> node.machine.later(0, () -> node.agent.resign(Expulsion.Cause.LEFT));
+      case 4 -> cut(node, List.of(anyNode(), anyNode()));
+      case 5 -> cut(node, List.copyOf(nodes.values()));
+      case 6 -> freezing = node;
+      default ->
+          simulation.nodes().stream()
+              .filter(SimulatedMember::isLeader)
+              .forEach(
+                  leader -> simulation.operations().transfer(leader, null, Duration.ofSeconds(1)));
+    }
+  }
+
+  private void cut(SimulatedClusterNode node, List<SimulatedClusterNode> others) {
+    int directions = random.nextInt(3);
+    for (SimulatedClusterNode other : others) {
+      if (other != node) {
+        simulation.network().link(node.machine.index(), other.machine.index()).cut |=
+            directions != 0;
+        simulation.network().link(other.machine.index(), node.machine.index()).cut |=
+            directions != 1;
+      }
+    }
+    simulation.schedule(random.nextLong(8 * SECOND), () -> simulation.network().healAll());
+  }
+
+  private void freeze(SimulatedClusterNode node) {
+    if (node.machine instanceof ClientMachine client) {
+      client.pause();
+      simulation.schedule(random.nextLong(4 * SECOND), client::resume);
+    }
+  }
+
+  private void restart(SimulatedClusterNode node) {
+    if (node.machine instanceof ClientMachine client) {
+      client.crash();
+      client.start();
+      startNode(client);
+    } else if (node.machine instanceof MemberMachine member) {
+      member.node().crash();
+      member.node().start();
+    }
+  }
+
+  // --- processes
+
+  private void startNode(SessionMachine machine) {
+    List<SimulatedClusterNode> seeds =
+        nodes.values().stream()
+            .filter(
+                one ->
+                    calm
+                        ? one.mayRun()
+                        : one.isAlive() && one.agent.state() != NodeAgent.State.ENDED)
+            .toList();
+    boolean isAlone = seeds.isEmpty() || (!calm && random.nextInt(8) == 0);
+    SimulatedClusterNode node =
+        new SimulatedClusterNode(
+            this, machine, isAlone ? null : seeds.get(random.nextInt(seeds.size())));
+    nodes.put(machine.index(), node);
+    machine.later(random.nextLong(INTERVAL.toNanos()), node::tick);
+  }
+
+  private void startArbiter(SimulatedMember member) {
+    CoordinationTable table = ((HashedState) member.running().state()).table();
+    Configuration voters =
+        new Configuration(
+            simulation.nodes().stream()
+                .map(one -> new Member(one.id(), 1, one.id().value()))
+                .toList());
+    Arbiter arbiter =
+        new Arbiter(TIMES, table::view, () -> new Majorities(List.of(voters), Set.of()));
+    arbiters.put(member, arbiter);
+    MemberMachine machine = new MemberMachine(simulation, member);
+    machine.later(0, () -> tick(machine, arbiter));
+    startNode(machine);
+  }
+
+  private void tick(MemberMachine machine, Arbiter arbiter) {
+    Leadership leadership = machine.node().running().leadership();
+    if (leadership != null) {
+      for (TableCommand command : arbiter.tick(leadership, machine.localNanos())) {
+        if (command instanceof TableCommand.Assign assign && !assign.owner().isEmpty()) {
+          checkStopped(assign.holder().life()); // It could be committed at once.
+        }
+        machine.later(
+            random.nextLong(random.nextInt(5) == 0 ? SECOND : SECOND / 1000),
+            () ->
+                simulation
+                    .operations()
+                    .propose(
+                        machine.node(),
+                        command.toBytes(),
+                        leadership.term(),
+                        Duration.ofSeconds(2),
+                        outcome -> {}));
+      }
+    }
+    machine.later(machine.virtualDuration(INTERVAL.toNanos()), () -> tick(machine, arbiter));
+  }
+
+  SimulatedClusterNode anyNode() {
+    return List.copyOf(nodes.values()).get(random.nextInt(nodes.size()));
+  }
+
+  long nowNanos() {
+    return simulation.nowNanos();
+  }
+
+  // --- the network
+
+  void carry(SessionMachine from, SessionMachine to, Runnable delivery) {
+    simulation.network().carry(from.index(), to.index(), at -> to.arrives(at, delivery));
+  }
+
+  boolean connects(SessionMachine from, ClusterNode to) {
+    return nodes.values().stream()
+        .anyMatch(
+            node ->
+                node.id.equals(to)
+                    && node.isAlive()
+                    && !simulation.network().link(from.index(), node.machine.index()).cut
+                    && !simulation.network().link(node.machine.index(), from.index()).cut);
+  }
+
+  void report(SimulatedClusterNode from, Report report) {
+    if (from == freezing) {
+      freezing = null;
+      freeze(from);
+    }
+    for (SimulatedMember member : simulation.nodes()) {
+      if (member.isLeader()) {
+        MemberMachine leader = new MemberMachine(simulation, member);
+        carry(from.machine, leader, () -> answer(leader, from.machine, report));
+      }
+    }
+  }
+
+  private void answer(MemberMachine leader, SessionMachine to, Report report) {
+    Leadership leadership = leader.node().running().leadership();
+    Verdict verdict =
+        leadership == null
+            ? null
+            : Objects.requireNonNull(arbiters.get(leader.node()))
+                .onReport(report, leadership, leader.localNanos());
+    if (verdict != null) {
+      carry(
+          leader,
+          to,
+          () ->
+              Objects.requireNonNull(nodes.get(to.index()))
+                  .agent
+                  .onVerdict(verdict, to.localNanos()));
+    }
+  }
+
+  // --- invariants
+
+  void committed(Expulsion expulsion) {
+    expelled.put(expulsion.node(), expulsion);
+    checkStopped(expulsion.node().uid());
+  }
+
+  private void checkStopped(long uid) {
+    for (SimulatedClusterNode node : nodes.values()) {
+      if (node.id.uid() == uid && node.isAlive()) {
+        require(!node.mayRun(), EXPELLED_EARLY, node.id);
+        require(
+            nowNanos() - node.handledNanos() >= TIMES.handlerGraceNanos(), EXPELLED_EARLY, node.id);
+        require(!node.hasFailedToStop(), "a node stops its work before it is expelled", node.id);
+      }
+    }
+  }
+
+  /** Called whenever a node begins a handler. */
+  void checkRunning(SimulatedClusterNode node) {
+    require(!expelled.containsKey(node.id), EXPELLED_EARLY, node.id);
+    for (SimulatedClusterNode other : nodes.values()) {
+      require(!other.mayRun() || other.cluster == node.cluster, "only one Cluster runs", other.id);
+      require(
+          !mayStart(other) || !other.hasGivenUp(node.id),
+          "no node takes over from one that runs",
+          other.id);
+    }
+  }
+
+  private boolean mayStart(SimulatedClusterNode node) {
+    return node.isAlive() && node.agent.mayStart(node.machine.localNanos());
+  }
+
+  private void require(boolean holds, String invariant, Object where) {
+    if (!holds) {
+      throw simulation.invariants().violation(invariant, "broken at " + where);
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.pekkoraft.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.Expulsion.Cause;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Random runs of downing. {@code -Draft.downing.seeds} sets their number. */
+class DowningSwarmTest {
+
+  @Test
+  void a_seed_repeats_its_run() {
+    assertThat(DowningSwarm.run(1)).isNotEmpty().isEqualTo(DowningSwarm.run(1));
+  }
+
+  @Test
+  @Tag("sweep")
+  void no_node_is_expelled_or_replaced_while_it_may_begin_a_handler() {
+    Map<Cause, Long> causes =
+        LongStream.rangeClosed(1, Long.getLong("raft.downing.seeds", 100))
+            .mapToObj(DowningSwarm::run)
+            .flatMap(List::stream)
+            .collect(Collectors.groupingBy(Expulsion::cause, Collectors.counting()));
+
+    assertThat(causes).containsOnlyKeys(Cause.SILENT, Cause.CUT, Cause.DOWNED, Cause.LEFT);
+  }
+}
