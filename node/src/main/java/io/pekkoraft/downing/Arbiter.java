@@ -48,6 +48,7 @@ public final class Arbiter {
   private final BrokenLinks cuts;
   private final Map<ClusterNode, Cause> barred = new LinkedHashMap<>();
   private final Map<ClusterNode, Proposed> pending = new LinkedHashMap<>();
+  private final Map<ClusterNode, Long> foreignSinceNanos = new HashMap<>();
   private final Map<ClusterNode, Long> resignedNanos = new HashMap<>();
 
   /**
@@ -105,7 +106,7 @@ public final class Arbiter {
         ? "it has not been admitted yet"
         : "the log serves another Cluster, that of "
             + served.get(0)
-            + ". If this lasts, check the seed nodes and restart this node";
+            + ". If this lasts, check the seed nodes";
   }
 
   /**
@@ -153,6 +154,7 @@ public final class Arbiter {
     if (before != present || nowNanos - provenNanos > times.electionNanos()) {
       attendance.restart(nowNanos);
       cuts.clear();
+      foreignSinceNanos.clear();
     }
     leadership = present;
     provenNanos = nowNanos;
@@ -223,6 +225,26 @@ public final class Arbiter {
       Predicate<ClusterNode> isStranger = node -> isNew(node) && !recent.containsKey(node);
       cuts.decide(holders, isStranger, () -> remaining(recent.keySet()), nowNanos)
           .forEach(node -> bar(node, Cause.CUT));
+      barForeign(holders, recent.keySet(), nowNanos);
+    } else {
+      foreignSinceNanos.clear();
+    }
+  }
+
+  /**
+   * A node can join only once, so one outside the served Cluster has to restart. It is either in a
+   * second Cluster, or the node that welcomed it failed before it told the others.
+   */
+  private void barForeign(List<Report> holders, Set<ClusterNode> reporting, long nowNanos) {
+    List<ClusterNode> foreign =
+        reporting.stream().filter(node -> isNew(node) && !isMemberAtAny(holders, node)).toList();
+    foreignSinceNanos.keySet().retainAll(foreign);
+    for (ClusterNode node : foreign) {
+      long sinceNanos = foreignSinceNanos.computeIfAbsent(node, first -> nowNanos);
+      if (nowNanos - sinceNanos >= times.healWithinNanos()
+          && remaining(reporting).canSpare(List.of(node))) {
+        bar(node, Cause.FOREIGN);
+      }
     }
   }
 

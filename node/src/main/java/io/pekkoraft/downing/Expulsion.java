@@ -11,6 +11,7 @@ public record Expulsion(ClusterNode node, Cause cause) {
     CUT("it and other nodes could not reach each other"),
     DOWNED("Pekko Cluster marked it as down or removed it"),
     LEFT("it left the Cluster"),
+    FOREIGN("it is not a member of the Cluster that the log serves"),
     UNKNOWN("a later version recorded a cause that this one does not know");
 
     private final String text;

@@ -97,11 +97,20 @@ class DowningRulesTest {
   @Test
   void a_second_cluster_is_served_only_when_the_first_is_gone() {
     List<Node> second = world.cluster("x", "y");
-    world.elapse(20_000);
+    world.elapse(9000);
     assertThat(second).noneMatch(Node::runs);
     all.forEach(node -> node.silent = true);
     world.elapse(2000);
     assertThat(second).allMatch(Node::runs);
+  }
+
+  @Test
+  void nodes_outside_the_served_cluster_are_expelled_unless_a_group_needs_them() {
+    DowningWorld split = new DowningWorld();
+    split.cluster("a");
+    split.cluster("b", "c", "x");
+    split.elapse(30_000);
+    assertThat(split.expulsions()).containsExactly("b FOREIGN", "x FOREIGN");
   }
 
   @Test

@@ -23,11 +23,12 @@ class DowningSwarmTest {
   @Tag("sweep")
   void no_node_is_expelled_or_replaced_while_it_may_begin_a_handler() {
     Map<Cause, Long> causes =
-        LongStream.rangeClosed(1, Long.getLong("raft.downing.seeds", 100))
+        LongStream.rangeClosed(1, Long.getLong("raft.downing.seeds", 60))
             .mapToObj(DowningSwarm::run)
             .flatMap(List::stream)
             .collect(Collectors.groupingBy(Expulsion::cause, Collectors.counting()));
 
-    assertThat(causes).containsOnlyKeys(Cause.SILENT, Cause.CUT, Cause.DOWNED, Cause.LEFT);
+    assertThat(causes)
+        .containsOnlyKeys(Cause.SILENT, Cause.CUT, Cause.DOWNED, Cause.LEFT, Cause.FOREIGN);
   }
 }

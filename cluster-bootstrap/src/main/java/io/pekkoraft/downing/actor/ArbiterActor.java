@@ -85,9 +85,9 @@ final class ArbiterActor extends AbstractBehavior<Object> {
       unanswered = 0;
       sender.send(message.node().address(), settings.agentName(), true, message);
     } else if (leadership != null) {
-      needsVoters |= !report.unreachable().isEmpty();
       Verdict verdict = arbiter.onReport(report, leadership, clock.monotonicNanos());
       if (verdict != null) {
+        needsVoters |= !report.unreachable().isEmpty() || !verdict.refusal().isEmpty();
         String actor = envelope.relayed() ? settings.arbiterName() : settings.agentName();
         sender.send(envelope.from(), actor, envelope.relayed(), verdict);
       }

@@ -134,7 +134,7 @@ class DowningIT {
 
   @Test
   @Tag("extended")
-  void a_second_cluster_runs_nothing() {
+  void a_second_cluster_runs_nothing_and_ends() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(3, INCLUDE);
 
@@ -147,6 +147,7 @@ class DowningIT {
       assertThat(nodes.runsAnything(3)).isFalse();
       assertThat(PekkoRaft.get(nodes.get(3)).health().toCompletableFuture().join().ready())
           .isFalse();
+      nodes.untilEnded(3);
     }
   }
 
@@ -206,9 +207,11 @@ class DowningIT {
   @Test
   @Tag("extended")
   void a_running_cluster_switches_from_the_split_brain_resolver() {
+    // Restarts have to be further apart than the margin, which is 20 s by default.
     String resolver =
         "pekko.cluster.downing-provider-class ="
-            + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider\n";
+            + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider\n"
+            + "pekko.cluster.down-removal-margin = 1ms\n";
     List<String> steps =
         List.of(
             "include classpath(\"pekko-raft-application.conf\")\n"
