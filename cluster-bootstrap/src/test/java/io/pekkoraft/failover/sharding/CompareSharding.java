@@ -102,6 +102,7 @@ public final class CompareSharding {
     Samples another = new Samples();
     Samples projected = new Samples();
     cluster.configure(downing, 1);
+    cluster.settle();
     cluster.writeEvery(100);
     for (int round = 0; round < rounds; round++) {
       cluster.balance();
