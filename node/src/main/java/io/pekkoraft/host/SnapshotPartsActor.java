@@ -172,7 +172,9 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
 
   private Behavior<Command> onStore(Store store) {
     SnapshotDescriptor done = received;
-    if (done != null && isSame(done, store.snapshot())) {
+    if (done != null
+        && isSame(done, store.snapshot())
+        && !files.lacksFiles(new SnapshotFile(done.file(), done.length(), done.contentHash()))) {
       node.tell(new NodeCommand.SnapshotPartStored(done, done.length(), true));
       return this;
     }

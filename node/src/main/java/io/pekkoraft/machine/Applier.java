@@ -11,7 +11,9 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.persistence.snapshot.FileList;
 import io.pekkoraft.persistence.snapshot.ListedState;
+import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -401,7 +403,10 @@ public final class Applier {
         files.open(new SnapshotFile(snapshot.file(), snapshot.length(), snapshot.contentHash()))) {
       return restore(snapshot.index(), in);
     } catch (IOException e) {
-      return new NodeCommand.StorageFailed(e);
+      // A list shares its files with the store, so it is replaced as a damaged store is.
+      return e instanceof SnapshotDamagedException && FileList.isList(snapshot.file())
+          ? failed(snapshot.index(), new StateLostException(String.valueOf(e.getMessage())))
+          : new NodeCommand.StorageFailed(e);
     }
   }
 

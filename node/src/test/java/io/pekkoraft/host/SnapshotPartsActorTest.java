@@ -10,10 +10,13 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -135,5 +138,36 @@ class SnapshotPartsActorTest {
     store(snapshot, PART);
     assertThat(store(snapshot, 0).nextOffset()).isEqualTo(2 * PART);
     assertThat(store(snapshot, 2 * PART).complete()).isTrue();
+  }
+
+  @Test
+  void a_received_list_that_has_lost_a_file_is_received_again(@TempDir Path other)
+      throws Exception {
+    try (SnapshotFiles source = SnapshotFiles.open(DirectoryStorage.open(other))) {
+      SnapshotFile list =
+          source.createList(
+              5,
+              new byte[0],
+              List.of(StateFile.of("table", CONTENT)),
+              OutputStream.nullOutputStream());
+      SnapshotDescriptor snapshot =
+          new SnapshotDescriptor(
+              new LogPosition(1, 5),
+              5,
+              snapshot(5).configuration(),
+              list.name(),
+              list.length(),
+              list.contentHash());
+      var all =
+          new SnapshotPartsActor.Store(
+              snapshot, 0, new Bytes(source.readPart(list.name(), 0, 1000)));
+      parts.run(all);
+      Path table = directory.resolve("file-" + snapshot(5).contentHash());
+      Files.delete(table);
+
+      parts.run(all);
+
+      assertThat(table).hasBinaryContent(CONTENT);
+    }
   }
 }

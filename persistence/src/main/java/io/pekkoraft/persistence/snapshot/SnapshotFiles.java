@@ -160,10 +160,18 @@ public final class SnapshotFiles implements AutoCloseable {
       return openVerified(file);
     }
     check(file.name());
+    return ListedState.open(pool, file);
+  }
+
+  /** Returns whether this is a list of which a file is missing, or was found to be damaged. */
+  public boolean lacksFiles(SnapshotFile file) {
     try {
-      return ListedState.open(pool, file);
-    } catch (SnapshotDamagedException damage) {
-      throw new SnapshotDamagedException(damage.getMessage() + "; " + NEEDS_READMISSION);
+      if (FileList.isList(file.name())) {
+        pool.open(file).close();
+      }
+      return false;
+    } catch (IOException unusable) {
+      return true;
     }
   }
 
