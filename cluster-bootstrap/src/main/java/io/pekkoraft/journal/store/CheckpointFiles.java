@@ -15,7 +15,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
 /** The files of a snapshot of a {@link RocksStore}: a checkpoint, which closing deletes. */
-record CheckpointFiles(Path directory, RocksDatabase source) implements CapturedFiles {
+record CheckpointFiles(Path directory, @Override List<StateFile> files) implements CapturedFiles {
 
   private static final String EXPORT = "export";
   private static final String TABLE = ".sst";
@@ -23,7 +23,12 @@ record CheckpointFiles(Path directory, RocksDatabase source) implements Captured
   static CheckpointFiles create(Path store, RocksDatabase database) throws IOException {
     deleteLeftovers(store);
     database.checkpoint(store.resolve(EXPORT));
-    return new CheckpointFiles(store.resolve(EXPORT), database);
+    // Listed now, because a later listing could miss files that are being deleted.
+    // Tables are numbered, so the oldest come first.
+    try (Stream<Path> all = Files.list(store.resolve(EXPORT))) {
+      return new CheckpointFiles(
+          store.resolve(EXPORT), all.sorted().map(file -> stateFile(file, database)).toList());
+    }
   }
 
   static void deleteLeftovers(Path store) throws IOException {
@@ -56,16 +61,6 @@ record CheckpointFiles(Path directory, RocksDatabase source) implements Captured
     }
   }
 
-  /** Tables are numbered, so the oldest come first. */
-  @Override
-  public List<StateFile> files() throws IOException {
-    try (Stream<Path> all = Files.list(directory)) {
-      return all.sorted()
-          .map(this::stateFile)
-          .toList();
-    }
-  }
-
   @Override
   public void close() {
     try {
@@ -75,7 +70,7 @@ record CheckpointFiles(Path directory, RocksDatabase source) implements Captured
     }
   }
 
-  private StateFile stateFile(Path file) {
+  private static StateFile stateFile(Path file, RocksDatabase source) {
     return file.toString().endsWith(TABLE) ? new Table(file, source) : StateFile.of(file);
   }
 

@@ -123,4 +123,18 @@ class StoreFilesTest {
       assertThat(contents(target)).hasSize(4).isEqualTo(contents(memory));
     }
   }
+
+  /** A store that is opened again deletes the export, possibly before the writer has begun. */
+  @Test
+  void an_export_that_is_being_deleted_does_not_become_an_empty_snapshot() throws IOException {
+    try (CapturedFiles captured = source.captureFiles()) {
+      CheckpointFiles.deleteLeftovers(root.resolve("source"));
+      Files.createDirectory(root.resolve("source/export"));
+      assertThatThrownBy(
+              () ->
+                  sent.createList(
+                      1, new byte[0], captured.files(), OutputStream.nullOutputStream()))
+          .isInstanceOf(IOException.class);
+    }
+  }
 }
