@@ -18,6 +18,7 @@ import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
+import io.pekkoraft.persistence.snapshot.FileList;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.persistence.wal.inspection.OfflineLog;
@@ -118,6 +119,11 @@ public final class BackedUpGroups {
       if (whole.isEmpty() && candidates.size() < ofName.size()) {
         throw OperatorException.refused(
             "no backup of %s in %s is whole. To go back to an earlier incarnation, name its file"
+                .formatted(candidates.get(0).group(), directory));
+      }
+      if (whole.isEmpty() && FileList.isList(candidates.get(0).header().contentHash())) {
+        throw OperatorException.refused(
+            "no backup of %s in %s is whole. Incremental backups need their *.files directories. To restore without this group, name the files of the others"
                 .formatted(candidates.get(0).group(), directory));
       }
       whole.ifPresent(newest::add);
