@@ -10,6 +10,7 @@ import java.io.SequenceInputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -146,7 +147,11 @@ public final class BackupFile {
       for (Path file : files) {
         Matcher name = unfinished.matcher(String.valueOf(file.getFileName()));
         if (name.matches()) {
-          discard(file, directory.resolve(name.group(1)));
+          try {
+            discard(file, directory.resolve(name.group(1)));
+          } catch (DirectoryNotEmptyException foreignFiles) {
+            // Another program's files stay, and must not prevent the next backup.
+          }
         }
       }
     } catch (AccessDeniedException onlyToWrite) {

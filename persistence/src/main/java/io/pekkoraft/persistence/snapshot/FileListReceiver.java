@@ -147,7 +147,7 @@ public final class FileListReceiver implements Closeable {
   }
 
   private void beginFile(ListedFile file) throws IOException {
-    if (file.isIn(storage, file.storedName()) || takeFromStore(file)) {
+    if (file.isReusableIn(storage) || takeFromStore(file)) {
       position += file.length();
       skippedBytes += file.length();
       completeFiles++;

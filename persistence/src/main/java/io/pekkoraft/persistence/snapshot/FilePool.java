@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +28,11 @@ import org.jspecify.annotations.Nullable;
 final class FilePool {
 
   private final Storage storage;
-  private final Set<Hold> holds = new HashSet<>();
+
+  /**
+   * Weak, because nobody closes a backup's stream if its HTTP client has left before the answer.
+   */
+  private final Set<Hold> holds = Collections.newSetFromMap(new WeakHashMap<>());
 
   /** The hashes from the last snapshot that was written, by the identity of each file on disk. */
   private final Map<String, ListedFile> hashed = new ConcurrentHashMap<>();

@@ -62,7 +62,7 @@ final class IncrementalBackup {
     String name = file.storedName();
     for (Path directory : earlier) {
       if (DirectoryStorage.tryLink(into.pathOf(name), directory.resolve(name))) {
-        if (file.isIn(into, name)) {
+        if (file.isReusableIn(into)) {
           return true;
         }
         into.delete(name);
@@ -98,7 +98,10 @@ final class IncrementalBackup {
   static void deleteOrphanedFiles(Path backup) throws IOException {
     Path directory = directoryOf(backup);
     if (Files.notExists(backup) && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      // Otherwise a power loss could bring the backup back without its files.
+      DirectoryStorage.sync(Objects.requireNonNull(directory.toAbsolutePath().getParent()));
+      try (DirectoryStream<Path> files =
+          Files.newDirectoryStream(directory, ListedFile.PREFIX + "*")) {
         for (Path file : files) {
           Files.deleteIfExists(file);
         }

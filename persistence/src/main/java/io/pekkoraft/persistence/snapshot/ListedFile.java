@@ -78,6 +78,15 @@ record ListedFile(String name, String hash, SnapshotTrailer chunks) {
     }
   }
 
+  /** Like {@link #isIn}, but a read error means false, because the file can be written again. */
+  boolean isReusableIn(Storage storage) {
+    try {
+      return isIn(storage, storedName());
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
   /** Reads {@link #length} bytes, and returns whether they are this content. */
   boolean isNextIn(InputStream in) throws IOException {
     MessageDigest digest = SnapshotFiles.sha256();

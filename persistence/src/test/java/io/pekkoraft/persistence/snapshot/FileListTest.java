@@ -21,6 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -317,5 +318,46 @@ class FileListTest {
     damage(backup);
     assertThatThrownBy(() -> BackupFile.verify(backup))
         .isInstanceOf(SnapshotDamagedException.class);
+  }
+
+  @Test
+  void a_reader_that_was_never_closed_does_not_keep_files_for_ever() throws IOException {
+    assertThat(source.openVerified(snapshot(1, a)).read()).isZero();
+    for (int i = 0; i < 10 && Files.exists(stored("source", a)); i++) {
+      System.gc();
+      source.deleteBefore(2);
+    }
+    assertThat(stored("source", a)).doesNotExist();
+  }
+
+  @Test
+  void a_file_with_an_unreadable_sector_is_fetched_again() throws IOException {
+    SnapshotFile snapshot = snapshot(1, a);
+    TracedStorage disk = TracedStorage.empty();
+    target.close();
+    target = SnapshotFiles.open(disk);
+    transfer(1, snapshot, 2 * LARGE);
+    disk.delete(snapshot.name());
+    AtomicInteger reads = new AtomicInteger(); // the list is read first, and then the file
+    disk.with(
+        (call, number) ->
+            call == TracedStorage.Call.READ && reads.incrementAndGet() == 2
+                ? TracedStorage.Fate.FAILED
+                : TracedStorage.Fate.DONE);
+
+    assertThat(transfer(1, snapshot, 2 * LARGE)).isEqualTo(snapshot);
+    assertHolds(target, snapshot, a);
+  }
+
+  @Test
+  void a_backup_that_cannot_be_deleted_does_not_hold_up_later_ones() throws IOException {
+    Path first = incremental("1", snapshot(1, a));
+    Path foreign = Files.createDirectories(root.resolve("1.files/@eaDir/index"));
+    assertThatThrownBy(() -> BackupFile.delete(first)).isInstanceOf(IOException.class);
+
+    BackupFile.deleteUnfinished(root, "1"); // as the schedule does before each backup
+
+    assertThat(foreign).exists();
+    assertThat(stored("1.files", a)).doesNotExist();
   }
 }
