@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
@@ -19,6 +20,7 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
 
   private static final String EXPORT = "export";
   private static final String TABLE = ".sst";
+  private static final int FEW_OPEN_FILES = 32;
 
   static CheckpointFiles create(Path store, RocksDatabase database) throws IOException {
     deleteLeftovers(store);
@@ -27,7 +29,8 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
     // Tables are numbered, so the oldest come first.
     try (Stream<Path> all = Files.list(store.resolve(EXPORT))) {
       return new CheckpointFiles(
-          store.resolve(EXPORT), all.sorted().map(file -> stateFile(file, database)).toList());
+          store.resolve(EXPORT),
+          all.sorted().<StateFile>map(file -> new CheckedFile(file, database)).toList());
     }
   }
 
@@ -70,11 +73,7 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
     }
   }
 
-  private static StateFile stateFile(Path file, RocksDatabase source) {
-    return file.toString().endsWith(TABLE) ? new Table(file, source) : StateFile.of(file);
-  }
-
-  private record Table(@Override Path path, RocksDatabase source) implements StateFile {
+  private record CheckedFile(@Override Path path, RocksDatabase source) implements StateFile {
     @Override
     public String name() {
       return String.valueOf(path.getFileName());
@@ -89,11 +88,17 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
     public void verify() throws IOException {
       try (Options options = new Options();
           SstFileReader reader = new SstFileReader(options)) {
-        reader.open(path.toString());
-        reader.verifyChecksum();
+        if (name().endsWith(TABLE)) {
+          reader.open(path.toString());
+          reader.verifyChecksum();
+        } else if (name().startsWith("MANIFEST-")) {
+          // The running database never reads its manifest, so only opening it finds damage.
+          options.setMaxOpenFiles(FEW_OPEN_FILES);
+          RocksDB.openReadOnly(options, String.valueOf(path.getParent())).close();
+        }
       } catch (RocksDBException e) {
         throw new IOException(
-            "The table %s of the journal's store cannot be verified: %s"
+            "The file %s of the journal's store cannot be verified: %s"
                 .formatted(name(), e.getMessage()),
             source.noteFailure(e));
       }

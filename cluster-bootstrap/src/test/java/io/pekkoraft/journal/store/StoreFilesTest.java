@@ -137,4 +137,19 @@ class StoreFilesTest {
           .isInstanceOf(IOException.class);
     }
   }
+
+  @Test
+  void a_damaged_manifest_is_not_sent() throws IOException {
+    try (var manifests = Files.newDirectoryStream(root.resolve("source/work"), "MANIFEST-*")) {
+      for (Path manifest : manifests) {
+        byte[] content = Files.readAllBytes(manifest);
+        content[10] ^= 1;
+        Files.write(manifest, content);
+      }
+    }
+
+    assertThatThrownBy(() -> install(1, source, target)).hasMessageContaining("cannot be verified");
+    assertThat(source.damage()).isNotNull();
+    assertThat(contents(target)).hasSize(1);
+  }
 }
