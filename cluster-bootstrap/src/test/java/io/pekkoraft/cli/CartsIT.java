@@ -31,8 +31,7 @@ class CartsIT {
 
   /** Keeps the Cluster from taking a slow node for a dead one on a busy machine. */
   private static final String PATIENT =
-      "-Dpekko.cluster.seed-node-timeout=30s"
-          + " -Dpekko-raft.election-timeout=2s -Dpekko-raft.downing.stop-after=8s";
+      "-Dpekko-raft.election-timeout=2s -Dpekko-raft.downing.stop-after=8s";
 
   private final Path project = Path.of(System.getProperty("raft.carts"));
   private final int port = FreePorts.takeInARow(3);
