@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -64,8 +65,9 @@ class JournalMachineModelTest {
         throw new AssertionError("seed " + seed, e);
       }
     }
+    // The model has no import or export, so it must never be locked. See MigrationLockTest.
     assertThat(codes)
-        .containsOnlyKeys(Code.values())
+        .containsOnlyKeys(EnumSet.complementOf(EnumSet.of(Code.LOCKED)))
         .allSatisfy((c, n) -> assertThat(n).isGreaterThan(SEEDS));
   }
 
