@@ -82,8 +82,7 @@ final class MigrationWrites {
 
   /** A recovery counts too, because that entity would go on answering from its empty state. */
   private boolean wasUsed() {
-    return lock.generation() > 0
-        || counters.emptyOpens > 0
+    return counters.emptyOpens > 0
         || counters.blobs > 0
         || hasKeyFrom(StoreKeys.IDS)
         || hasKeyFrom(StoreKeys.state(""));

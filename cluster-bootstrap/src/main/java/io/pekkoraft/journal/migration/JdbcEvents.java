@@ -3,11 +3,11 @@ package io.pekkoraft.journal.migration;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.Stamps;
-import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * events are all deleted, so this class uses its tables. A deletion there keeps its last row, and
  * marks it.
  */
-record JdbcEvents(JdbcTables tables) implements OtherStore {
+record JdbcEvents(JdbcTables tables) implements JdbcStore {
   private static final String COLUMNS =
       "<.persistenceId>, <.sequenceNumber>, <.writer>, <.adapterManifest>, <.eventSerId>,"
           + " <.eventSerManifest>, <.eventPayload>, <.metaSerId>, <.metaSerManifest>,"
@@ -42,6 +42,11 @@ record JdbcEvents(JdbcTables tables) implements OtherStore {
   @Override
   public boolean hasOffsets() {
     return true;
+  }
+
+  @Override
+  public OptionalLong lastOffset() {
+    return OptionalLong.of(tables.number("MAX(<.ordering>)"));
   }
 
   @Override
@@ -114,13 +119,13 @@ record JdbcEvents(JdbcTables tables) implements OtherStore {
   public void write(Items items) {
     tables.insertRest(
         items,
-        (connection, item) -> {
+        (batch, item) -> {
           if (item instanceof Item.Event event) {
-            insert(connection, event.id(), event.event(), false);
+            insert(batch, event.id(), event.event(), false);
           } else if (item instanceof Item.Highest highest) {
             SerializedValue unread = new SerializedValue(0, "", new byte[1]);
             insert(
-                connection,
+                batch,
                 highest.id(),
                 new EntityEvent(highest.sequenceNr(), "deleted", "", unread, null, List.of(), 0),
                 true);
@@ -128,10 +133,9 @@ record JdbcEvents(JdbcTables tables) implements OtherStore {
         });
   }
 
-  private void insert(Connection connection, String id, EntityEvent event, boolean isDeleted)
+  private static void insert(JdbcBatch batch, String id, EntityEvent event, boolean isDeleted)
       throws SQLException {
-    tables.update(
-        connection,
+    batch.add(
         INSERT,
         id,
         event.sequenceNr(),
@@ -142,7 +146,7 @@ record JdbcEvents(JdbcTables tables) implements OtherStore {
         event.timestamp(),
         isDeleted);
     for (String tag : event.tags()) {
-      tables.update(connection, INSERT_TAG, id, event.sequenceNr(), tag);
+      batch.add(INSERT_TAG, id, event.sequenceNr(), tag);
     }
   }
 }

@@ -1,13 +1,12 @@
 package io.pekkoraft.journal.migration;
 
 import io.pekkoraft.journal.protocol.EntitySnapshot;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The snapshots of pekko-persistence-jdbc. */
-record JdbcSnapshots(JdbcTables tables) implements OtherStore {
+record JdbcSnapshots(JdbcTables tables) implements JdbcStore {
   private static final String COLUMNS =
       "<.persistenceId>, <.sequenceNumber>, <.created>, <.snapshotSerId>, <.snapshotSerManifest>,"
           + " <.snapshotPayload>, <.metaSerId>, <.metaSerManifest>, <.metaPayload>";
@@ -30,13 +29,12 @@ record JdbcSnapshots(JdbcTables tables) implements OtherStore {
 
   @Override
   public void write(Items items) {
-    tables.insertRest(items, (connection, item) -> insert(connection, (Item.Snapshot) item));
+    tables.insertRest(items, (batch, item) -> insert(batch, (Item.Snapshot) item));
   }
 
-  private void insert(Connection connection, Item.Snapshot item) throws SQLException {
+  private static void insert(JdbcBatch batch, Item.Snapshot item) throws SQLException {
     EntitySnapshot it = item.snapshot();
-    tables.update(
-        connection,
+    batch.add(
         "INSERT INTO <snapshot> (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
         item.id(),
         it.sequenceNr(),

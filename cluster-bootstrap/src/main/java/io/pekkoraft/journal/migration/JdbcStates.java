@@ -2,13 +2,13 @@ package io.pekkoraft.journal.migration;
 
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.Stamps;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** The durable states of pekko-persistence-jdbc. */
-record JdbcStates(JdbcTables tables) implements OtherStore {
+record JdbcStates(JdbcTables tables) implements JdbcStore {
   private static final String COLUMNS =
       "<.persistenceId>, <.revision>, <.stateSerId>, <.stateSerManifest>, <.statePayload>, <.tag>,"
           + " <.stateTimestamp>";
@@ -16,6 +16,11 @@ record JdbcStates(JdbcTables tables) implements OtherStore {
   @Override
   public boolean hasOffsets() {
     return true;
+  }
+
+  @Override
+  public OptionalLong lastOffset() {
+    return OptionalLong.of(tables.number("MAX(<.globalOffset>)"));
   }
 
   @Override
@@ -39,12 +44,11 @@ record JdbcStates(JdbcTables tables) implements OtherStore {
 
   @Override
   public void write(Items items) {
-    tables.insertRest(items, (connection, item) -> insert(connection, ((Item.State) item).state()));
+    tables.insertRest(items, (batch, item) -> insert(batch, ((Item.State) item).state()));
   }
 
-  private void insert(Connection connection, EntityState it) throws SQLException {
-    tables.update(
-        connection,
+  private static void insert(JdbcBatch batch, EntityState it) throws SQLException {
+    batch.add(
         "INSERT INTO <durable_state> (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?)",
         it.persistenceId(),
         it.revision(),

@@ -3,11 +3,9 @@ package io.pekkoraft.journal.migration;
 import com.typesafe.config.Config;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Types;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -28,14 +26,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class JdbcTables implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile("<(\\w*)(?:\\.(\\w+))?>");
-  private static final int TRANSACTION_ITEMS = 1000;
 
   interface RowReader {
     void read(ResultSet row) throws SQLException;
   }
 
   interface ItemWriter {
-    void write(Connection connection, Item item) throws SQLException;
+    void write(JdbcBatch batch, Item item) throws SQLException;
   }
 
   private final SlickDatabase database;
@@ -71,59 +68,39 @@ final class JdbcTables implements AutoCloseable {
     }
   }
 
+  /** Returns an aggregate of the main table, or 0 if the table is empty. */
+  long number(String aggregate) {
+    AtomicLong result = new AtomicLong();
+    query(
+        "SELECT " + aggregate + " FROM <" + mainTable + ">", 1, row -> result.set(row.getLong(1)));
+    return result.get();
+  }
+
+  long rows() {
+    return number("COUNT(*)");
+  }
+
   /**
-   * Writes one row of the main table for each item. The items always come in the same order, so the
-   * rows that are there already belong to the first ones.
+   * Writes one row of the main table for each item. The caller has checked that the rows that are
+   * there already belong to the first items.
    */
   void insertRest(Items items, ItemWriter writer) {
-    AtomicLong written = new AtomicLong();
-    query("SELECT COUNT(*) FROM <" + mainTable + ">", 1, row -> written.set(-row.getLong(1)));
-    try (Connection connection = connect()) {
-      try {
-        items.forEach(item -> insert(connection, item, written.incrementAndGet(), writer));
-        connection.commit();
-      } finally {
-        connection
-            .rollback(); // some drivers would commit an event without its tags when they close
-      }
+    Items rest = items.range(rows(), Long.MAX_VALUE);
+    try (Connection connection = connect();
+        JdbcBatch batch = new JdbcBatch(connection, this::sql)) {
+      rest.forEach(item -> insert(batch, item, writer));
+      batch.commit();
     } catch (SQLException failed) {
       throw Blocking.failure("write the table " + sql("<" + mainTable + ">"), failed);
     }
   }
 
-  private static void insert(Connection connection, Item item, long number, ItemWriter writer) {
+  private static void insert(JdbcBatch batch, Item item, ItemWriter writer) {
     try {
-      if (number > 0) {
-        writer.write(connection, item);
-        if (number % TRANSACTION_ITEMS == 0) {
-          connection.commit();
-        }
-      }
+      writer.write(batch, item);
+      batch.endItem();
     } catch (SQLException failed) {
-      throw Blocking.failure("export " + item.name(), failed);
-    }
-  }
-
-  /**
-   * An {@code Optional<SerializedValue>} stands for the three parameters that {@link #value} reads.
-   */
-  void update(Connection connection, String update, Object... parameters) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql(update))) {
-      int index = 0;
-      for (Object parameter : parameters) {
-        if (!(parameter instanceof Optional<?> optional)) {
-          statement.setObject(++index, parameter);
-        } else if (optional.orElse(null) instanceof SerializedValue value) {
-          statement.setInt(++index, value.serializerId());
-          statement.setString(++index, value.manifest());
-          statement.setBytes(++index, value.bytes());
-        } else {
-          statement.setNull(++index, Types.INTEGER);
-          statement.setNull(++index, Types.VARCHAR);
-          statement.setNull(++index, Types.VARBINARY);
-        }
-      }
-      statement.executeUpdate();
+      throw Blocking.failure("export the batch that ends with " + item.name(), failed);
     }
   }
 

@@ -11,9 +11,11 @@ import io.pekkoraft.journal.protocol.MigrationLock.Mode;
 import io.pekkoraft.journal.protocol.MigrationOperation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -28,7 +30,7 @@ public final class MigrationRun implements AutoCloseable {
 
   private final JournalClient client;
   private final RaftReader raft;
-  private final List<String> notes = new ArrayList<>();
+  private final Set<String> notes = new LinkedHashSet<>();
   private final Map<Class<?>, Long> copied = new HashMap<>();
   private MigrationLock lock = MigrationLock.INITIAL;
 
@@ -77,11 +79,12 @@ public final class MigrationRun implements AutoCloseable {
     try (OtherStores stores = new OtherStores(plan, false, raft)) {
       List<Part> parts = parts(plan, stores, states(true));
       readLock(Mode.EXPORT, plan);
+      // The lock names the target only from when it is known to be empty until the copy is
+      // complete.
       if (lock.other().isEmpty()) {
-        // The lock names the target only once that is known to be empty.
-        changeLock(Mode.EXPORT, "");
-        requireEmptyTarget(parts);
+        lockForEmptyTarget(parts);
       }
+      parts.forEach(part -> requireOnlyExportedRows(plan, part));
       changeLock(Mode.EXPORT, plan.plugins());
       for (Part part : parts) {
         part.other.write(copying(plan, part, inBestOrder(part)));
@@ -90,8 +93,9 @@ public final class MigrationRun implements AutoCloseable {
         UnaryOperator<Item> comparable = item -> part.other.comparable(item.withoutStamp());
         compare(plan, part, mapped(part.own, comparable), mapped(part.other, comparable));
       }
+      noteOffsets(parts);
       noteLosses(plan, parts);
-      changeLock(Mode.EXPORT, plan.plugins()); // fails if somebody has unlocked it meanwhile
+      changeLock(Mode.EXPORT, ""); // fails if somebody has unlocked it meanwhile
       return report();
     }
   }
@@ -141,7 +145,9 @@ public final class MigrationRun implements AutoCloseable {
               ? "an import from "
                   + lock.other()
                   + " has not finished. Run it again, or begin with empty data directories."
-              : "the journal is locked by an export to " + lock.other() + ". Unlock it first.");
+              : "the journal is locked by an export"
+                  + (lock.other().isEmpty() ? "" : " to " + lock.other())
+                  + ". Unlock it first.");
     }
   }
 
@@ -164,14 +170,40 @@ public final class MigrationRun implements AutoCloseable {
         && refusal.reason() == JournalRequestException.Reason.CONFLICT;
   }
 
-  private void requireEmptyTarget(List<Part> parts) {
+  private void lockForEmptyTarget(List<Part> parts) {
+    Mode before = lock.mode();
+    changeLock(Mode.EXPORT, "");
     for (Part part : parts) {
       part.other.forEach(
           item -> {
-            changeLock(Mode.OPEN, "");
+            changeLock(before, "");
             throw OperatorException.refused(
-                "the target is not empty: it has " + item.name() + ". Export into empty tables.");
+                "the target is not empty: it has "
+                    + item.name()
+                    + ". If an export to it has finished, do not repeat it. Otherwise, export into"
+                    + " empty tables.");
           });
+    }
+  }
+
+  /**
+   * The items always come in the same order, so an interrupted export has written the first ones.
+   */
+  private void requireOnlyExportedRows(MigrationPlan plan, Part part) {
+    long rows = part.other instanceof JdbcStore jdbc ? jdbc.tables().rows() : 0;
+    if (rows == 0) {
+      return;
+    }
+    Items expected = inBestOrder(part).range(0, rows);
+    Items found = reported(plan, "checking the existing " + part.name, part.other);
+    List<String> differences =
+        new Comparison()
+            .differences(mapped(expected, Item::withoutStamp), mapped(found, Item::withoutStamp));
+    if (!differences.isEmpty()) {
+      throw OperatorException.refused(
+          "the target has rows that this export has not written: "
+              + String.join("; ", differences)
+              + ". Check that its settings name the right database, or export into empty tables.");
     }
   }
 
@@ -186,9 +218,19 @@ public final class MigrationRun implements AutoCloseable {
     return ordered.orElse(part.own);
   }
 
+  private void noteOffsets(List<Part> parts) {
+    StringBuilder note =
+        new StringBuilder(
+            "The target has new offsets. Set those of all projections, or they will skip events.");
+    for (Part part : parts) {
+      part.other
+          .lastOffset()
+          .ifPresent(last -> note.append(" The offset for %s is %s.".formatted(part.name, last)));
+    }
+    notes.add(note.toString());
+  }
+
   private void noteLosses(MigrationPlan plan, List<Part> parts) {
-    notes.add(
-        "The target has new offsets. Set those of all projections, or they will skip events.");
     for (Part part : parts) {
       if (!part.other.hasOffsets() && !(part.other instanceof JdbcSnapshots)) {
         notes.add("The " + part.name + " may have new timestamps, and tags were not compared.");

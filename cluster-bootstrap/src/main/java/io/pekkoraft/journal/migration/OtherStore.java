@@ -1,10 +1,17 @@
 package io.pekkoraft.journal.migration;
 
+import java.util.OptionalLong;
+
 /** The events, the snapshots or the durable states of another plug-in. */
 interface OtherStore extends Items {
   /** Whether the store has one order across all ids, with offsets that an import keeps. */
   default boolean hasOffsets() {
     return false;
+  }
+
+  /** Returns the offset of a projection that has read everything, if the store can tell it. */
+  default OptionalLong lastOffset() {
+    return OptionalLong.empty();
   }
 
   /** Stores the items, except for those that an interrupted call has stored. */

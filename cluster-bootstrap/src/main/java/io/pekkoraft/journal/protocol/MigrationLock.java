@@ -5,7 +5,7 @@ package io.pekkoraft.journal.protocol;
  *
  * @param generation how many times the lock has changed
  * @param holder the boot id of the client that changed it last
- * @param other names the plug-ins that the data comes from or goes to
+ * @param other names the plug-ins that the data comes from or goes to, until the copy is complete
  */
 public record MigrationLock(Mode mode, long generation, long holder, String other) {
   public static final MigrationLock INITIAL = new MigrationLock(Mode.OPEN, 0, 0, "");

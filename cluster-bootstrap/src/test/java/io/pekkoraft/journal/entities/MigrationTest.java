@@ -119,14 +119,13 @@ class MigrationTest {
       ActorSystem<?> moved = ready(systems.start("a", PATIENT + target.config() + REDIRECTED));
       assertThatThrownBy(jdbc(moved)::importAll).hasMessageContaining("has been used");
       assertOffsetsAndSlices(moved);
-      assertThatThrownBy(
-              () -> jdbc(moved).onProgress(at(2000, MigrationTest::interrupt)).exportAll())
+      assertThatThrownBy(() -> jdbc(moved).onProgress(interruptAt(2000)).exportAll())
           .hasMessage("interrupted");
       assertThat(target.sql("SELECT COUNT(*) FROM event_journal")).containsExactly("2000");
       assertThat(jdbc(moved).exportAll().notes())
           .singleElement()
           .asString()
-          .contains("new offsets");
+          .contains("new offsets", "for events is 2505.", "for durable states is 1.");
       assertThat(target.sql(ALL_COLUMNS)).isEqualTo(source.sql(ALL_COLUMNS));
       assertRefusesEntities(moved);
       JournalMigration.unlock(moved);
@@ -137,7 +136,13 @@ class MigrationTest {
       project(moved, "a", "b", "c", "e", "f", "g", "h");
       systems.kill("a");
 
-      continueEntities(systems.start("a", target.asDefault()));
+      ActorSystem<?> back = systems.start("a", target.asDefault());
+      continueEntities(back);
+      source.sql("DELETE FROM seen");
+      source.sql(
+          "UPDATE pekko_projection_offset_store SET current_offset = '2505', manifest = 'SEQ' WHERE"
+              + " projection_name = 'seen'");
+      project(back, "f", "g", "h");
       assertThat(
               target.sql(
                   "SELECT MAX(sequence_number) FROM event_journal WHERE persistence_id ="
@@ -229,8 +234,7 @@ class MigrationTest {
         ready(each);
       }
 
-      assertThatThrownBy(
-              () -> jdbc(tool).onProgress(at(3000, MigrationTest::interrupt)).importAll())
+      assertThatThrownBy(() -> jdbc(tool).onProgress(interruptAt(3000)).importAll())
           .hasMessage("interrupted");
       assertRefusesEntities(tool);
       assertThatThrownBy(() -> await(JournalGroup.of(tool).client().getState("Note|1")))
@@ -349,10 +353,20 @@ class MigrationTest {
       JdbcDatabase target = new JdbcDatabase();
       ActorSystem<?> leaving =
           ready(systems.start("a", adapted + target.config() + plugins("new")));
-      for (int run = 0; run < 2; run++) {
-        report = JournalMigration.of(leaving, "jdbc-journal", local, states).exportAll();
-        assertThat(report).isEqualTo(new JournalMigration.Report(152, 1, 2, 1, report.notes()));
-      }
+      BiConsumer<String, Long> afterCopying =
+          (step, items) -> {
+            if (step.startsWith("checking")) {
+              interrupt();
+            }
+          };
+      assertThatThrownBy(
+              JournalMigration.of(leaving, "jdbc-journal", local, states).onProgress(afterCopying)
+                  ::exportAll)
+          .hasMessage("interrupted");
+      JournalMigration export = JournalMigration.of(leaving, "jdbc-journal", local, states);
+      report = export.exportAll();
+      assertThat(report).isEqualTo(new JournalMigration.Report(152, 1, 2, 1, report.notes()));
+      assertThatThrownBy(export::exportAll).hasMessageContaining("not empty");
       String events =
           "SELECT persistence_id, sequence_number, writer, adapter_manifest, event_payload,"
               + " meta_payload FROM event_journal WHERE NOT deleted ORDER BY 1, 2";
@@ -412,13 +426,17 @@ class MigrationTest {
             ADAPTERS);
   }
 
-  private static JournalMigration jdbc(ActorSystem<?> system) {
+  static JournalMigration jdbc(ActorSystem<?> system) {
     return JournalMigration.of(
         system, "jdbc-journal", "jdbc-snapshot-store", "jdbc-durable-state-store");
   }
 
   private static void assertRefusesEntities(ActorSystem<?> system) {
     Systems.await("the entity stops", new Diary(system, "1")::isStopped);
+  }
+
+  static BiConsumer<String, Long> interruptAt(long events) {
+    return at(events, MigrationTest::interrupt);
   }
 
   private static BiConsumer<String, Long> at(long events, Runnable action) {

@@ -1,0 +1,96 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.PATIENT;
+import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.await;
+import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.ready;
+import static io.pekkoraft.journal.entities.MigrationTest.interruptAt;
+import static io.pekkoraft.journal.entities.MigrationTest.jdbc;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.Systems;
+import io.pekkoraft.journal.JournalMigration;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A wrong or repeated command changes neither the journal nor the database. */
+@Tag("slow")
+class MigrationMistakesTest {
+  private final JdbcDatabase database;
+  private final Systems systems;
+
+  MigrationMistakesTest(@TempDir Path directory) throws IOException {
+    database = new JdbcDatabase();
+    systems = new Systems(directory, "a");
+  }
+
+  private ActorSystem<?> start() throws Exception {
+    return ready(systems.start("a", PATIENT + database.config()));
+  }
+
+  @AfterEach
+  void stop() {
+    systems.close();
+  }
+
+  @Test
+  void a_new_journal_can_still_import_after_an_export_and_an_unlock() throws Exception {
+    ActorSystem<?> system = start();
+    database.addEvents(3, "'Diary|1'", "n", "'.'");
+    assertThatThrownBy(jdbc(system)::exportAll).isInstanceOf(OperatorException.class);
+    JournalMigration.unlock(system);
+    assertThat(jdbc(system).importAll().events()).isEqualTo(3);
+  }
+
+  @Test
+  void a_repeated_export_does_not_bring_back_what_the_application_has_deleted() throws Exception {
+    ActorSystem<?> system = start();
+    await(new Note(system, "1").append("kept"));
+    await(new Note(system, "2").append("deleted"));
+    jdbc(system).exportAll();
+    database.sql("DELETE FROM durable_state WHERE persistence_id = 'Note|2'");
+
+    assertThatThrownBy(jdbc(system)::exportAll).hasMessageContaining("not empty");
+    assertThat(database.sql("SELECT persistence_id FROM durable_state")).containsExactly("Note|1");
+    assertThatThrownBy(() -> await(JournalGroup.of(system).client().open("Diary|1")))
+        .hasMessageContaining("locked");
+  }
+
+  @Test
+  void a_batch_whose_tags_are_rejected_leaves_no_events_behind() throws Exception {
+    ActorSystem<?> system = start();
+    await(new Diary(system, "1").append("a", "b", "c"));
+    database.sql("ALTER TABLE event_tag ADD CONSTRAINT no_tags CHECK (tag = '')");
+    assertThatThrownBy(jdbc(system)::exportAll).hasMessageContaining("no_tags");
+    assertThat(database.sql("SELECT COUNT(*) FROM event_journal")).containsExactly("0");
+
+    database.sql("ALTER TABLE event_tag DROP CONSTRAINT no_tags");
+    JournalMigration.Report report = jdbc(system).exportAll();
+    String last =
+        database.sql("SELECT ordering FROM event_journal WHERE sequence_number = 3").get(0);
+    assertThat(report.notes().toString())
+        .contains("for events is " + last + ".", "for durable states is 0.");
+  }
+
+  @Test
+  void an_interrupted_export_does_not_continue_in_tables_with_other_data() throws Exception {
+    ActorSystem<?> system = start();
+    await(new Diary(system, "1").append("a", "b", "c"));
+    assertThatThrownBy(jdbc(system).onProgress(interruptAt(0))::exportAll)
+        .hasMessage("interrupted");
+    database.addEvents(1, "'Diary|1'", "n", "'other'");
+
+    assertThatThrownBy(jdbc(system)::exportAll).hasMessageContaining("has not written");
+    assertThat(database.sql("SELECT COUNT(*) FROM event_journal")).containsExactly("1");
+
+    database.sql("DELETE FROM event_journal");
+    assertThat(jdbc(system).exportAll().events()).isEqualTo(3);
+  }
+}
