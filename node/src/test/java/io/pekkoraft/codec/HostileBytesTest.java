@@ -9,6 +9,7 @@ import io.pekkoraft.layout.Frame;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
@@ -186,7 +187,8 @@ class HostileBytesTest {
   void every_cut_is_refused_but_for_what_an_older_version_says() {
     RandomMessages messages = new RandomMessages(6);
     for (int type = 0; type < messages.types(); type++) {
-      byte[] frame = serializer.toBinary(messages.envelope(type));
+      var envelope = messages.envelope(type);
+      byte[] frame = serializer.toBinary(envelope);
       int older = 0;
       for (int length = 0; length < frame.length; length++) {
         byte[] cut = Arrays.copyOf(frame, length);
@@ -201,7 +203,9 @@ class HostileBytesTest {
               .isIn(-1, length - Frame.PROLOGUE_BYTES);
         }
       }
-      assertThat(older).as("fields that were added at the end").isLessThanOrEqualTo(1);
+      // A heartbeat has gained the leader's durable index, and then the shared index.
+      int added = envelope.message() instanceof Heartbeat ? 2 : 1;
+      assertThat(older).as("fields that were added at the end").isLessThanOrEqualTo(added);
     }
   }
 
