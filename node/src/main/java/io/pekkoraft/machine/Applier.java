@@ -238,7 +238,7 @@ public final class Applier {
   private NodeCommand restore(OwnStore from, SnapshotDescriptor snapshot) {
     long index = snapshot.index();
     try {
-      from.setAsideIfDamaged(snapshot);
+      from.setAsideIfDamaged(snapshot, files);
       StatePosition found = goBack(from, index, snapshot.chainHash());
       if (found.reaches(index, snapshot.chainHash())) {
         appliedIndex = index;

@@ -8,6 +8,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -206,9 +207,17 @@ final class OwnStore {
   }
 
   /** A damaged store may be the only copy, so it stays until a snapshot can take its place. */
-  void setAsideIfDamaged(SnapshotDescriptor replacement) throws IOException {
+  void setAsideIfDamaged(SnapshotDescriptor replacement, SnapshotFileAccess files)
+      throws IOException {
     finishBackgroundCommit();
     if (replacement.hasState() && damage() != null) {
+      var file =
+          new SnapshotFile(replacement.file(), replacement.length(), replacement.contentHash());
+      try {
+        files.open(file).close(); // verifies it: it may share the damaged file
+      } catch (IOException e) {
+        throw new StateLostException("its store is damaged, and the snapshot cannot be read: " + e);
+      }
       ((ReplaceableStore) state).setAside();
     }
   }
