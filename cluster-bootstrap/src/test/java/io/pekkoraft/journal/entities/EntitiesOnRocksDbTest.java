@@ -188,6 +188,7 @@ class EntitiesOnRocksDbTest {
       ActorSystem<?> leader = name.equals("a") ? a : b;
       Path store = systems.data(name).resolve("group-journal/store");
 
+      await(new Diary(ready(leader), "1").read()); // the commit has to hold the event
       await(member(leader).snapshot(LIMIT));
       damage(store, ".sst");
       assertThat(await(new Diary(leader, "1").read())).isEqualTo(text);
