@@ -8,12 +8,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
+import org.rocksdb.Status;
 
 /** The files of a snapshot of a {@link RocksStore}: a checkpoint, which closing deletes. */
 record CheckpointFiles(Path directory, @Override List<StateFile> files) implements CapturedFiles {
@@ -64,6 +68,23 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
     }
   }
 
+  /** The running database never reads its manifest, so only opening a checkpoint finds damage. */
+  static void verifyManifest(Path checkpoint) throws RocksDBException, IOException {
+    Set<Path> unlisted = new HashSet<>(tablesOf(checkpoint));
+    try (Options options =
+            new Options().setMaxOpenFiles(FEW_OPEN_FILES).setMaxFileOpeningThreads(1);
+        RocksDB copy = RocksDB.openReadOnly(options, checkpoint.toString())) {
+      copy.getLiveFilesMetaData()
+          .forEach(table -> unlisted.remove(Path.of(checkpoint.toString(), table.fileName())));
+    }
+    // RocksDB takes a record with a damaged length for the end, and opens an earlier state.
+    if (!unlisted.isEmpty()) {
+      throw new RocksDBException(
+          "the manifest lacks " + unlisted.iterator().next().getFileName(),
+          new Status(Status.Code.Corruption, Status.SubCode.None, ""));
+    }
+  }
+
   @Override
   public void close() {
     try {
@@ -92,9 +113,7 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
           reader.open(path.toString());
           reader.verifyChecksum();
         } else if (name().startsWith("MANIFEST-")) {
-          // The running database never reads its manifest, so only opening it finds damage.
-          options.setMaxOpenFiles(FEW_OPEN_FILES);
-          RocksDB.openReadOnly(options, String.valueOf(path.getParent())).close();
+          verifyManifest(Objects.requireNonNull(path.getParent()));
         }
       } catch (RocksDBException e) {
         throw new IOException(

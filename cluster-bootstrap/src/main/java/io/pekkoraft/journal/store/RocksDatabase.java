@@ -128,14 +128,13 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   void writeCheckpoint(RocksCheckpoint checkpoint, Path directory) {
-    run(
-        () -> {
-          try {
-            checkpoint.writeTo(directory);
-          } catch (IOException e) {
-            throw new StoreException(StoreErrors.failed(store, e));
-          }
-        });
+    run(() -> checkpoint.writeTo(directory));
+    verifyCheckpoint(directory);
+  }
+
+  /** A commit replaces the previous one and a part of the log, so it must be one that opens. */
+  void verifyCheckpoint(Path directory) {
+    run(() -> CheckpointFiles.verifyManifest(directory));
   }
 
   void endCheckpoint(RocksCheckpoint checkpoint) {
@@ -234,7 +233,7 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   private interface NativeAction {
-    void run() throws RocksDBException;
+    void run() throws RocksDBException, IOException;
   }
 
   private <T> T call(NativeCall<T> call) {
@@ -270,7 +269,11 @@ final class RocksDatabase implements AutoCloseable {
   private void run(NativeAction action) {
     call(
         () -> {
-          action.run();
+          try {
+            action.run();
+          } catch (IOException e) {
+            throw new StoreException(StoreErrors.failed(store, e));
+          }
           return true;
         });
   }

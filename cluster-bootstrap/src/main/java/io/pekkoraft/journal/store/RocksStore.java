@@ -319,7 +319,12 @@ public final class RocksStore implements OrderedStore {
       synchronized (this) {
         finishCommit();
         requireOpen(copy);
-        commits.add(place, copy::checkpoint);
+        commits.add(
+            place,
+            target -> {
+              copy.checkpoint(target);
+              copy.verifyCheckpoint(target);
+            });
       }
     } catch (StoreException e) {
       synchronized (this) {

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.PreparedCommit;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -88,6 +89,30 @@ class PreparedCommitTest {
       store.commit(PLACE);
       late.complete();
       assertThat(store.rollback()).isEqualTo(PLACE);
+    }
+  }
+
+  /**
+   * A record begins with a checksum (4) and a length (2). RocksDB takes a record that is too long
+   * for the end of the manifest, and reports no error.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5})
+  void a_damaged_manifest_does_not_replace_the_last_commit(int offsetInRecord) throws IOException {
+    try (RocksStore store = RocksStore.open(directory, SMALL);
+        var manifests = Files.newDirectoryStream(directory.resolve("work"), "MANIFEST-*")) {
+      Path manifest = manifests.iterator().next();
+      int nextRecord = (int) Files.size(manifest);
+      store.put(PLACE, PLACE);
+      store.commit(PLACE);
+      byte[] content = Files.readAllBytes(manifest);
+      content[nextRecord + offsetInRecord] ^= 0x10;
+      Files.write(manifest, content);
+
+      assertThatThrownBy(() -> store.commit(bytes("later"))).hasMessageContaining("is damaged");
+      assertThat(store.damage()).isNotNull();
+      assertThat(store.rollback()).isEqualTo(PLACE);
+      assertThat(store.get(PLACE)).isEqualTo(PLACE);
     }
   }
 
