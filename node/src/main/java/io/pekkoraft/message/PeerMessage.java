@@ -294,6 +294,30 @@ public sealed interface PeerMessage extends Carried {
      */
     public static final long NOTHING_PROVEN = Long.MIN_VALUE;
 
+    /** Creates the heartbeat of a group that keeps no log for absent members. */
+    public Heartbeat(
+        long term,
+        long commitIndex,
+        long sentNanos,
+        long transferId,
+        long electionTimeoutNanos,
+        long provenNanos,
+        long resultsThrough,
+        List<Integer> results,
+        long durableIndex) {
+      this(
+          term,
+          commitIndex,
+          sentNanos,
+          transferId,
+          electionTimeoutNanos,
+          provenNanos,
+          resultsThrough,
+          results,
+          durableIndex,
+          0);
+    }
+
     /** Creates a heartbeat for a follower whose results agree with the leader's. */
     public Heartbeat(
         long term,
