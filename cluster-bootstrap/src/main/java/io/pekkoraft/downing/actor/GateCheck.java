@@ -17,7 +17,7 @@ import scala.Option;
 final class GateCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
   private static final String MAILBOX = "pekko-raft.downing.mailbox";
-  private static final String SINGLETONS = "singletonManager";
+  static final String SINGLETONS = "singletonManager";
   private static final String GUARDIAN = "pekko.cluster.sharding.guardian-name";
 
   private GateCheck() {}

@@ -3,6 +3,7 @@ package io.pekkoraft.downing.actor;
 import com.typesafe.config.Config;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.DeadLetterSuppression;
@@ -12,6 +13,7 @@ import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.dispatch.MessageQueue;
 import org.apache.pekko.dispatch.ProducesMessageQueue;
+import org.apache.pekko.dispatch.UnboundedDequeBasedMailbox;
 import org.apache.pekko.dispatch.UnboundedDequeBasedMessageQueueSemantics;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
@@ -33,9 +35,21 @@ public final class GatedMailbox
 
   @Override
   public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
+    if (tracksOldestMember(owner.get().path())) {
+      return new UnboundedDequeBasedMailbox().create(owner, system);
+    }
     Gate gate = Gate.of(Adapter.toTyped(system.get()));
     gate.add(owner.get());
     return new GatedQueue(gate, owner.get());
+  }
+
+  /**
+   * The deployment for typed singletons also matches their manager's unnamed child, which tells it
+   * who the oldest member is. A manager that learns this late asks the wrong node for the handover,
+   * and starts a second instance.
+   */
+  private static boolean tracksOldestMember(ActorPath path) {
+    return path.name().startsWith("$") && path.parent().name().startsWith(GateCheck.SINGLETONS);
   }
 
   /** The messages of one actor. */

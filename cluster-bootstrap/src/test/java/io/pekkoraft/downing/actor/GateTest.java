@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.AbstractActorWithStash;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -43,6 +44,17 @@ class GateTest {
                         receiveBuilder().matchAny(any -> getSender().tell(any, getSelf())).build());
               })
           .build();
+    }
+  }
+
+  /** Has a child without a name, as Pekko's singleton manager does. */
+  private static final class Manager extends AbstractActor {
+    private final ActorRef child =
+        getContext().actorOf(Props.create(Stashing.class, Stashing::new).withMailbox(MAILBOX));
+
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder().matchAny(any -> child.forward(any, getContext())).build();
     }
   }
 
@@ -95,6 +107,24 @@ class GateTest {
           gate.wakeWaiting();
           return probe.expectMessage(Duration.ofMillis(50), "waited");
         });
+  }
+
+  @Test
+  void the_child_that_tells_a_singleton_manager_of_members_is_neither_paused_nor_stopped() {
+    var probe = kit.createTestProbe();
+    ActorRef replyTo = Adapter.toClassic(probe.ref());
+    ExtendedActorSystem classic = (ExtendedActorSystem) kit.system().classicSystem();
+    ActorRef manager =
+        classic.systemActorOf(Props.create(Manager.class, Manager::new), "singletonManagerOne");
+    String lease = Gate.singletonLeasePrefix(classic.name()) + manager.path();
+    var unused = gate.acquire(lease, () -> {}, Duration.ofHours(1));
+    gate.answerLeases(true, System.nanoTime());
+
+    manager.tell("paused", replyTo);
+    probe.expectMessage(Duration.ofSeconds(20), "paused");
+    gate.revokeLeases();
+    manager.tell("stopped", replyTo);
+    probe.expectMessage(Duration.ofSeconds(20), "stopped");
   }
 
   @Test
