@@ -54,10 +54,10 @@ public final class Reconnector {
 
   /** Does nothing unless the system uses Artery over TCP or TLS. */
   public static void start(ActorSystem<?> system) {
-    if (((ExtendedActorSystem) Adapter.toClassic(system)).provider()
-            instanceof RemoteActorRefProvider remote
-        && remote.transport() instanceof ArteryTcpTransport artery) {
-      try {
+    try {
+      if (((ExtendedActorSystem) Adapter.toClassic(system)).provider()
+              instanceof RemoteActorRefProvider remote
+          && remote.transport() instanceof ArteryTcpTransport artery) {
         ArteryStreams streams = new ArteryStreams(artery);
         ActorRef<Object> unused =
             system.systemActorOf(
@@ -65,13 +65,17 @@ public final class Reconnector {
                 "pekko-raft.reconnector",
                 // That of Pekko's TCP, so that a stall of it fails only one try of a port.
                 DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher"));
-      } catch (ReflectiveOperationException | LinkageError unknown) {
-        LOG.warn(
-            "pekko-raft.reconnect-remoting does not work with this version of Pekko ({}). After a"
-                + " network partition, messages between actors can be delayed for two minutes.",
-            unknown.toString());
       }
+    } catch (ReflectiveOperationException | LinkageError unknown) {
+      warnOfVersion(unknown);
     }
+  }
+
+  private static void warnOfVersion(Throwable unknown) {
+    LOG.warn(
+        "pekko-raft.reconnect-remoting does not work with this version of Pekko ({}). After a"
+            + " network partition, messages between actors can be delayed for two minutes.",
+        unknown.toString());
   }
 
   private Behavior<Object> behavior() {
@@ -82,7 +86,18 @@ public final class Reconnector {
         });
   }
 
-  private Behavior<Object> onMessage(Object message) throws ReflectiveOperationException {
+  /** Pekko's internals are linked at their first use, and an uncaught error would end the JVM. */
+  private Behavior<Object> onMessage(Object message) {
+    try {
+      handle(message);
+      return Behaviors.same();
+    } catch (ReflectiveOperationException | LinkageError unknown) {
+      warnOfVersion(unknown);
+      return Behaviors.stopped();
+    }
+  }
+
+  private void handle(Object message) throws ReflectiveOperationException {
     if (message instanceof Tick) {
       Set<UniqueAddress> present = streams.peers();
       peers.keySet().retainAll(present);
@@ -102,16 +117,12 @@ public final class Reconnector {
         take(silence.portTried(tried.open()), tried.peer());
       }
     }
-    return Behaviors.same();
   }
 
   private void take(PeerSilence.Step step, UniqueAddress peer) throws ReflectiveOperationException {
     switch (step) {
       case WAIT -> {}
-      case PROBE ->
-          Adapter.toClassic(context.getSystem())
-              .actorSelection(peer.address() + "/system")
-              .tell(new Identify(peer.uid()), Adapter.toClassic(context.getSelf()));
+      case PROBE -> probe(context.getSystem(), peer, context.getSelf());
       case TRY_PORT -> tryPort(peer);
       case RECONNECT -> {
         if (streams.peers().contains(peer)) {
@@ -120,6 +131,14 @@ public final class Reconnector {
         }
       }
     }
+  }
+
+  /** Uses no actor selection, because a peer in Pekko's {@code untrusted-mode} drops those. */
+  static void probe(ActorSystem<?> system, UniqueAddress peer, ActorRef<Object> replyTo) {
+    ((ExtendedActorSystem) Adapter.toClassic(system))
+        .provider()
+        .rootGuardianAt(peer.address())
+        .tell(new Identify(peer.uid()), Adapter.toClassic(replyTo));
   }
 
   /** The connection closes by itself, because the temporary actor that asked for it stops. */
