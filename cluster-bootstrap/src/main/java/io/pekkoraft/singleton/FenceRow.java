@@ -116,9 +116,21 @@ final class FenceRow {
    * Throws unless the row has this token, and keeps it from changing until the transaction ends.
    */
   void check(Connection connection) throws SQLException {
-    // A read-only transaction may not lock rows, and H2 has no shared locks.
-    String lock = postgresql ? " FOR SHARE" : " FOR UPDATE";
-    compare(connection, connection.isReadOnly() ? SELECT : SELECT + lock);
+    if (!postgresql) {
+      compare(connection, SELECT + " FOR UPDATE"); // H2 has no shared locks
+    } else if (connection.isReadOnly() && !hasWritten(connection)) {
+      compare(connection, SELECT); // a read-only transaction may not lock rows
+    } else {
+      compare(connection, SELECT + " FOR SHARE");
+    }
+  }
+
+  /** Asks PostgreSQL itself, because its driver can be set to ignore {@code setReadOnly}. */
+  private static boolean hasWritten(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet id = statement.executeQuery("SELECT txid_current_if_assigned()")) {
+      return id.next() && id.getObject(1) != null;
+    }
   }
 
   private void compare(Connection connection, String sql) throws SQLException {

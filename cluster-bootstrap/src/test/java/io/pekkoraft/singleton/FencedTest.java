@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs with H2. For PostgreSQL, pass {@code -Draft.fenced.url=jdbc:postgresql://...} with a
@@ -173,13 +176,24 @@ class FencedTest {
     assertThat(invoices(source)).isEqualTo(2);
   }
 
-  @Test
-  void the_token_is_locked_between_the_check_and_the_commit() throws SQLException {
+  /** A driver may treat {@code setReadOnly} as a hint, and let the transaction write. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void the_token_is_locked_between_the_check_and_the_commit(boolean readOnlyHint)
+      throws SQLException {
     FenceRow row = FenceRow.claim(pool, "name", 1);
     String lock = "SELECT * FROM pekko_raft_fence FOR UPDATE NOWAIT";
     try (Connection frozen = begin(pool, Connection.TRANSACTION_READ_COMMITTED, 1)) {
       run(pool, lock);
-      row.check(frozen);
+      InvocationHandler driver =
+          (self, method, arguments) ->
+              method.getName().equals("isReadOnly")
+                  ? readOnlyHint
+                  : method.invoke(frozen, arguments);
+      row.check(
+          (Connection)
+              Proxy.newProxyInstance(
+                  getClass().getClassLoader(), new Class<?>[] {Connection.class}, driver));
       assertThatThrownBy(() -> run(pool, lock)).hasMessageContaining("lock");
     }
   }
