@@ -1,5 +1,6 @@
 package io.pekkoraft.singleton;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -13,16 +14,18 @@ import org.apache.pekko.pattern.Patterns;
  * instance.
  */
 final class ShutdownForwarding {
-  /** In election timeouts. There may be no next instance, for example when all processes end. */
+  /** In steps. There may be no next instance, for example when all processes end. */
   private static final int LONGEST_WAIT = 4;
+
+  /** This phase follows the handover, and precedes the node's exit from a Pekko Cluster. */
+  private static final String PHASE = CoordinatedShutdown.PhaseClusterShardingShutdownRegion();
 
   private ShutdownForwarding() {}
 
   static void register(ActorSystem<?> system, String name, SingletonCounters counters) {
-    // This phase follows the handover, and precedes the node's exit from a Pekko Cluster.
     CoordinatedShutdown.get(system)
         .addTask(
-            CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
+            PHASE,
             "pekko-raft-forward-" + name,
             () ->
                 counters.hasHosted()
@@ -30,10 +33,17 @@ final class ShutdownForwarding {
                     : CompletableFuture.completedFuture(Done.done()));
   }
 
+  /** An election timeout, or less if all steps would not end well within the phase's timeout. */
+  private static Duration step(ActorSystem<?> system) {
+    Duration election = system.settings().config().getDuration("pekko-raft.election-timeout");
+    long phaseNanos = CoordinatedShutdown.get(system).timeout(PHASE).toNanos();
+    return Duration.ofNanos(Math.min(election.toNanos(), phaseNanos / (LONGEST_WAIT + 1)));
+  }
+
   private static CompletionStage<Done> awaitEmptyProxy(
       ActorSystem<?> system, SingletonCounters counters, int waitsLeft) {
     return Patterns.after(
-        system.settings().config().getDuration("pekko-raft.election-timeout"),
+        step(system),
         system,
         () ->
             counters.isProxyEmpty() || waitsLeft == 1

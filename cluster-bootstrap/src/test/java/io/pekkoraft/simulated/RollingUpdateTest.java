@@ -13,11 +13,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -98,6 +102,37 @@ class RollingUpdateTest {
       assertThat(versionsOfInstances.values())
           .hasSize(SINGLETONS.size())
           .containsOnly(List.of("1.10.0"));
+    }
+  }
+
+  @Test
+  void forwarding_ends_within_the_timeout_of_its_shutdown_phase() {
+    try (ApplicationCluster cluster =
+        ApplicationTestKit.of(system -> proxy(system, "s1"))
+            .processes(1)
+            .config(
+                """
+                pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region {
+                  timeout = 300ms
+                  recover = off
+                }
+                """)
+            .start()) {
+      cluster.await("the singleton runs", LIMIT, () -> !versionsOfInstances.isEmpty());
+      CompletableFuture<Done> nextPhase = new CompletableFuture<>();
+      cluster
+          .on("a", system -> CoordinatedShutdown.get(system))
+          .addTask(
+              CoordinatedShutdown.PhaseClusterLeave(),
+              "next",
+              () -> {
+                nextPhase.complete(Done.done());
+                return nextPhase;
+              });
+
+      cluster.terminate("a");
+
+      assertThat(nextPhase).isCompleted();
     }
   }
 
