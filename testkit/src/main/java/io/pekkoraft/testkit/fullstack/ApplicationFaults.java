@@ -164,7 +164,7 @@ final class ApplicationFaults {
     if (!machine.isRunning() || machine.isPaused()) {
       return false;
     }
-    machine.beginTermination(() -> startLater(name));
+    machine.beginTermination(() -> startAfterTermination(name));
     return true;
   }
 
@@ -179,6 +179,15 @@ final class ApplicationFaults {
       }
     }
     return true;
+  }
+
+  /** A process that was still shutting down when the faults ended could not be started then. */
+  private void startAfterTermination(String name) {
+    if (on) {
+      startLater(name);
+    } else {
+      cluster.world().schedule(0, () -> cluster.start(name));
+    }
   }
 
   private void startLater(String name) {
