@@ -58,12 +58,11 @@ final class MessageExamples {
         "timeout-now", new PeerMessage.TimeoutNow(8, 5, new LogPosition(7, 300), 500_000_000));
     examples.put("vote-reply", new PeerMessage.VoteReply(8, VoteVerdict.LOG_BEHIND));
     examples.put("other-life", new PeerMessage.OtherLife(8));
+    examples.put("heartbeat", new Heartbeat(8, 300, -5, 0, 500_000_000));
     examples.put(
-        "heartbeat",
+        "heartbeat-with-shared-index",
         new Heartbeat(8, 300, -5, 0, 500_000_000, Heartbeat.NOTHING_PROVEN, 0, List.of(), 0, 290));
-    examples.put(
-        "heartbeat-in-transfer",
-        new Heartbeat(8, 300, -5, 5, 500_000_000, -7, 0, List.of(), 0, 290));
+    examples.put("heartbeat-in-transfer", new Heartbeat(8, 300, -5, 5, 500_000_000, -7));
     examples.put(
         "heartbeat-reply",
         new PeerMessage.HeartbeatReply(8, -5, 299, 301, 500_000_000, 298, 250, 200, -7, 3, -9, 17));
@@ -161,7 +160,7 @@ final class MessageExamples {
                     LogEntry.Kind.CONFIGURATION))));
     examples.put(
         "heartbeat-with-results",
-        new Heartbeat(8, 300, -5, 0, 500_000_000, -7, 300, List.of(5, -6), 301, 290));
+        new Heartbeat(8, 300, -5, 0, 500_000_000, -7, 300, List.of(5, -6), 301, 0));
     examples.put(
         "fetch-snapshot",
         new FetchSnapshot(

@@ -84,6 +84,10 @@ class WireTest {
   /** The others are frames, with a checksum. */
   private static final List<String> PLAIN = List.of("question", "answer", "head");
 
+  /** These leave out a last field that is 0. A later version writes it before its own fields. */
+  private static final List<String> SHORTENED =
+      List.of("member heartbeat", "member heartbeat-in-transfer", "member heartbeat-with-results");
+
   private static byte[] again(SerializerWithStringManifest serializer, byte[] said) {
     try {
       return serializer.toBinary(serializer.fromBinary(said, serializer.manifest(said)));
@@ -145,7 +149,7 @@ class WireTest {
         .forEach(
             (example, said) -> {
               byte[] later = Arrays.copyOf(said, said.length + 3);
-              later[said.length] = 1;
+              later[said.length + (SHORTENED.contains(example) ? 1 : 0)] = 1;
               if (bodyAt(example) > 0) {
                 seal(later);
               }
