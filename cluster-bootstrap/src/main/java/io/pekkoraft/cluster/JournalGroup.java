@@ -2,12 +2,14 @@ package io.pekkoraft.cluster;
 
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.cluster.config.JournalConfiguration;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.journal.client.BatchingJournalClient;
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.MemberWithFallback;
 import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.journal.store.DamagedFiles;
 import io.pekkoraft.journal.store.MemoryStore;
@@ -30,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The system group behind the replicated journal, and this process's client of it. A member's
- * process uses its own member. Any other process, and a witness, asks the members of the others.
+ * process uses its own member while that can serve. Any other process, and a witness, asks the
+ * members of the others.
  */
 @InternalApi
 public final class JournalGroup implements SystemGroup {
@@ -141,7 +144,7 @@ public final class JournalGroup implements SystemGroup {
     return Optional.ofNullable(started().member());
   }
 
-  /** Completes when the client's requests can be answered. */
+  /** Completes when this process's member is ready or, without one, the leader is found. */
   public CompletionStage<Done> whenReady(Duration timeout) {
     return started().group().whenReady(timeout);
   }
@@ -154,10 +157,11 @@ public final class JournalGroup implements SystemGroup {
     if (member == null || store == null) {
       return CompletableFuture.completedFuture(Done.done());
     }
+    JournalClient ofMember = newClient(member); // no other member may answer in its place
     CompletableFuture<Done> purged =
-        present
-            .client()
+        ofMember
             .persistenceIds(0, 0, 1, ReadConsistency.linearizable()) // the member catches up
+            .whenComplete((page, failure) -> ofMember.close())
             .thenCompose(caughtUp -> member.snapshot(timeout))
             .thenCompose(committed -> store.purge())
             .thenApply(nothing -> Done.done())
@@ -199,7 +203,14 @@ public final class JournalGroup implements SystemGroup {
       return connect(member);
     }
     commitRegularly(member);
-    return new Started(newClient(member), member, member, store);
+    RaftClient group =
+        new MemberWithFallback(member, this::findOthers, ClientScheduler.of(here.system()));
+    return new Started(newClient(group), group, member, store);
+  }
+
+  private MemberWithFallback.Remote findOthers() {
+    DistantGroup others = DistantGroup.find(here.system(), name());
+    return new MemberWithFallback.Remote(others.withoutSession(), others::close);
   }
 
   private JournalClient newClient(RaftClient group) {

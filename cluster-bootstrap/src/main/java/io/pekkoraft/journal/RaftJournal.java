@@ -79,7 +79,8 @@ public final class RaftJournal implements Extension {
 
   /**
    * Waits until entities in this process can recover and persist. Entities may be started earlier,
-   * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}.
+   * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}. In a
+   * member's process this waits for that member, although entities use the other members meanwhile.
    *
    * @return a stage that fails with the reason if the journal is not ready in time
    */

@@ -92,6 +92,18 @@ class JournalGroupTest {
   }
 
   @Test
+  void while_the_only_member_hangs_a_recovery_fails_by_its_deadline() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
+      ApplicationCluster cluster = entities.cluster();
+      entities.await(entities.diary("a", "1").append("one"));
+      cluster.machine("a").hang("pekko-raft.state-machine-dispatcher"::equals);
+      cluster.await("a failure", Duration.ofSeconds(11), entities.diary("a", "1")::isStopped);
+      cluster.machine("a").hangNoMore();
+      assertThat(entities.await(entities.diary("a", "1").read())).isEqualTo("one");
+    }
+  }
+
+  @Test
   void health_metrics_tools_and_member_changes_include_the_group() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
