@@ -58,7 +58,7 @@ class ProductSwarmTest {
   @Test
   @Tag("sweep")
   void the_journal_keeps_all_promises() throws Exception {
-    Sweep sweep = Sweep.of(Catalog.FIRST_JOURNAL_SEED, 3, THREADS, false);
+    Sweep sweep = Sweep.of(Catalog.FIRST_JOURNAL_SEED, 6, THREADS, false);
     sweep.requirePassed();
     assertThat(Catalog.JOURNAL_WORKLOADS).allMatch(kind -> sweep.counts().containsKey(kind.name()));
     assertThat(sweep.counts()).containsKeys(EntityWorkload.TIMED_OUT, EntityWorkload.REFUSED);
