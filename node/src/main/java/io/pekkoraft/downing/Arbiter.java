@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,6 +34,21 @@ import org.jspecify.annotations.Nullable;
  *   <li>A proposal is appended in this term or never, so a later leader sees it before it grants.
  * </ul>
  *
+ * <p>A group that is restored, recovered or formed again begins a new epoch, and may have forgotten
+ * any admission or expulsion. Provided that the old group has stopped before the new one is led, no
+ * node of the new epoch runs beside one of the old:
+ *
+ * <ul>
+ *   <li>A node acts on the verdicts of one epoch only ({@link NodeAgent}). So to the new epoch,
+ *       every node that has used a lease or learned an expulsion before is like a crashed one.
+ *   <li>The new epoch cannot know those nodes. So it grants and decides nothing until the last
+ *       lease of the old group has ended and its holder has had the time to stop.
+ *   <li>It then expels all nodes that the inherited roster admits, and only then records the roster
+ *       as its own. From there on, the rules above apply as in a group without a past.
+ * </ul>
+ *
+ * <p>The very first epoch waits too, because it cannot tell that it has no predecessor.
+ *
  * <p>One instance serves a member for as long as its process runs, on one thread at a time.
  */
 public final class Arbiter {
@@ -42,12 +58,13 @@ public final class Arbiter {
   private record Proposed(TableCommand command, long atNanos) {}
 
   private final DowningTimes times;
+  private final LongSupplier memberEpoch;
   private final Supplier<TableView> table;
   private final Supplier<Majorities> majorities;
   private final Attendance attendance;
   private final BrokenLinks cuts;
   private final Map<ClusterNode, Cause> barred = new LinkedHashMap<>();
-  private final Map<ClusterNode, Proposed> pending = new LinkedHashMap<>();
+  private final Map<String, Proposed> pending = new LinkedHashMap<>();
   private final Map<ClusterNode, Long> foreignSinceNanos = new HashMap<>();
   private final Map<ClusterNode, Long> resignedNanos = new HashMap<>();
 
@@ -58,13 +75,16 @@ public final class Arbiter {
 
   private Roster roster;
   private @Nullable Leadership leadership;
+  private long epoch;
   private long provenNanos;
 
   /**
+   * @param memberEpoch the epoch of this member; 0 while it is unknown
    * @param table what this member has applied
    */
-  public Arbiter(DowningTimes times, Supplier<TableView> table, Supplier<Majorities> majorities) {
+  public Arbiter(DowningTimes times, LongSupplier memberEpoch, Supplier<TableView> table, Supplier<Majorities> majorities) {
     this.times = times;
+    this.memberEpoch = memberEpoch;
     this.table = table;
     this.majorities = majorities;
     attendance = new Attendance(times);
@@ -84,20 +104,34 @@ public final class Arbiter {
     }
     ClusterNode node = report.node();
     attendance.hear(report, roster.isAdmitted(node), nowNanos);
+    if (isOfOtherEpoch(report)) {
+      bar(node, Cause.EPOCH); // New nodes may have joined its Cluster, and have to down it.
+    }
     if (report.resigned() != null) {
       resignedNanos.putIfAbsent(node, nowNanos);
       bar(node, report.resigned());
     }
     List<Expulsion> expelled = roster.expulsionsAmong(report.mentioned());
     if (!getsLeases(node)) {
-      return new Verdict(node, report.sentNanos(), 0, refusal(report), expelled);
+      return new Verdict(node, epoch, report.sentNanos(), 0, refusal(report), expelled);
     }
     report.departed().forEach(other -> bar(other, Cause.DOWNED));
     grantedNanos.put(node, nowNanos);
-    return new Verdict(node, report.sentNanos(), leaseNanos, "", expelled);
+    return new Verdict(node, epoch, report.sentNanos(), leaseNanos, "", expelled);
+  }
+
+  private boolean isOfOtherEpoch(Report report) {
+    return report.epoch() != 0 && report.epoch() != epoch;
   }
 
   private String refusal(Report report) {
+    if (isOfOtherEpoch(report)) {
+      return "it belongs to another epoch of the coordination group than the leader that answers."
+          + " The group was restored, recovered or formed again";
+    }
+    if (!roster.belongsTo(epoch)) {
+      return "the coordination group is new, and waits until the leases of any earlier one are over";
+    }
     if (isLeaving(report.node())) {
       return "it is being expelled";
     }
@@ -124,13 +158,17 @@ public final class Arbiter {
     grantedNanos.keySet().removeIf(node -> !roster.isAdmitted(node));
     attendance.forgetSilentExcept(roster::isAdmitted, nowNanos);
 
+    if (!roster.belongsTo(epoch)) {
+      takeOverRoster(present, nowNanos);
+      return due(nowNanos);
+    }
     Map<ClusterNode, Report> recent = attendance.recent(nowNanos);
     barFailed(recent, nowNanos);
     admit(recent, nowNanos);
     barred.forEach(
         (node, cause) -> {
           if (hasStopped(node, present, nowNanos)) {
-            decide(node, roster.expel(node, cause), nowNanos);
+            decide(roster.expel(node, cause), nowNanos);
           }
         });
     forgetOldExpulsions(nowNanos);
@@ -143,11 +181,13 @@ public final class Arbiter {
   }
 
   private boolean leads(Leadership present, long nowNanos) {
-    if (!present.holds(nowNanos)) {
+    // A leadership is over before the epoch changes, so one that holds after this read is of it.
+    long presentEpoch = memberEpoch.getAsLong();
+    if (presentEpoch == 0 || !present.holds(nowNanos)) {
       return false;
     }
     Leadership before = leadership;
-    if (before == null || before.term() != present.term()) {
+    if (before == null || before.term() != present.term() || epoch != presentEpoch) {
       barred.clear();
       pending.clear();
     }
@@ -157,13 +197,14 @@ public final class Arbiter {
       foreignSinceNanos.clear();
     }
     leadership = present;
+    epoch = presentEpoch;
     provenNanos = nowNanos;
     roster = roster.updatedTo(table.get());
     return true;
   }
 
   private boolean getsLeases(ClusterNode node) {
-    return roster.isAdmitted(node) && !barred.containsKey(node);
+    return roster.belongsTo(epoch) && roster.isAdmitted(node) && !barred.containsKey(node);
   }
 
   private boolean isLeaving(ClusterNode node) {
@@ -183,6 +224,19 @@ public final class Arbiter {
         .toList();
   }
 
+  // --- a new epoch
+
+  private void takeOverRoster(Leadership present, long nowNanos) {
+    if (nowNanos - present.electedNanos() < times.leaseAndWindDownNanos()) {
+      return;
+    }
+    List<ClusterNode> inherited = roster.admitted();
+    inherited.forEach(node -> decide(roster.expel(node, Cause.EPOCH), nowNanos));
+    if (inherited.isEmpty()) {
+      decide(roster.takeOver(epoch), nowNanos);
+    }
+  }
+
   // --- admission
 
   /**
@@ -194,7 +248,7 @@ public final class Arbiter {
     if (roster.admitted().isEmpty() && pending.isEmpty()) {
       candidates
           .max(Comparator.comparingInt(one -> one.members().size()))
-          .ifPresent(first -> decide(first.node(), roster.admit(first.node()), nowNanos));
+          .ifPresent(first -> decide(roster.admit(first.node()), nowNanos));
       return;
     }
     // A new node does not know who was removed before it joined, so it could not wait for them.
@@ -203,7 +257,7 @@ public final class Arbiter {
     candidates
         .map(Report::node)
         .filter(node -> isMemberAtAny(sponsors, node))
-        .forEach(node -> decide(node, roster.admit(node), nowNanos));
+        .forEach(node -> decide(roster.admit(node), nowNanos));
   }
 
   private static boolean isMemberAtAny(List<Report> reports, ClusterNode node) {
@@ -277,7 +331,7 @@ public final class Arbiter {
         present.byTransfer() ? Math.max(times.electionNanos(), present.earlierLeasesNanos()) : 0;
     Long granted = grantedNanos.get(node);
     return nowNanos - present.electedNanos() >= earlierNanos + times.windDownNanos()
-        && (granted == null || nowNanos - granted >= times.electionNanos() + times.windDownNanos());
+        && (granted == null || nowNanos - granted >= times.leaseAndWindDownNanos());
   }
 
   private void forgetOldExpulsions(long nowNanos) {
@@ -286,7 +340,7 @@ public final class Arbiter {
       Set<Long> mentioned = attendance.mentioned();
       for (Expulsion old : all.subList(0, all.size() - KEPT_EXPULSIONS)) {
         if (!mentioned.contains(old.node().uid())) {
-          decide(old.node(), roster.forget(old.node()), nowNanos);
+          decide(roster.forget(old.node()), nowNanos);
         }
       }
     }
@@ -294,14 +348,14 @@ public final class Arbiter {
 
   // --- proposals
 
-  private void decide(ClusterNode node, TableCommand command, long nowNanos) {
-    pending.putIfAbsent(node, new Proposed(command, nowNanos - times.electionNanos()));
+  private void decide(TableCommand command, long nowNanos) {
+    pending.putIfAbsent(command.name(), new Proposed(command, nowNanos - times.electionNanos()));
   }
 
   /** A command is repeated until the table shows it. Its expected token makes that harmless. */
   private List<TableCommand> due(long nowNanos) {
     List<TableCommand> commands = new ArrayList<>();
-    for (Map.Entry<ClusterNode, Proposed> entry : pending.entrySet()) {
+    for (Map.Entry<String, Proposed> entry : pending.entrySet()) {
       Proposed last = entry.getValue();
       if (nowNanos - last.atNanos() >= times.electionNanos()) {
         commands.add(last.command());

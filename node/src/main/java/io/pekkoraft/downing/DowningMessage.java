@@ -11,9 +11,13 @@ public sealed interface DowningMessage {
   /** The node that asks, or is answered. */
   ClusterNode node();
 
+  /** The epoch of the coordination group that the sender belongs to. */
+  long epoch();
+
   /**
    * A node's request for a lease, with its view of the Cluster.
    *
+   * @param epoch the epoch of the coordination group that the node is bound to; 0 if it has none
    * @param sentNanos the send time on the node's clock
    * @param pausedNanos how long ago its lease lapsed; 0 if it is valid or the node never had one
    * @param logDecides false while the node still has another downing provider
@@ -24,6 +28,7 @@ public sealed interface DowningMessage {
    */
   record Report(
       ClusterNode node,
+      long epoch,
       long sentNanos,
       long pausedNanos,
       boolean logDecides,
@@ -45,12 +50,13 @@ public sealed interface DowningMessage {
   /**
    * The arbiter's answer to a report.
    *
+   * @param epoch the epoch of the arbiter's group, never 0
    * @param echoNanos the report's send time
    * @param leaseNanos how long the lease lasts from that time; 0 if it is refused
    * @param refusal the reason for refusing the lease, or empty
    * @param expelled the expelled nodes among those that the report mentions
    */
   record Verdict(
-      ClusterNode node, long echoNanos, long leaseNanos, String refusal, List<Expulsion> expelled)
+      ClusterNode node, long epoch, long echoNanos, long leaseNanos, String refusal, List<Expulsion> expelled)
       implements DowningMessage {}
 }

@@ -28,4 +28,9 @@ public record DowningTimes(
   long windDownNanos() {
     return stopAfterNanos + graceNanos();
   }
+
+  /** How long after the grant of a lease its holder has certainly stopped, without a renewal. */
+  long leaseAndWindDownNanos() {
+    return electionNanos + windDownNanos();
+  }
 }

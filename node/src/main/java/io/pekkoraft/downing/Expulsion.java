@@ -12,6 +12,7 @@ public record Expulsion(ClusterNode node, Cause cause) {
     DOWNED("Pekko Cluster marked it as down or removed it"),
     LEFT("it left the Cluster"),
     FOREIGN("it is not a member of the Cluster that the log serves"),
+    EPOCH("it belongs to another epoch of the coordination group"),
     UNKNOWN("a later version recorded a cause that this one does not know");
 
     private final String text;

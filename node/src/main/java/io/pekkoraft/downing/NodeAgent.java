@@ -7,11 +7,17 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A node's side of the protocol: it holds the lease, pauses and stops the node's work without it,
- * and carries out the expulsions of the log. It never downs a node by its own decision.
+ * and carries out the expulsions of the log. It never downs another node by its own decision.
+ *
+ * <p>A node is bound for life to one epoch of the coordination group: that of its process's member,
+ * or else that of its first verdict. It takes neither leases nor expulsions from any other, which
+ * may have forgotten that this node was expelled. When only another epoch answers, the node ends,
+ * so that its process restarts as a new node. {@link Arbiter} has the rest of the safety argument.
  *
  * <p>Any thread may call {@link #mayRun}. The other methods are for one thread at a time.
  */
@@ -33,27 +39,36 @@ public final class NodeAgent {
   private final DowningTimes times;
   private final boolean logDecides;
   private final ClusterPort cluster;
+  private final LongSupplier memberEpoch;
   private final Set<ClusterNode> members = new LinkedHashSet<>();
   private final Set<ClusterNode> departed = new LinkedHashSet<>();
   private final Set<ClusterNode> expelled = new HashSet<>();
   private volatile long untilNanos;
   private volatile @Nullable Cause resigned;
   private State state = State.WAITING;
+  private long epoch;
+
+  /** When the node's own epoch last answered. */
+  private long answeredNanos;
 
   /**
    * @param logDecides false if the node has another downing provider
+   * @param memberEpoch the epoch of this process's member; 0 if it is unknown or there is no member
    */
   public NodeAgent(
       ClusterNode self,
       DowningTimes times,
       boolean logDecides,
       ClusterPort cluster,
+      LongSupplier memberEpoch,
       long nowNanos) {
     this.self = self;
     this.times = times;
     this.logDecides = logDecides;
     this.cluster = cluster;
+    this.memberEpoch = memberEpoch;
     untilNanos = nowNanos;
+    answeredNanos = nowNanos;
   }
 
   /** Whether a handler may begin. */
@@ -71,6 +86,19 @@ public final class NodeAgent {
 
   public State state() {
     return state;
+  }
+
+  /** Why the node has ended, or null if it has not. */
+  public @Nullable Cause resigned() {
+    return resigned;
+  }
+
+  /** The epoch that the node is bound to, or 0 if it has none yet. */
+  public long epoch() {
+    if (epoch == 0) {
+      epoch = memberEpoch.getAsLong();
+    }
+    return epoch;
   }
 
   /** Whether the log has recorded the end of this node. */
@@ -115,6 +143,7 @@ public final class NodeAgent {
     }
     return new Report(
         self,
+        epoch(),
         nowNanos,
         state == State.WAITING ? 0 : Math.max(0, nowNanos - untilNanos),
         logDecides,
@@ -128,6 +157,14 @@ public final class NodeAgent {
     if (!verdict.node().equals(self) || verdict.echoNanos() - nowNanos > 0) {
       return;
     }
+    if (epoch() == 0) {
+      epoch = verdict.epoch();
+    }
+    if (verdict.epoch() != epoch) {
+      onOtherEpoch(nowNanos);
+      return;
+    }
+    answeredNanos = nowNanos;
     // A node that is expelled must not down others: its view of the Cluster may be old.
     verdict.expelled().stream().filter(one -> one.node().equals(self)).forEach(this::carryOut);
     if (resigned == null) {
@@ -137,6 +174,18 @@ public final class NodeAgent {
     if (endNanos - nowNanos > 0 && endNanos - untilNanos > 0 && resigned == null) {
       untilNanos = endNanos;
       state = State.RUNNING;
+    }
+  }
+
+  /**
+   * Epochs have no order, so the other one may be a leftover. It must not end a node during a mere
+   * election, nor a process with a member of the node's epoch, which that group may need.
+   */
+  private void onOtherEpoch(long nowNanos) {
+    boolean isAbandoned = nowNanos - answeredNanos >= times.leaseAndWindDownNanos();
+    if (isAbandoned && memberEpoch.getAsLong() != epoch && resigned == null) {
+      resign(Cause.EPOCH);
+      cluster.down(self);
     }
   }
 

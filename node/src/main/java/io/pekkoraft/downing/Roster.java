@@ -17,10 +17,12 @@ import java.util.Set;
  * are the Cluster that the log serves.
  *
  * <p>A node is an ordinary entry of the table, whose holder is no session and whose name nobody
- * offers. So a member that knows nothing of downing stores the entry and leaves it alone.
+ * offers. So a member that knows nothing of downing stores the entry and leaves it alone. One more
+ * entry of that kind names the epoch that the roster belongs to.
  */
 public final class Roster {
   private static final String PREFIX = "cluster-node/";
+  private static final String EPOCH = PREFIX + "epoch";
 
   private final TableView table;
   private final Map<Long, ClusterNode> admitted = new LinkedHashMap<>();
@@ -57,6 +59,12 @@ public final class Roster {
     return present == table ? this : new Roster(present);
   }
 
+  /** Whether this epoch has taken the roster over. Until then it is a predecessor's, or empty. */
+  boolean belongsTo(long epoch) {
+    TableEntry entry = table.entry(EPOCH);
+    return entry != null && entry.holder().life() == epoch;
+  }
+
   boolean isAdmitted(ClusterNode node) {
     return admitted.containsKey(node.uid());
   }
@@ -67,6 +75,10 @@ public final class Roster {
 
   List<Expulsion> expulsionsAmong(Set<Long> uids) {
     return uids.stream().map(expelled::get).filter(Objects::nonNull).toList();
+  }
+
+  TableCommand takeOver(long epoch) {
+    return new TableCommand.Assign(EPOCH, token(EPOCH), new SessionId("epoch", epoch), "", 0);
   }
 
   TableCommand admit(ClusterNode node) {

@@ -7,6 +7,9 @@ import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,10 +30,11 @@ final class DowningWorld {
     final List<ClusterNode> downed = new ArrayList<>();
     boolean silent;
     int stops;
+    long memberEpoch;
 
     private Node(String address) {
       id = new ClusterNode(address, ++lastUid);
-      agent = new NodeAgent(id, TIMES, logDecides, this, now);
+      agent = new NodeAgent(id, TIMES, logDecides, this, () -> memberEpoch, now);
     }
 
     boolean runs() {
@@ -57,8 +61,9 @@ final class DowningWorld {
   }
 
   final CoordinationTable table = new CoordinationTable();
+  long epoch = 1;
   final Arbiter arbiter =
-      new Arbiter(TIMES, table::view, () -> new Majorities(group("a", "b", "c"), Set.of()));
+      new Arbiter(TIMES, () -> epoch, table::view, () -> new Majorities(group("a", "b", "c"), Set.of()));
   long now = Long.MAX_VALUE - 1_000_000_000; // The clock wraps around in each test.
   Leadership leadership = new Leadership(1, now, false, 400 * MILLI_IN_NANOS, now);
   boolean hasMajority = true;
@@ -67,6 +72,10 @@ final class DowningWorld {
   private final List<Node> nodes = new ArrayList<>();
   private long lastUid;
   private long index;
+
+  DowningWorld() {
+    elapse(1700); // A new group grants nothing at first.
+  }
 
   /** Starts nodes that know each other and no others. The voters are a, b and c. */
   List<Node> cluster(String... addresses) {
@@ -86,6 +95,19 @@ final class DowningWorld {
   void elect() {
     hasMajority = true;
     leadership = new Leadership(leadership.term() + 1, now, false, 400 * MILLI_IN_NANOS, now);
+  }
+
+  byte[] backup() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    table.writeSnapshot(bytes);
+    return bytes.toByteArray();
+  }
+
+  /** The old group stops, and a new epoch has a leader in the same instant. */
+  void restore(byte[] backup) throws IOException {
+    table.restore(new ByteArrayInputStream(backup));
+    epoch++;
+    elect();
   }
 
   @SuppressWarnings("deprecation") // acknowledges in place of the member

@@ -3,6 +3,7 @@ package io.pekkoraft.testkit;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.coordination.CoordinationTable;
 import io.pekkoraft.coordination.TableCommand;
+import io.pekkoraft.coordination.TableEntry;
 import io.pekkoraft.downing.Arbiter;
 import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.DowningMessage.Report;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One random run of downing: the production arbiters and agents on a simulated coordination group.
  * Beside the group's usual faults, nodes are frozen, cut off, restarted and downed by an operator,
- * and some form a second Cluster.
+ * and some form a second Cluster. The group also begins new epochs while nodes keep running.
  */
 final class DowningSwarm {
   static final Duration INTERVAL = Duration.ofMillis(100);
@@ -53,6 +54,14 @@ final class DowningSwarm {
   private final Map<Integer, SimulatedClusterNode> nodes = new TreeMap<>();
 
   private final Map<ClusterNode, Expulsion> expelled = new LinkedHashMap<>();
+
+  /** The latest epoch in which each node was expelled. */
+  private final Map<ClusterNode, Long> expelledIn = new HashMap<>();
+
+  private long epoch = 1;
+
+  /** True between the end of one epoch and the beginning of the next. */
+  private boolean isRestoring;
 
   /** It freezes after its next report, so that the verdict waits for it. */
   private @Nullable SimulatedClusterNode freezing;
@@ -98,7 +107,11 @@ final class DowningSwarm {
     }
     for (int i = 0; i < 30; i++) {
       simulation.elapse(Duration.ofNanos(random.nextLong(2 * SECOND)));
-      strike(anyNode());
+      if (random.nextInt(20) == 0) {
+        beginEpoch();
+      } else {
+        strike(anyNode());
+      }
     }
     calm = true;
     faults.end();
@@ -170,6 +183,37 @@ final class DowningSwarm {
     }
   }
 
+  /**
+   * The members restart in a new epoch, whose table has lost some or all of its past. The simulated
+   * group cannot go back, so commands undo that past while no arbiter works.
+   */
+  private void beginEpoch() {
+    isRestoring = true;
+    double lost = random.nextBoolean() ? 1 : random.nextDouble();
+    for (SimulatedMember leader : simulation.nodes()) {
+      if (leader.isLeader()) {
+        List<TableEntry> entries = List.copyOf(tableOf(leader).view().entries());
+        entries.stream().filter(one -> random.nextDouble() < lost).forEach(one -> undo(leader, one, lost));
+      }
+    }
+    simulation.elapse(INTERVAL);
+    simulation.nodes().forEach(SimulatedMember::crash);
+    epoch++;
+    isRestoring = false;
+    simulation.nodes().forEach(SimulatedMember::start);
+  }
+
+  private void undo(SimulatedMember leader, TableEntry entry, double lost) {
+    TableCommand command =
+        entry.owner().isEmpty() || random.nextDouble() < lost
+            ? new TableCommand.Remove(entry.name(), entry.token())
+            : new TableCommand.Assign(entry.name(), entry.token(), entry.holder(), "", 0);
+    Leadership leadership = leader.running().leadership();
+    if (leadership != null) {
+      propose(leader, command, leadership);
+    }
+  }
+
   // --- processes
 
   private void startNode(SessionMachine machine) {
@@ -184,20 +228,19 @@ final class DowningSwarm {
     boolean isAlone = seeds.isEmpty() || (!calm && random.nextInt(8) == 0);
     SimulatedClusterNode node =
         new SimulatedClusterNode(
-            this, machine, isAlone ? null : seeds.get(random.nextInt(seeds.size())));
+            this, machine, machine instanceof MemberMachine ? epoch : 0, isAlone ? null : seeds.get(random.nextInt(seeds.size())));
     nodes.put(machine.index(), node);
     machine.later(random.nextLong(INTERVAL.toNanos()), node::tick);
   }
 
   private void startArbiter(SimulatedMember member) {
-    CoordinationTable table = ((HashedState) member.running().state()).table();
     Configuration voters =
         new Configuration(
             simulation.nodes().stream()
                 .map(one -> new Member(one.id(), 1, one.id().value()))
                 .toList());
     Arbiter arbiter =
-        new Arbiter(TIMES, table::view, () -> new Majorities(List.of(voters), Set.of()));
+        new Arbiter(TIMES, () -> isRestoring ? 0 : epoch, tableOf(member)::view, () -> new Majorities(List.of(voters), Set.of()));
     arbiters.put(member, arbiter);
     MemberMachine machine = new MemberMachine(simulation, member);
     machine.later(0, () -> tick(machine, arbiter));
@@ -209,22 +252,22 @@ final class DowningSwarm {
     if (leadership != null) {
       for (TableCommand command : arbiter.tick(leadership, machine.localNanos())) {
         if (command instanceof TableCommand.Assign assign && !assign.owner().isEmpty()) {
-          checkStopped(assign.holder().life()); // It could be committed at once.
+          checkStopped(assign.holder().life(), epoch); // It could be committed at once.
         }
         machine.later(
             random.nextLong(random.nextInt(5) == 0 ? SECOND : SECOND / 1000),
-            () ->
-                simulation
-                    .operations()
-                    .propose(
-                        machine.node(),
-                        command.toBytes(),
-                        leadership.term(),
-                        Duration.ofSeconds(2),
-                        outcome -> {}));
+() -> propose(machine.node(), command, leadership));
       }
     }
     machine.later(machine.virtualDuration(INTERVAL.toNanos()), () -> tick(machine, arbiter));
+  }
+
+  private void propose(SimulatedMember leader, TableCommand command, Leadership leadership) {
+    simulation.operations().propose(leader, command.toBytes(), leadership.term(), Duration.ofSeconds(2), outcome -> {});
+  }
+
+  private static CoordinationTable tableOf(SimulatedMember member) {
+    return ((HashedState) member.running().state()).table();
   }
 
   SimulatedClusterNode anyNode() {
@@ -284,14 +327,15 @@ final class DowningSwarm {
 
   // --- invariants
 
-  void committed(Expulsion expulsion) {
+  void committed(Expulsion expulsion, long inEpoch) {
+    expelledIn.merge(expulsion.node(), inEpoch, Math::max);
     expelled.put(expulsion.node(), expulsion);
-    checkStopped(expulsion.node().uid());
+    checkStopped(expulsion.node().uid(), inEpoch);
   }
 
-  private void checkStopped(long uid) {
+  private void checkStopped(long uid, long inEpoch) {
     for (SimulatedClusterNode node : nodes.values()) {
-      if (node.id.uid() == uid && node.isAlive()) {
+      if (node.id.uid() == uid && node.isAlive() && node.firstEpoch() <= inEpoch) {
         require(!node.mayRun(), EXPELLED_EARLY, node.id);
         require(
             nowNanos() - node.handledNanos() >= TIMES.handlerGraceNanos(), EXPELLED_EARLY, node.id);
@@ -302,8 +346,13 @@ final class DowningSwarm {
 
   /** Called whenever a node begins a handler. */
   void checkRunning(SimulatedClusterNode node) {
-    require(!expelled.containsKey(node.id), EXPELLED_EARLY, node.id);
+    // A later epoch may admit a node that was expelled before it had ever run.
+    require(expelledIn.getOrDefault(node.id, 0L) < node.firstEpoch(), EXPELLED_EARLY, node.id);
     for (SimulatedClusterNode other : nodes.values()) {
+      require(
+          !other.isAlive() || other.firstEpoch() >= node.firstEpoch() || !other.hasFailedToStop(),
+          "the work of an epoch stops before that of the next begins",
+          other.id);
       require(!other.mayRun() || other.cluster == node.cluster, "only one Cluster runs", other.id);
       require(
           !mayStart(other) || !other.hasGivenUp(node.id),

@@ -29,6 +29,6 @@ class DowningSwarmTest {
             .collect(Collectors.groupingBy(Expulsion::cause, Collectors.counting()));
 
     assertThat(causes)
-        .containsOnlyKeys(Cause.SILENT, Cause.CUT, Cause.DOWNED, Cause.LEFT, Cause.FOREIGN);
+        .containsOnlyKeys(Cause.SILENT, Cause.CUT, Cause.DOWNED, Cause.LEFT, Cause.FOREIGN, Cause.EPOCH);
   }
 }

@@ -32,16 +32,18 @@ final class SimulatedClusterNode implements ClusterPort {
   private final Map<ClusterNode, Status> view = new LinkedHashMap<>();
   private long handledNanos = Long.MIN_VALUE / 2;
   private boolean hasWork;
+  private long firstEpoch;
 
   /**
+   * @param memberEpoch 0 if its process has no member
    * @param seed the node that it joins; null if it forms a Cluster of its own
    */
   SimulatedClusterNode(
-      DowningSwarm world, SessionMachine machine, @Nullable SimulatedClusterNode seed) {
+      DowningSwarm world, SessionMachine machine, long memberEpoch, @Nullable SimulatedClusterNode seed) {
     this.world = world;
     this.machine = machine;
     id = new ClusterNode(machine.name(), machine.bootId());
-    agent = new NodeAgent(id, DowningSwarm.TIMES, true, this, machine.localNanos());
+    agent = new NodeAgent(id, DowningSwarm.TIMES, true, this, () -> memberEpoch, machine.localNanos());
     cluster = seed == null ? id.uid() : seed.cluster;
     learn(id, Status.MEMBER);
     if (seed != null) {
@@ -79,6 +81,11 @@ final class SimulatedClusterNode implements ClusterPort {
     return view.getOrDefault(other, Status.MEMBER) != Status.MEMBER;
   }
 
+  /** The epoch in which it first ran, or else the one that it is bound to now. */
+  long firstEpoch() {
+    return firstEpoch == 0 ? agent.epoch() : firstEpoch;
+  }
+
   /** When it last began a handler, in virtual time. */
   long handledNanos() {
     return handledNanos;
@@ -94,6 +101,7 @@ final class SimulatedClusterNode implements ClusterPort {
     if (mayRun()) {
       handledNanos = world.nowNanos();
       hasWork = true;
+      firstEpoch = firstEpoch();
       world.checkRunning(this);
     }
     Report report = agent.report(machine.localNanos());
@@ -154,6 +162,6 @@ final class SimulatedClusterNode implements ClusterPort {
 
   @Override
   public void expelled(Expulsion expulsion) {
-    world.committed(expulsion);
+    world.committed(expulsion, agent.epoch());
   }
 }

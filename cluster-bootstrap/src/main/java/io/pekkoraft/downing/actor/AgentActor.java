@@ -63,12 +63,12 @@ final class AgentActor extends AbstractBehavior<Object> {
     this.cluster = cluster;
     this.members = members;
     clock = TimeAndChance.of(context.getSystem());
-    sender = new DowningSender(context.getSystem(), epoch);
+    sender = new DowningSender(context.getSystem());
     gate = Gate.of(context.getSystem());
     status = DowningStatus.of(context.getSystem());
     lookedNanos = clock.monotonicNanos();
     agent =
-        new NodeAgent(cluster.self(), settings.times(), cluster.logDecides(), cluster, lookedNanos);
+        new NodeAgent(cluster.self(), settings.times(), cluster.logDecides(), cluster, epoch, lookedNanos);
     ActorRef<Object> self = context.getSelf();
     gate.attach(() -> agent.mayRun(clock.monotonicNanos()), () -> self.tell(Nudge.LEASE_WANTED));
     members.open(self);
@@ -125,13 +125,14 @@ final class AgentActor extends AbstractBehavior<Object> {
     if (envelope.message() instanceof Verdict verdict) {
       long now = clock.monotonicNanos();
       update(now); // A pause that this verdict ends is still logged and counted.
-      if (!envelope.relayed()) {
+      agent.onVerdict(verdict, now);
+      // A leader of another epoch must not keep the reports from the other members.
+      if (!envelope.relayed() && verdict.epoch() == agent.epoch()) {
         leader = envelope.from();
         unanswered = 0;
       }
       answeredNanos = now;
       refusal = verdict.refusal();
-      agent.onVerdict(verdict, now);
       update(now);
       gate.wakeWaiting();
     }
@@ -162,6 +163,9 @@ final class AgentActor extends AbstractBehavior<Object> {
   private String reason(long now) {
     if (agent.state() == NodeAgent.State.RUNNING) {
       return "";
+    }
+    if (agent.resigned() == Expulsion.Cause.EPOCH) {
+      return "the group '" + settings.group() + "' was restored, recovered or formed again. The node ends, and has to be restarted";
     }
     if (agent.state() == NodeAgent.State.ENDED) {
       return "it is no longer a member of the Cluster";

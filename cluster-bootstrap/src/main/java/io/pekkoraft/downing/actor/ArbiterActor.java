@@ -65,8 +65,8 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     this.group = hosted.group();
     this.groups = groups;
     clock = TimeAndChance.of(context.getSystem());
-    sender = new DowningSender(context.getSystem(), group::epoch);
-    arbiter = new Arbiter(settings.times(), hosted.table()::view, this::majorities);
+    sender = new DowningSender(context.getSystem());
+    arbiter = new Arbiter(settings.times(), group::epoch, hosted.table()::view, this::majorities);
   }
 
   @Override

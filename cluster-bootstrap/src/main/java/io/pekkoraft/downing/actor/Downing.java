@@ -66,9 +66,7 @@ public final class Downing {
               settings.arbiterName(),
               Behaviors.setup(context -> new ArbiterActor(context, settings, hosted, groups)),
               envelope ->
-                  !envelope.isOfOtherEpochThan(epoch.getAsLong())
-                      && (isOwnReport(envelope)
-                          || groups.addresses().get().containsValue(envelope.from())));
+                  isOwnReport(envelope) || groups.addresses().get().containsValue(envelope.from()));
     }
     if (settings.holdsLease() && Adapter.toClassic(system).settings().HasCluster()) {
       startAgent(system, settings, groups, epoch);
@@ -93,8 +91,7 @@ public final class Downing {
             settings.agentName(),
             Behaviors.setup(context -> new AgentActor(context, settings, cluster, members, epoch)),
             envelope ->
-                !envelope.isOfOtherEpochThan(epoch.getAsLong())
-                    && members.addresses().contains(envelope.from()));
+                members.addresses().contains(envelope.from()));
     // Shards and singletons have been handed over in the phases before this one.
     CoordinatedShutdown.get(system)
         .addTask(

@@ -5,7 +5,6 @@ import io.pekkoraft.transport.Transport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,13 +16,11 @@ final class DowningSender {
 
   private final Transport transport;
   private final String self;
-  private final LongSupplier epoch;
   private final Map<List<String>, Transport.Recipient> recipients = new HashMap<>();
 
-  DowningSender(ActorSystem<?> system, LongSupplier epoch) {
+  DowningSender(ActorSystem<?> system) {
     this.transport = Transport.of(system);
     this.self = system.address().toString();
-    this.epoch = epoch;
   }
 
   void send(String process, String actor, boolean relayed, DowningMessage message) {
@@ -33,7 +30,7 @@ final class DowningSender {
     try {
       recipients
           .computeIfAbsent(List.of(process, actor), key -> transport.recipient(process, actor))
-          .tell(new DowningEnvelope(self, relayed, epoch.getAsLong(), message));
+          .tell(new DowningEnvelope(self, relayed, message));
     } catch (IllegalArgumentException noAddress) {
       LOG.debug("nothing can be sent to '{}': {}", process, noAddress.toString());
     }

@@ -35,7 +35,7 @@ public final class DowningSerializer extends FrameSerializer {
     }
     Fields.writeText(output, "address", envelope.from(), MAX_ADDRESS_BYTES);
     Fields.writeBoolean(output, envelope.relayed());
-    output.writeLong(envelope.epoch());
+    output.writeLong(envelope.message().epoch());
     writeNode(output, envelope.message().node());
     if (envelope.message() instanceof Report report) {
       output.writeByte(REPORT);
@@ -63,17 +63,17 @@ public final class DowningSerializer extends FrameSerializer {
     return new DowningEnvelope(
         Fields.readText(input, "address", MAX_ADDRESS_BYTES),
         Fields.readBoolean(input, "relayed"),
-        input.readLong(),
         readMessage(input));
   }
 
   private static DowningMessage readMessage(Input input) {
+    long epoch = input.readLong();
     ClusterNode node = readNode(input);
     byte type = input.readByte();
     return switch (type) {
       case REPORT ->
           new Report(
-              node,
+              node, epoch,
               input.readLong(),
               Fields.readCounter(input, "pause"),
               Fields.readBoolean(input, "log decides"),
@@ -83,7 +83,7 @@ public final class DowningSerializer extends FrameSerializer {
               readAll(input, DowningSerializer::readNode));
       case VERDICT ->
           new Verdict(
-              node,
+              node, epoch,
               input.readLong(),
               Fields.readCounter(input, "lease"),
               Fields.readText(input, "refusal", MAX_TEXT_BYTES),

@@ -1,0 +1,144 @@
+package io.pekkoraft.downing;
+
+import static io.pekkoraft.downing.DowningWorld.MILLI_IN_NANOS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.downing.DowningMessage.Verdict;
+import io.pekkoraft.downing.DowningWorld.Node;
+import io.pekkoraft.downing.Expulsion.Cause;
+import io.pekkoraft.downing.NodeAgent.State;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The coordination group is restored, recovered or formed again while nodes keep running. */
+class NewEpochTest {
+  private final DowningWorld world = new DowningWorld();
+  private final List<Node> old = world.cluster("a", "d", "e");
+  private final Node a = old.get(0);
+  private final Node d = old.get(1);
+  private final Node e = old.get(2);
+
+  private void formAgain() throws IOException {
+    world.restore(new DowningWorld().backup());
+  }
+
+  /** A leader of another epoch grants a lease, and says that e is expelled. */
+  private void answerFromLeftover(Node node) {
+    List<Expulsion> expelled = List.of(new Expulsion(e.id, Cause.SILENT));
+    node.agent.onVerdict(
+        new Verdict(node.id, 99, world.now, 400 * MILLI_IN_NANOS, "", expelled), world.now);
+  }
+
+  @Test
+  void an_expelled_node_gets_no_lease_from_a_group_that_has_forgotten_the_expulsion()
+      throws IOException {
+    byte[] backup = world.backup();
+    d.silent = true;
+    world.elapse(2000);
+    assertThat(a.downed).containsExactly(d.id);
+    world.restore(backup);
+    d.silent = false;
+    for (int i = 0; i < 400; i++) {
+      world.elapse(50);
+      assertThat(d.runs()).isFalse();
+    }
+  }
+
+  @Test
+  void the_nodes_of_the_old_epoch_end_and_down_only_themselves() throws IOException {
+    world.restore(world.backup());
+    world.elapse(2000);
+    assertThat(old).allMatch(node -> node.agent.resigned() == Cause.EPOCH);
+    assertThat(old).allMatch(node -> node.downed.equals(List.of(node.id)));
+  }
+
+  @Test
+  void a_new_epoch_grants_nothing_until_nodes_that_it_does_not_know_have_stopped()
+      throws IOException {
+    old.forEach(node -> node.silent = true);
+    formAgain();
+    Node fresh = world.cluster("x").get(0);
+    world.elapse(1350);
+    assertThat(fresh.agent.state()).isEqualTo(State.WAITING);
+    assertThat(old).allMatch(node -> node.stops == 1);
+    world.elapse(300);
+    assertThat(fresh.runs()).isTrue();
+  }
+
+  @Test
+  void an_inherited_admission_gives_no_lease() throws IOException {
+    ClusterNode late = new ClusterNode("y", 77);
+    world.table.apply(1000, new Roster(world.table.view()).admit(late).toBytes());
+    world.restore(world.backup());
+    DowningMessage.Report first =
+        new DowningMessage.Report(
+            late, 0, world.now, 0, true, null, List.of(late.uid()), List.of(), List.of());
+    assertThat(world.arbiter.onReport(first, world.leadership, world.now))
+        .extracting(Verdict::leaseNanos)
+        .isEqualTo(0L);
+  }
+
+  @Test
+  void a_new_epoch_does_not_wait_for_the_old_nodes_to_reconnect() throws IOException {
+    old.forEach(node -> node.silent = true);
+    world.restore(world.backup());
+    Node fresh = world.cluster("x").get(0);
+    world.elapse(1700);
+    assertThat(world.expulsions()).containsExactly("a EPOCH", "d EPOCH", "e EPOCH");
+    assertThat(fresh.runs()).isTrue();
+  }
+
+  @Test
+  void a_node_that_has_joined_the_old_cluster_downs_its_members() throws IOException {
+    old.forEach(node -> node.memberEpoch = world.epoch); // So none ends by itself.
+    formAgain();
+    Node fresh = world.cluster("x").get(0);
+    old.forEach(node -> fresh.agent.onMember(node.id));
+    world.elapse(2000);
+    assertThat(fresh.downed).containsExactlyInAnyOrder(a.id, d.id, e.id);
+    assertThat(fresh.agent.mayStart(world.now)).isTrue();
+  }
+
+  @Test
+  void a_leftover_leader_neither_serves_nor_ends_a_node_during_an_election() {
+    world.hasMajority = false;
+    world.elapse(1000);
+    answerFromLeftover(d);
+    assertThat(d.runs()).isFalse();
+    world.elect();
+    world.elapse(100);
+    assertThat(d.runs()).isTrue();
+    assertThat(d.downed).isEmpty();
+  }
+
+  @Test
+  void a_leftover_leader_never_ends_a_process_that_the_group_needs() {
+    a.memberEpoch = world.epoch;
+    world.hasMajority = false;
+    world.elapse(60_000);
+    answerFromLeftover(a);
+    world.elect();
+    world.elapse(100);
+    assertThat(a.runs()).isTrue();
+  }
+
+  @Test
+  void a_process_with_a_member_takes_no_first_lease_from_another_epoch() {
+    world.hasMajority = false;
+    world.elapse(500);
+    Node fresh = world.cluster("b").get(0);
+    fresh.memberEpoch = world.epoch;
+    answerFromLeftover(fresh);
+    assertThat(fresh.runs()).isFalse();
+  }
+
+  @Test
+  void a_node_keeps_its_lease_while_its_member_rejoins_with_an_empty_disk() {
+    for (long shown : List.of(world.epoch, 0L, world.epoch)) {
+      a.memberEpoch = shown;
+      world.elapse(3000);
+    }
+    assertThat(old).allMatch(node -> node.runs() && node.stops == 0);
+  }
+}
