@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,7 +136,7 @@ public final class Arbiter {
       return "it is being expelled";
     }
     List<ClusterNode> served = roster.admitted();
-    return served.isEmpty() || served.stream().anyMatch(one -> report.members().contains(one.uid()))
+    return served.isEmpty() || roster.admitsAny(report.members())
         ? "it has not been admitted yet"
         : "the log serves another Cluster, that of "
             + served.get(0)
@@ -244,9 +244,9 @@ public final class Arbiter {
    * it as a member, and another Cluster is served only when no admitted node is left.
    */
   private void admit(Map<ClusterNode, Report> recent, long nowNanos) {
-    Stream<Report> candidates = recent.values().stream().filter(one -> isNew(one.node()));
+    List<Report> candidates = recent.values().stream().filter(one -> isNew(one.node())).toList();
     if (roster.admitted().isEmpty() && pending.isEmpty()) {
-      candidates
+      candidates.stream()
           .max(Comparator.comparingInt(one -> one.members().size()))
           .ifPresent(first -> decide(roster.admit(first.node()), nowNanos));
       return;
@@ -254,14 +254,21 @@ public final class Arbiter {
     // A new node does not know who was removed before it joined, so it could not wait for them.
     List<Report> sponsors =
         ofHolders(recent).stream().filter(one -> one.departed().isEmpty()).toList();
-    candidates
-        .map(Report::node)
-        .filter(node -> isMemberAtAny(sponsors, node))
+    List<ClusterNode> nodes = candidates.stream().map(Report::node).toList();
+    Set<ClusterNode> unsponsored = unknownTo(sponsors, nodes);
+    nodes.stream()
+        .filter(node -> !unsponsored.contains(node))
         .forEach(node -> decide(roster.admit(node), nowNanos));
   }
 
-  private static boolean isMemberAtAny(List<Report> reports, ClusterNode node) {
-    return reports.stream().anyMatch(report -> report.members().contains(node.uid()));
+  /** Those of the nodes that no report has as a member. It reads no more reports than it needs. */
+  private static Set<ClusterNode> unknownTo(List<Report> reports, List<ClusterNode> nodes) {
+    Map<Long, ClusterNode> unseen = new LinkedHashMap<>();
+    nodes.forEach(node -> unseen.put(node.uid(), node));
+    for (int i = 0; i < reports.size() && !unseen.isEmpty(); i++) {
+      reports.get(i).members().forEach(unseen::remove);
+    }
+    return new LinkedHashSet<>(unseen.values());
   }
 
   // --- expulsion
@@ -270,11 +277,9 @@ public final class Arbiter {
     List<Report> holders = ofHolders(recent);
     // While all nodes have another downing provider, that one decides about their members.
     boolean logDecides = holders.stream().anyMatch(Report::logDecides);
-    for (ClusterNode node : roster.admitted()) {
-      if (attendance.isSilent(node, nowNanos) && (logDecides || !isMemberAtAny(holders, node))) {
-        bar(node, Cause.SILENT);
-      }
-    }
+    List<ClusterNode> silent =
+        roster.admitted().stream().filter(node -> attendance.isSilent(node, nowNanos)).toList();
+    (logDecides ? silent : unknownTo(holders, silent)).forEach(node -> bar(node, Cause.SILENT));
     if (logDecides) {
       Predicate<ClusterNode> isStranger = node -> isNew(node) && !recent.containsKey(node);
       cuts.decide(holders, isStranger, () -> remaining(recent.keySet()), nowNanos)
@@ -290,8 +295,8 @@ public final class Arbiter {
    * second Cluster, or the node that welcomed it failed before it told the others.
    */
   private void barForeign(List<Report> holders, Set<ClusterNode> reporting, long nowNanos) {
-    List<ClusterNode> foreign =
-        reporting.stream().filter(node -> isNew(node) && !isMemberAtAny(holders, node)).toList();
+    Set<ClusterNode> foreign =
+        unknownTo(holders, reporting.stream().filter(this::isNew).toList());
     foreignSinceNanos.keySet().retainAll(foreign);
     for (ClusterNode node : foreign) {
       long sinceNanos = foreignSinceNanos.computeIfAbsent(node, first -> nowNanos);

@@ -80,7 +80,7 @@ final class Attendance {
   /** The UIDs of the nodes that any report mentions. */
   Set<Long> mentioned() {
     Set<Long> all = new HashSet<>();
-    heard.values().forEach(one -> all.addAll(one.report().mentioned()));
+    heard.values().forEach(one -> one.report().mentioned().forEach(all::add));
     return all;
   }
 

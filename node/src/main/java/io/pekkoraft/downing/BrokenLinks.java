@@ -44,10 +44,11 @@ final class BrokenLinks {
       Supplier<Majorities> majorities,
       long nowNanos) {
     List<ClusterNode> holders = reports.stream().map(Report::node).toList();
+    Set<ClusterNode> holderSet = new HashSet<>(holders);
     Set<Link> broken = new HashSet<>();
     for (Report report : reports) {
       for (ClusterNode other : report.unreachable()) {
-        if (holders.contains(other) || isStranger.test(other)) {
+        if (holderSet.contains(other) || isStranger.test(other)) {
           Link link = new Link(report.node(), other);
           broken.add(link);
           brokenSince.putIfAbsent(link, nowNanos);

@@ -1,8 +1,7 @@
 package io.pekkoraft.downing;
 
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A message between a node and the arbiter. It may be lost, repeated, reordered or relayed. */
@@ -38,12 +37,10 @@ public sealed interface DowningMessage {
       List<ClusterNode> unreachable)
       implements DowningMessage {
 
-    /** The UIDs of all nodes whose expulsion the sender has to learn. */
-    Set<Long> mentioned() {
-      Set<Long> all = new TreeSet<>(members);
-      all.add(node.uid());
-      departed.forEach(one -> all.add(one.uid()));
-      return all;
+    /** The UIDs of all nodes whose expulsion the sender has to learn; some may repeat. */
+    Stream<Long> mentioned() {
+      Stream<ClusterNode> further = Stream.concat(Stream.of(node), departed.stream());
+      return Stream.concat(members.stream(), further.map(ClusterNode::uid));
     }
   }
 

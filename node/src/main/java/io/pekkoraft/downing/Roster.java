@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The admitted and the expelled nodes, as the coordination table records them. The admitted nodes
@@ -69,12 +69,16 @@ public final class Roster {
     return admitted.containsKey(node.uid());
   }
 
+  boolean admitsAny(List<Long> uids) {
+    return uids.stream().anyMatch(admitted::containsKey);
+  }
+
   boolean isExpelled(ClusterNode node) {
     return expelled.containsKey(node.uid());
   }
 
-  List<Expulsion> expulsionsAmong(Set<Long> uids) {
-    return uids.stream().map(expelled::get).filter(Objects::nonNull).toList();
+  List<Expulsion> expulsionsAmong(Stream<Long> uids) {
+    return uids.map(expelled::get).filter(Objects::nonNull).distinct().toList();
   }
 
   TableCommand takeOver(long epoch) {

@@ -53,6 +53,7 @@ final class DowningSwarm {
   /** The latest run on each machine, by its index. */
   private final Map<Integer, SimulatedClusterNode> nodes = new TreeMap<>();
 
+  private final Map<String, SimulatedClusterNode> byAddress = new HashMap<>();
   private final Map<ClusterNode, Expulsion> expelled = new LinkedHashMap<>();
 
   /** The latest epoch in which each node was expelled. */
@@ -68,13 +69,14 @@ final class DowningSwarm {
 
   private boolean calm;
 
-  private DowningSwarm(long seed) {
+  private DowningSwarm(long seed, boolean isLarge) {
     random = new SplittableRandom(seed);
-    int voters = random.nextInt(4) == 0 ? 5 : 3;
-    int clients = random.nextInt(1, 4);
+    int voters = !isLarge && random.nextInt(4) == 0 ? 5 : 3;
+    int clients = isLarge ? 47 : random.nextInt(1, 4);
+    String replay = "DowningSwarm." + (isLarge ? "runLarge(" : "run(") + seed + ")";
     simulation =
         CheckedSimulator.of(
-            voters, clients, SETTINGS, TIMES.driftBound(), seed, "DowningSwarm.run(" + seed + ")");
+            voters, clients, SETTINGS, TIMES.driftBound(), seed, replay);
     simulation.workload().useTables();
     simulation.whenProcessStarts(this::startArbiter);
     simulation.nodes().forEach(SimulatedMember::start);
@@ -95,7 +97,12 @@ final class DowningSwarm {
    * @throws InvariantViolation if a promise was broken
    */
   static List<Expulsion> run(long seed) {
-    return new DowningSwarm(seed).run();
+    return new DowningSwarm(seed, false).run();
+  }
+
+  /** As {@link #run(long)}, with three voters in a Cluster of 50. */
+  static List<Expulsion> runLarge(long seed) {
+    return new DowningSwarm(seed, true).run();
   }
 
   private List<Expulsion> run() {
@@ -230,6 +237,7 @@ final class DowningSwarm {
         new SimulatedClusterNode(
             this, machine, machine instanceof MemberMachine ? epoch : 0, isAlone ? null : seeds.get(random.nextInt(seeds.size())));
     nodes.put(machine.index(), node);
+    byAddress.put(node.id.address(), node);
     machine.later(random.nextLong(INTERVAL.toNanos()), node::tick);
   }
 
@@ -285,13 +293,11 @@ final class DowningSwarm {
   }
 
   boolean connects(SessionMachine from, ClusterNode to) {
-    return nodes.values().stream()
-        .anyMatch(
-            node ->
-                node.id.equals(to)
+    SimulatedClusterNode node = Objects.requireNonNull(byAddress.get(to.address()));
+    return node.id.equals(to)
                     && node.isAlive()
                     && !simulation.network().link(from.index(), node.machine.index()).cut
-                    && !simulation.network().link(node.machine.index(), from.index()).cut);
+                    && !simulation.network().link(node.machine.index(), from.index()).cut;
   }
 
   void report(SimulatedClusterNode from, Report report) {

@@ -31,4 +31,12 @@ class DowningSwarmTest {
     assertThat(causes)
         .containsOnlyKeys(Cause.SILENT, Cause.CUT, Cause.DOWNED, Cause.LEFT, Cause.FOREIGN, Cause.EPOCH);
   }
+
+  @Test
+  @Tag("sweep")
+  void the_same_holds_with_three_voters_in_a_cluster_of_fifty() {
+    for (long seed = 1; seed <= Long.getLong("raft.downing.seeds", 60) / 20; seed++) {
+      assertThat(DowningSwarm.runLarge(seed)).isNotEmpty();
+    }
+  }
 }
