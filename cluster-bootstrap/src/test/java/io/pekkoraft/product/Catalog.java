@@ -84,6 +84,9 @@ final class Catalog {
   private Catalog() {}
 
   static Stream<Workload.Kind> workloadsOf(long seed) {
+    if (seed >= DowningWorkload.FIRST_SEED) {
+      return Stream.concat(WORKLOADS.stream(), Stream.of(DowningWorkload.KIND));
+    }
     if (seed < FIRST_LATER_SEED) {
       return WORKLOADS.stream();
     }

@@ -64,6 +64,9 @@ final class NodeConfig {
     if (mix.groups.contains(Group.COORDINATION)) {
       text.append("coordination.start = at-once\n");
     }
+    if (mix.workloads.contains(DowningWorkload.KIND)) {
+      text.append(DowningWorkload.CONFIG);
+    }
     if (mix.has(Mix.Feature.FREQUENT_SNAPSHOTS)) {
       text.append("snapshots.every-entries = 60\n");
     }

@@ -82,7 +82,11 @@ public final class Arbiter {
    * @param memberEpoch the epoch of this member; 0 while it is unknown
    * @param table what this member has applied
    */
-  public Arbiter(DowningTimes times, LongSupplier memberEpoch, Supplier<TableView> table, Supplier<Majorities> majorities) {
+  public Arbiter(
+      DowningTimes times,
+      LongSupplier memberEpoch,
+      Supplier<TableView> table,
+      Supplier<Majorities> majorities) {
     this.times = times;
     this.memberEpoch = memberEpoch;
     this.table = table;
@@ -130,7 +134,8 @@ public final class Arbiter {
           + " The group was restored, recovered or formed again";
     }
     if (!roster.belongsTo(epoch)) {
-      return "the coordination group is new, and waits until the leases of any earlier one are over";
+      return "the coordination group is new, and waits until the leases of any earlier one are"
+                 + " over";
     }
     if (isLeaving(report.node())) {
       return "it is being expelled";
@@ -295,8 +300,7 @@ public final class Arbiter {
    * second Cluster, or the node that welcomed it failed before it told the others.
    */
   private void barForeign(List<Report> holders, Set<ClusterNode> reporting, long nowNanos) {
-    Set<ClusterNode> foreign =
-        unknownTo(holders, reporting.stream().filter(this::isNew).toList());
+    Set<ClusterNode> foreign = unknownTo(holders, reporting.stream().filter(this::isNew).toList());
     foreignSinceNanos.keySet().retainAll(foreign);
     for (ClusterNode node : foreign) {
       long sinceNanos = foreignSinceNanos.computeIfAbsent(node, first -> nowNanos);

@@ -54,6 +54,11 @@ public sealed interface DowningMessage {
    * @param expelled the expelled nodes among those that the report mentions
    */
   record Verdict(
-      ClusterNode node, long epoch, long echoNanos, long leaseNanos, String refusal, List<Expulsion> expelled)
+      ClusterNode node,
+      long epoch,
+      long echoNanos,
+      long leaseNanos,
+      String refusal,
+      List<Expulsion> expelled)
       implements DowningMessage {}
 }

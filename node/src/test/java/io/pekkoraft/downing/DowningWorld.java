@@ -63,7 +63,8 @@ final class DowningWorld {
   final CoordinationTable table = new CoordinationTable();
   long epoch = 1;
   final Arbiter arbiter =
-      new Arbiter(TIMES, () -> epoch, table::view, () -> new Majorities(group("a", "b", "c"), Set.of()));
+      new Arbiter(
+          TIMES, () -> epoch, table::view, () -> new Majorities(group("a", "b", "c"), Set.of()));
   long now = Long.MAX_VALUE - 1_000_000_000; // The clock wraps around in each test.
   Leadership leadership = new Leadership(1, now, false, 400 * MILLI_IN_NANOS, now);
   boolean hasMajority = true;

@@ -74,9 +74,7 @@ final class DowningSwarm {
     int voters = !isLarge && random.nextInt(4) == 0 ? 5 : 3;
     int clients = isLarge ? 47 : random.nextInt(1, 4);
     String replay = "DowningSwarm." + (isLarge ? "runLarge(" : "run(") + seed + ")";
-    simulation =
-        CheckedSimulator.of(
-            voters, clients, SETTINGS, TIMES.driftBound(), seed, replay);
+    simulation = CheckedSimulator.of(voters, clients, SETTINGS, TIMES.driftBound(), seed, replay);
     simulation.workload().useTables();
     simulation.whenProcessStarts(this::startArbiter);
     simulation.nodes().forEach(SimulatedMember::start);
@@ -200,7 +198,9 @@ final class DowningSwarm {
     for (SimulatedMember leader : simulation.nodes()) {
       if (leader.isLeader()) {
         List<TableEntry> entries = List.copyOf(tableOf(leader).view().entries());
-        entries.stream().filter(one -> random.nextDouble() < lost).forEach(one -> undo(leader, one, lost));
+        entries.stream()
+            .filter(one -> random.nextDouble() < lost)
+            .forEach(one -> undo(leader, one, lost));
       }
     }
     simulation.elapse(INTERVAL);
@@ -235,7 +235,10 @@ final class DowningSwarm {
     boolean isAlone = seeds.isEmpty() || (!calm && random.nextInt(8) == 0);
     SimulatedClusterNode node =
         new SimulatedClusterNode(
-            this, machine, machine instanceof MemberMachine ? epoch : 0, isAlone ? null : seeds.get(random.nextInt(seeds.size())));
+            this,
+            machine,
+            machine instanceof MemberMachine ? epoch : 0,
+            isAlone ? null : seeds.get(random.nextInt(seeds.size())));
     nodes.put(machine.index(), node);
     byAddress.put(node.id.address(), node);
     machine.later(random.nextLong(INTERVAL.toNanos()), node::tick);
@@ -248,7 +251,11 @@ final class DowningSwarm {
                 .map(one -> new Member(one.id(), 1, one.id().value()))
                 .toList());
     Arbiter arbiter =
-        new Arbiter(TIMES, () -> isRestoring ? 0 : epoch, tableOf(member)::view, () -> new Majorities(List.of(voters), Set.of()));
+        new Arbiter(
+            TIMES,
+            () -> isRestoring ? 0 : epoch,
+            tableOf(member)::view,
+            () -> new Majorities(List.of(voters), Set.of()));
     arbiters.put(member, arbiter);
     MemberMachine machine = new MemberMachine(simulation, member);
     machine.later(0, () -> tick(machine, arbiter));
@@ -264,14 +271,17 @@ final class DowningSwarm {
         }
         machine.later(
             random.nextLong(random.nextInt(5) == 0 ? SECOND : SECOND / 1000),
-() -> propose(machine.node(), command, leadership));
+            () -> propose(machine.node(), command, leadership));
       }
     }
     machine.later(machine.virtualDuration(INTERVAL.toNanos()), () -> tick(machine, arbiter));
   }
 
   private void propose(SimulatedMember leader, TableCommand command, Leadership leadership) {
-    simulation.operations().propose(leader, command.toBytes(), leadership.term(), Duration.ofSeconds(2), outcome -> {});
+    simulation
+        .operations()
+        .propose(
+            leader, command.toBytes(), leadership.term(), Duration.ofSeconds(2), outcome -> {});
   }
 
   private static CoordinationTable tableOf(SimulatedMember member) {
@@ -295,9 +305,9 @@ final class DowningSwarm {
   boolean connects(SessionMachine from, ClusterNode to) {
     SimulatedClusterNode node = Objects.requireNonNull(byAddress.get(to.address()));
     return node.id.equals(to)
-                    && node.isAlive()
-                    && !simulation.network().link(from.index(), node.machine.index()).cut
-                    && !simulation.network().link(node.machine.index(), from.index()).cut;
+        && node.isAlive()
+        && !simulation.network().link(from.index(), node.machine.index()).cut
+        && !simulation.network().link(node.machine.index(), from.index()).cut;
   }
 
   void report(SimulatedClusterNode from, Report report) {

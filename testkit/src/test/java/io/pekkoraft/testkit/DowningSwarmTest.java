@@ -29,7 +29,8 @@ class DowningSwarmTest {
             .collect(Collectors.groupingBy(Expulsion::cause, Collectors.counting()));
 
     assertThat(causes)
-        .containsOnlyKeys(Cause.SILENT, Cause.CUT, Cause.DOWNED, Cause.LEFT, Cause.FOREIGN, Cause.EPOCH);
+        .containsOnlyKeys(
+            Cause.SILENT, Cause.CUT, Cause.DOWNED, Cause.LEFT, Cause.FOREIGN, Cause.EPOCH);
   }
 
   @Test

@@ -39,11 +39,15 @@ final class SimulatedClusterNode implements ClusterPort {
    * @param seed the node that it joins; null if it forms a Cluster of its own
    */
   SimulatedClusterNode(
-      DowningSwarm world, SessionMachine machine, long memberEpoch, @Nullable SimulatedClusterNode seed) {
+      DowningSwarm world,
+      SessionMachine machine,
+      long memberEpoch,
+      @Nullable SimulatedClusterNode seed) {
     this.world = world;
     this.machine = machine;
     id = new ClusterNode(machine.name(), machine.bootId());
-    agent = new NodeAgent(id, DowningSwarm.TIMES, true, this, () -> memberEpoch, machine.localNanos());
+    agent =
+        new NodeAgent(id, DowningSwarm.TIMES, true, this, () -> memberEpoch, machine.localNanos());
     cluster = seed == null ? id.uid() : seed.cluster;
     learn(id, Status.MEMBER);
     if (seed != null) {

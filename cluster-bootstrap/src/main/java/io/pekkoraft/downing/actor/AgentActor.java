@@ -37,7 +37,7 @@ final class AgentActor extends AbstractBehavior<Object> {
   }
 
   private final DowningSettings settings;
-  private final PekkoCluster cluster;
+  private final ClusterMembership cluster;
   private final MemberLookup members;
   private final TimeAndChance clock;
   private final DowningSender sender;
@@ -55,7 +55,7 @@ final class AgentActor extends AbstractBehavior<Object> {
   AgentActor(
       ActorContext<Object> context,
       DowningSettings settings,
-      PekkoCluster cluster,
+      ClusterMembership cluster,
       MemberLookup members,
       LongSupplier epoch) {
     super(context);
@@ -68,7 +68,8 @@ final class AgentActor extends AbstractBehavior<Object> {
     status = DowningStatus.of(context.getSystem());
     lookedNanos = clock.monotonicNanos();
     agent =
-        new NodeAgent(cluster.self(), settings.times(), cluster.logDecides(), cluster, epoch, lookedNanos);
+        new NodeAgent(
+            cluster.self(), settings.times(), cluster.logDecides(), cluster, epoch, lookedNanos);
     ActorRef<Object> self = context.getSelf();
     gate.attach(() -> agent.mayRun(clock.monotonicNanos()), () -> self.tell(Nudge.LEASE_WANTED));
     members.open(self);
@@ -165,7 +166,9 @@ final class AgentActor extends AbstractBehavior<Object> {
       return "";
     }
     if (agent.resigned() == Expulsion.Cause.EPOCH) {
-      return "the group '" + settings.group() + "' was restored, recovered or formed again. The node ends, and has to be restarted";
+      return "the group '"
+          + settings.group()
+          + "' was restored, recovered or formed again. The node ends, and has to be restarted";
     }
     if (agent.state() == NodeAgent.State.ENDED) {
       return "it is no longer a member of the Cluster";

@@ -7,6 +7,7 @@ import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.transport.Transport;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -57,7 +58,6 @@ public final class Downing {
       DowningSettings settings,
       Coordination.@Nullable Hosted hosted,
       Groups groups) {
-    LongSupplier epoch = hosted == null ? () -> 0 : hosted.group()::epoch;
     if (hosted != null) {
       ActorRef<Object> unused =
           spawn(
@@ -69,7 +69,14 @@ public final class Downing {
                   isOwnReport(envelope) || groups.addresses().get().containsValue(envelope.from()));
     }
     if (settings.holdsLease() && Adapter.toClassic(system).settings().HasCluster()) {
-      startAgent(system, settings, groups, epoch);
+      GateCheck.require(system);
+      ActorRef<Object> unused =
+          startAgent(
+              system,
+              settings,
+              new PekkoCluster(system),
+              () -> groups.addresses().get().values(),
+              hosted == null ? () -> 0 : hosted.group()::epoch);
     }
   }
 
@@ -78,20 +85,24 @@ public final class Downing {
         && report.node().address().equals(envelope.from());
   }
 
-  private static void startAgent(
-      ActorSystem<?> system, DowningSettings settings, Groups groups, LongSupplier epoch) {
-    GateCheck.require(system);
-    PekkoCluster cluster = new PekkoCluster(system);
-    MemberLookup members =
-        new MemberLookup(system, settings.group(), () -> groups.addresses().get().values());
+  /**
+   * @param addresses of the processes that are configured to have members
+   * @param epoch of this process's member; 0 if it is unknown or there is no member
+   */
+  static ActorRef<Object> startAgent(
+      ActorSystem<?> system,
+      DowningSettings settings,
+      ClusterMembership cluster,
+      Supplier<Collection<String>> addresses,
+      LongSupplier epoch) {
+    MemberLookup members = new MemberLookup(system, settings.group(), addresses);
     ActorRef<Object> agent =
         spawn(
             system,
             settings,
             settings.agentName(),
             Behaviors.setup(context -> new AgentActor(context, settings, cluster, members, epoch)),
-            envelope ->
-                members.addresses().contains(envelope.from()));
+            envelope -> members.addresses().contains(envelope.from()));
     // Shards and singletons have been handed over in the phases before this one.
     CoordinatedShutdown.get(system)
         .addTask(
@@ -104,6 +115,7 @@ public final class Downing {
                       system, recorded, settings.electionTimeout(), "no leader answers")
                   .exceptionally(late -> Done.done());
             });
+    return agent;
   }
 
   /** The actor resumes after a failure, because a restart would forget which leases are valid. */

@@ -73,7 +73,8 @@ public final class DowningSerializer extends FrameSerializer {
     return switch (type) {
       case REPORT ->
           new Report(
-              node, epoch,
+              node,
+              epoch,
               input.readLong(),
               Fields.readCounter(input, "pause"),
               Fields.readBoolean(input, "log decides"),
@@ -83,7 +84,8 @@ public final class DowningSerializer extends FrameSerializer {
               readAll(input, DowningSerializer::readNode));
       case VERDICT ->
           new Verdict(
-              node, epoch,
+              node,
+              epoch,
               input.readLong(),
               Fields.readCounter(input, "lease"),
               Fields.readText(input, "refusal", MAX_TEXT_BYTES),

@@ -1,7 +1,6 @@
 package io.pekkoraft.downing.actor;
 
 import io.pekkoraft.downing.ClusterNode;
-import io.pekkoraft.downing.ClusterPort;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.NodeAgent;
 import java.util.HashMap;
@@ -21,7 +20,7 @@ import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 
 /** Translates between a {@link NodeAgent} and Pekko Cluster. Only the agent's actor uses it. */
-final class PekkoCluster implements ClusterPort {
+final class PekkoCluster implements ClusterMembership {
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final Set<String> expelledAddresses;
@@ -34,19 +33,21 @@ final class PekkoCluster implements ClusterPort {
     expelledAddresses = ExpulsionDetector.expelledIn(system.classicSystem().eventStream());
   }
 
-  ClusterNode self() {
+  @Override
+  public ClusterNode self() {
     return new ClusterNode(cluster.selfAddress().toString(), cluster.selfUniqueAddress().longUid());
   }
 
-  boolean logDecides() {
+  @Override
+  public boolean logDecides() {
     return cluster
         .settings()
         .DowningProviderClassName()
         .equals(RaftDowningProvider.class.getName());
   }
 
-  /** The actor has to pass the events to {@link #onEvent}. */
-  void subscribe(ActorRef<Object> actor) {
+  @Override
+  public void subscribe(ActorRef<Object> actor) {
     var classic = Adapter.toClassic(actor);
     cluster.subscribe(
         classic,
@@ -58,7 +59,8 @@ final class PekkoCluster implements ClusterPort {
     events.subscribe(classic, ThisActorSystemQuarantinedEvent.class);
   }
 
-  void onEvent(Object event, NodeAgent agent) {
+  @Override
+  public void onEvent(Object event, NodeAgent agent) {
     if (event instanceof ClusterEvent.MemberEvent change) {
       onMember(change.member(), agent);
     } else if (event instanceof ClusterEvent.ClusterShuttingDown$) {

@@ -1,0 +1,20 @@
+package io.pekkoraft.downing.actor;
+
+import io.pekkoraft.downing.ClusterNode;
+import io.pekkoraft.downing.ClusterPort;
+import io.pekkoraft.downing.NodeAgent;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** The Cluster as the {@link AgentActor} uses it. A stand-in replaces it on virtual time. */
+interface ClusterMembership extends ClusterPort {
+
+  ClusterNode self();
+
+  /** False if the node has another downing provider. */
+  boolean logDecides();
+
+  /** The actor has to pass the events to {@link #onEvent}. */
+  void subscribe(ActorRef<Object> actor);
+
+  void onEvent(Object event, NodeAgent agent);
+}

@@ -1,0 +1,134 @@
+package io.pekkoraft.downing.actor;
+
+import io.pekkoraft.downing.ClusterNode;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.NodeAgent;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the real {@link AgentActor} without Pekko Cluster, for tests on one thread. The test carries
+ * the gossip, and a downed member is removed at once.
+ */
+public final class StandInClusterNode implements ClusterMembership {
+  private enum Gossip implements DeadLetterSuppression {
+    ARRIVED
+  }
+
+  private final ActorSystem<?> system;
+  private final ClusterNode self;
+  private final Predicate<ClusterNode> reaches;
+  private final Consumer<Expulsion> onExpulsion;
+
+  /** Whether each known node is still a member. */
+  private final Map<ClusterNode, Boolean> view = new LinkedHashMap<>();
+
+  /** The part of the view that the agent knows. */
+  private final Map<ClusterNode, Boolean> announced = new LinkedHashMap<>();
+
+  private @Nullable ActorRef<Object> actor;
+
+  public StandInClusterNode(
+      ActorSystem<?> system,
+      long uid,
+      Predicate<ClusterNode> reaches,
+      Consumer<Expulsion> onExpulsion) {
+    this.system = system;
+    this.reaches = reaches;
+    this.onExpulsion = onExpulsion;
+    self = new ClusterNode(system.address().toString(), uid);
+    view.put(self, true);
+  }
+
+  /** To be called before {@link #start}. An earlier node at this address is removed. */
+  public void join(StandInClusterNode seed) {
+    seed.view.replaceAll((node, isMember) -> isMember && !node.address().equals(self.address()));
+    seed.view.put(self, true);
+    view.putAll(seed.view);
+    // Pekko tells a new node nothing about earlier members.
+    view.keySet().stream().filter(node -> !has(node)).forEach(node -> announced.put(node, false));
+  }
+
+  public void start(Collection<String> members, LongSupplier epoch) {
+    DowningSettings settings =
+        Objects.requireNonNull(DowningSettings.of(system.settings().config()));
+    actor = Downing.startAgent(system, settings, this, () -> members, epoch);
+  }
+
+  /** Stops the agent, so that another node can start in the same actor system. */
+  public void stop() {
+    system.classicSystem().stop(Adapter.toClassic(Objects.requireNonNull(actor)));
+  }
+
+  public boolean has(ClusterNode member) {
+    return view.getOrDefault(member, false);
+  }
+
+  /** Takes over the other node's view if each has the other as a member. */
+  public void hear(StandInClusterNode other) {
+    if (has(other.self) && other.has(self)) {
+      other.view.forEach((node, isMember) -> view.merge(node, isMember, Boolean::logicalAnd));
+    }
+    Objects.requireNonNull(actor).tell(Gossip.ARRIVED);
+  }
+
+  @Override
+  public ClusterNode self() {
+    return self;
+  }
+
+  @Override
+  public boolean logDecides() {
+    return true;
+  }
+
+  @Override
+  public void subscribe(ActorRef<Object> agent) {
+    agent.tell(Gossip.ARRIVED);
+  }
+
+  @Override
+  public void onEvent(Object event, NodeAgent agent) {
+    view.forEach(
+        (node, isMember) -> {
+          if (isMember.equals(announced.put(node, isMember))) {
+            return;
+          }
+          if (isMember) {
+            agent.onMember(node);
+          } else {
+            agent.onRemoved(node);
+          }
+        });
+  }
+
+  @Override
+  public boolean reaches(ClusterNode member) {
+    return reaches.test(member);
+  }
+
+  @Override
+  public void down(ClusterNode member) {
+    view.put(member, false);
+  }
+
+  @Override
+  public void stopWork() {
+    Gate.of(system).revokeLeases();
+  }
+
+  @Override
+  public void expelled(Expulsion expulsion) {
+    onExpulsion.accept(expulsion);
+  }
+}

@@ -1,0 +1,142 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.downing.ClusterNode;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.NodeAgent.State;
+import io.pekkoraft.downing.actor.DowningStatus;
+import io.pekkoraft.downing.actor.StandInClusterNode;
+import io.pekkoraft.testkit.fullstack.Machine;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.MailboxSelector;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/**
+ * Each process is a node of a Cluster, with the real arbiter, agent and gate, and an actor behind
+ * that gate. A node that ends starts again in the same process, so that the operations of the run
+ * keep their processes.
+ */
+final class DowningWorkload implements Workload {
+  static final long FIRST_SEED = 40_001;
+  static final Kind KIND = new Kind("node leases", 1, Group.COORDINATION, DowningWorkload::new);
+  static final String CONFIG = "downing { mode = grant-only, heal-within = 3 s }\n";
+
+  private final Run run;
+
+  /** The nodes that have not ended, or whose process has ended instead. */
+  private final Map<ClusterNode, Instance> instances = new LinkedHashMap<>();
+
+  private final Set<ClusterNode> haveRun = new HashSet<>();
+  private final Set<ClusterNode> expelled = new HashSet<>();
+  private long lastUid;
+
+  private record Instance(AppProcess process, StandInClusterNode node, ActorRef<Long> entity) {
+    boolean is(State state) {
+      return DowningStatus.of(process.system).state() == state;
+    }
+  }
+
+  private DowningWorkload(Run run) {
+    this.run = run;
+  }
+
+  /** The story counts the expulsions of each cause under this name. */
+  static String expulsion(Expulsion.Cause cause) {
+    return "expelled: " + cause;
+  }
+
+  @Override
+  public void start(AppProcess process) {
+    process.expect(Group.COORDINATION, KIND.name());
+    startNode(process);
+  }
+
+  private void startNode(AppProcess process) {
+    StandInClusterNode node =
+        new StandInClusterNode(
+            process.system, ++lastUid, other -> connects(process, other), this::onExpulsion);
+    List<Instance> seeds = alive();
+    seeds.stream()
+        .filter(one -> one.is(State.RUNNING))
+        .findFirst()
+        .or(() -> seeds.stream().findFirst())
+        .ifPresent(seed -> node.join(seed.node));
+    LongSupplier epoch =
+        process.node.kind == Node.Kind.CLIENT ? () -> 0 : process.member(Group.COORDINATION)::epoch;
+    node.start(
+        process.node.listed.stream().map(one -> one.machine.address().toString()).toList(), epoch);
+    Instance instance = new Instance(process, node, startEntity(process, node.self()));
+    instances.put(node.self(), instance);
+    run.story.tell(process.node + " starts the Cluster node " + lastUid);
+    process.after(200, () -> tick(instance));
+  }
+
+  private ActorRef<Long> startEntity(AppProcess process, ClusterNode id) {
+    return process.system.systemActorOf(
+        Behaviors.<Long>receiveMessage(
+            sent -> {
+              haveRun.add(id);
+              run.require(
+                  !expelled.contains(id), Invariant.EXPELLED_NEVER_RUNS, () -> id + " still runs");
+              process.served(KIND.name(), sent);
+              return Behaviors.same();
+            }),
+        "entity-" + id.uid(),
+        MailboxSelector.fromConfig("pekko-raft.downing.mailbox"));
+  }
+
+  private void tick(Instance own) {
+    if (own.is(State.ENDED) || isInSecondCluster(own)) {
+      instances.remove(own.node.self());
+      own.process.system.classicSystem().stop(Adapter.toClassic(own.entity));
+      own.node.stop();
+      own.process.after(200, () -> startNode(own.process));
+      return;
+    }
+    for (Instance other : alive()) {
+      if (connects(own.process, other.node.self())) {
+        own.node.hear(other.node);
+      }
+    }
+    own.entity.tell(run.now());
+    own.process.after(200, () -> tick(own));
+  }
+
+  /** The manual has the operator correct the seed nodes of such a node, and restart it. */
+  private boolean isInSecondCluster(Instance own) {
+    return own.is(State.WAITING)
+        && alive().stream().anyMatch(one -> one.is(State.RUNNING))
+        && alive().stream()
+            .noneMatch(one -> one.is(State.RUNNING) && one.node.has(own.node.self()));
+  }
+
+  private List<Instance> alive() {
+    return instances.values().stream().filter(one -> one.process.isAlive()).toList();
+  }
+
+  private boolean connects(AppProcess process, ClusterNode node) {
+    Instance other = instances.get(node);
+    if (other == null || !other.process.isAlive()) {
+      return false;
+    }
+    Machine here = process.node.machine;
+    Machine there = other.process.node.machine;
+    return !there.isPaused()
+        && !run.world.network().isCut(here, there)
+        && !run.world.network().isCut(there, here);
+  }
+
+  /** A later epoch may admit a node that was expelled before it had ever run. */
+  private void onExpulsion(Expulsion expulsion) {
+    if (haveRun.contains(expulsion.node()) && expelled.add(expulsion.node())) {
+      run.story.tell(expulsion.toString());
+      run.story.count(expulsion(expulsion.cause()));
+    }
+  }
+}
