@@ -116,6 +116,7 @@ public final class Follower extends Role {
     }
     AppendRule.Verdict verdict = AppendRule.decide(state(), append.slice());
     if (verdict instanceof AppendRule.Accept accept) {
+      subsystems.compaction.budget().unloadIfStopped();
       return holdsBack(accept.append()) ? this : accept(header, append, accept);
     }
     if (verdict instanceof AppendRule.Refuse refuse) {
@@ -131,7 +132,7 @@ public final class Follower extends Role {
    */
   private boolean holdsBack(List<LogEntry> entries) {
     return !entries.isEmpty()
-        && subsystems.compaction.budget().holdsBack()
+        && subsystems.compaction.budget().holdsBack(subsystems.fetch.hasWillingSource())
         && entries.stream().anyMatch(entry -> entry.kind().mayHoldCommand());
   }
 

@@ -7,6 +7,7 @@ import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.persistence.JournalRefusedException.Reason;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
 import io.pekkoraft.persistence.wal.WalStores;
@@ -61,7 +62,7 @@ class JournalActor extends AbstractPersistentActor {
    */
   private static final int PAGE = 4096;
 
-  /** Above a large snapshot, and at first: an event may name one. */
+  /** While commands are unloaded, and at first: an event may name a large snapshot. */
   private static final int SMALL_PAGE = 32;
 
   /** Asks to write a batch. */
@@ -82,6 +83,7 @@ class JournalActor extends AbstractPersistentActor {
 
   private final JournalSettings settings;
   private final Journal.Listener listener;
+  private final UnloadRule.Start unloading;
   private final RetainedBatches retained = new RetainedBatches();
 
   /** Until recovery is over. */
@@ -107,6 +109,7 @@ class JournalActor extends AbstractPersistentActor {
   private JournalActor(JournalSettings settings, Journal.Listener listener) {
     this.settings = settings;
     this.listener = listener;
+    this.unloading = settings.unloading().start();
     this.recovery = new RecoveryCheck(settings.persistenceId(), settings.founded());
   }
 
@@ -203,7 +206,7 @@ class JournalActor extends AbstractPersistentActor {
       onRecoveryCompleted(); // which refuses a log that lacks events
       return;
     }
-    boolean isLarge = settings.unloading().diskBytes(recovering().newestSnapshot()) > 0;
+    boolean isLarge = unloading.unloads(recovering().newestSnapshot());
     pageEnd = replayed + (isLarge || pageEnd == 0 ? SMALL_PAGE : PAGE);
     journal()
         .tell(
@@ -215,7 +218,7 @@ class JournalActor extends AbstractPersistentActor {
     RecoveryCheck check = recovering();
     if (stored.payload() instanceof LogBatch batch) {
       check.onEvent(
-          stored.sequenceNr(), settings.unloading().recovered(check.newestSnapshot(), batch));
+          stored.sequenceNr(), unloading.recovered(check.newestSnapshot(), batch));
       retained.add(stored.sequenceNr(), batch);
     } else if (stored.payload() instanceof JournalEvent event) {
       check.onEvent(stored.sequenceNr(), event);

@@ -214,6 +214,23 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
+  void a_start_leaves_the_commands_in_the_journal_that_do_not_fit_into_the_heap() throws Exception {
+    Opened opened = founded();
+    for (int tens = 0; tens < 7; tens++) {
+      writeTen(opened);
+    }
+
+    var found =
+        (RecoveredLog)
+            reopen(new JournalSettings(FOUNDED, false, "", "", new UnloadRule(1))).next();
+    List<LogEntry> entries =
+        found.batches().stream().flatMap(batch -> batch.entries().stream()).toList();
+    assertThat(entries).hasSameSizeAs(log);
+    assertThat(entries.get(0).isUnloaded()).isFalse();
+    assertThat(entries.subList(10, entries.size())).allMatch(LogEntry::isUnloaded);
+  }
+
+  @Test
   void above_a_large_snapshot_a_start_leaves_the_commands_in_the_journal() throws Exception {
     Opened opened = founded();
     for (int tens = 0; tens < 7; tens++) { // several pages

@@ -58,6 +58,16 @@ final class ApplyFailure {
   }
 
   /**
+   * Whether a skip or another member's state can end the failure. Neither helps a state machine
+   * that cannot restore a state.
+   *
+   * @param base the entry whose state was restored last
+   */
+  boolean canBeHelped(long base) {
+    return stopped != null && !needsOperator && (awaitsStateAt > 0 || stopped.index() > base);
+  }
+
+  /**
    * A state of this entry or a later one, from another member, lets this one go on; 0 if none is
    * needed. A state machine that threw by itself is helped too, but less and less often, or when
    * the log is full of what it has not applied.
@@ -65,7 +75,7 @@ final class ApplyFailure {
    * @param base the entry whose state was restored last
    */
   long awaitsStateAt(long base, Applying.Listener listener) {
-    if (awaitsStateAt > 0 || stopped == null || stopped.index() <= base || needsOperator) {
+    if (awaitsStateAt > 0 || stopped == null || !canBeHelped(base)) {
       return awaitsStateAt;
     }
     boolean isDue = node.monotonicNanos() - threwNanos >= pauseNanos(threw);

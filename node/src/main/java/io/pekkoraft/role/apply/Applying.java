@@ -39,7 +39,7 @@ public final class Applying {
     /** The state was replaced by that of a received snapshot, and the log stays. */
     default void received(SnapshotDescriptor snapshot) {}
 
-    /** Whether the log may take more commands. */
+    /** Whether the log is within its budget, in the heap and on disk. */
     default boolean logHasRoom() {
       return true;
     }
@@ -161,12 +161,24 @@ public final class Applying {
    * Whether it takes more of the log to go on, or may: an entry that has the command skipped at
    * which the state machine threw, or the commit of one. Until that is known there may be no
    * snapshot.
+   *
+   * @param stateIsComing whether another member is giving this one a state, so that it will go on
+   *     without a skip
    */
-  public boolean needsMoreEntries() {
+  public boolean needsMoreEntries(boolean stateIsComing) {
     List<LogEntry> skips = skips();
     boolean mayBeSkipped =
         !skips.isEmpty() && skips.get(skips.size() - 1).index() > node.state().commitIndex();
-    return mayBeSkipped || unproven != null || (failure.exists() && !failure.needsOperator());
+    return mayBeSkipped || unproven != null || (failure.canBeHelped(base) && !stateIsComing);
+  }
+
+  /**
+   * The last committed entry that a stopped member has passed over. Its requests are answered, and
+   * its commands are not needed before the state is restored. Returns 0 while the member applies,
+   * and if it has to be restarted anyway.
+   */
+  public long passedOverIndex() {
+    return failure.exists() && !failure.needsOperator() ? refused : 0;
   }
 
   // --- states

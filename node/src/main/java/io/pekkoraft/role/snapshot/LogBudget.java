@@ -18,7 +18,7 @@ public final class LogBudget {
    * A log in memory that outgrows its room by this factor, because applying or snapshots lag, takes
    * no more commands: neither a leader's from clients, nor a follower's from its leader.
    */
-  private static final int MAX_ROOMS = 4;
+  private static final int MAX_ROOMS = UnloadRule.MAX_ROOMS;
 
   /** So many of them are used before the next snapshot while a follower needs the last one. */
   private static final int ROOMS_FOR_FOLLOWERS = 3;
@@ -77,6 +77,12 @@ public final class LogBudget {
     return log().retainedBytes() <= mostBytes();
   }
 
+  /** Whether the log is full, or would be if a stopped member had not unloaded its commands. */
+  boolean isExceeded() {
+    return !isLeft()
+        || log().retainedBytes() + log().unloadedBytes() - mostBytes() > MAX_ROOMS * diskBytes();
+  }
+
   /** Whether it takes at most half of what it may. */
   boolean isHalfEmpty() {
     return log().retainedBytes() <= mostBytes() / 2;
@@ -93,10 +99,12 @@ public final class LogBudget {
    * Whether a follower takes no more commands from its leader: its state machine has to get on, or
    * what it has yet to apply would fill the memory. Uncommitted entries are no reason: it may take
    * this member to commit them.
+   *
+   * @param stateIsComing see {@link Applying#needsMoreEntries}
    */
-  public boolean holdsBack() {
+  public boolean holdsBack(boolean stateIsComing) {
     return !isLeft()
-        && !applying.needsMoreEntries()
+        && !applying.needsMoreEntries(stateIsComing)
         && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
   }
 
@@ -143,6 +151,17 @@ public final class LogBudget {
   void unload(long appliedIndex) {
     if (log().unloadedBytes() < MAX_ROOMS * diskBytes()) {
       node.state().unload(Math.min(appliedIndex, node.durableIndex()), heapBytes(1) / 2);
+    }
+  }
+
+  /**
+   * A follower that has stopped applying cannot shorten its log, and the group may need it for its
+   * majority. So it keeps the committed commands of a full log only on disk.
+   */
+  public void unloadIfStopped() {
+    long passedOver = applying.passedOverIndex();
+    if (passedOver > 0 && isExceeded()) {
+      node.state().unload(Math.min(passedOver, node.durableIndex()), heapBytes(1) / 2);
     }
   }
 

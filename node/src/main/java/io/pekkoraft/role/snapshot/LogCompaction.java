@@ -128,7 +128,7 @@ public final class LogCompaction implements Applying.Listener {
 
   @Override
   public boolean logHasRoom() {
-    return budget.isLeft();
+    return !budget.isExceeded();
   }
 
   @Override

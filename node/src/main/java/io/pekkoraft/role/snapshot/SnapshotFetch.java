@@ -88,6 +88,11 @@ public final class SnapshotFetch {
     return source != null;
   }
 
+  /** Whether a member is giving this one a snapshot, or is writing one for it. */
+  public boolean hasWillingSource() {
+    return source != null && (parts != null || sourceWrites);
+  }
+
   /** The leader says that this member needs a snapshot, and who has one. */
   public void ordered(FetchSnapshot order) {
     sources = order.from();

@@ -70,9 +70,9 @@ public final class SimulatedStorage {
 
   /** As the journal's actor gives it. */
   private RecoveredLog unloaded(RecoveredLog log) {
-    UnloadRule rule = new UnloadRule(simulation.settings().retainedLogBytes());
+    UnloadRule.Start start = new UnloadRule(simulation.settings().retainedLogBytes()).start();
     SnapshotDescriptor newest = log.newestSnapshot();
-    var batches = log.batches().stream().map(batch -> rule.recovered(newest, batch)).toList();
+    var batches = log.batches().stream().map(batch -> start.recovered(newest, batch)).toList();
     return new RecoveredLog(log.founded(), log.snapshot(), batches, log.fresh());
   }
 

@@ -1,0 +1,113 @@
+package io.pekkoraft.role.apply;
+
+import static io.pekkoraft.role.RoleUnderTest.B;
+import static io.pekkoraft.role.RoleUnderTest.C;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.layout.SkippedEntry;
+import io.pekkoraft.log.ChainHash;
+import io.pekkoraft.log.HardState;
+import io.pekkoraft.log.JournalEvent.LogBatch;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.StateLostException;
+import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.NodeCommand.Applied;
+import io.pekkoraft.message.NodeCommand.LogRead;
+import io.pekkoraft.message.NodeCommand.StateMachineFailed;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
+import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.role.RoleUnderTest;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The log of a follower that has stopped applying. Its heap has room for 16 commands, or for 216
+ * entries without their commands.
+ */
+class StoppedFollowerLogTest {
+  private static final int COMMAND = 1000;
+  private static final long ROOM = 4 * LogEntry.heapBytes(COMMAND);
+
+  private final LogEntry[] log = new LogEntry[300];
+  private final RoleUnderTest node =
+      new RoleUnderTest(RoleUnderTest.settings(16, ROOM), 0, "a", "b", "c");
+  private final SnapshotDescriptor commit;
+
+  StoppedFollowerLogTest() {
+    for (int index = 1; index <= log.length; index++) {
+      put(index, LogEntry.Kind.COMMAND, new byte[COMMAND]);
+    }
+    var members = RoleUnderTest.configuration("a", "b", "c");
+    commit = new SnapshotDescriptor(log[0].position(), log[0].hash(), members, "", 0, "");
+    node.recover(List.of(new LogBatch(new HardState(1, null), commit, 0, List.of())));
+  }
+
+  private void put(int index, LogEntry.Kind kind, byte[] payload) {
+    long before = index == 1 ? ChainHash.EMPTY : log[index - 2].hash();
+    log[index - 1] = LogEntry.following(before, index, 1, kind, payload);
+  }
+
+  /** Returns the last entry that the follower has taken. */
+  private long offerThrough(int last) {
+    for (int index = (int) node.state().log().lastIndex() + 1; index <= last; index++) {
+      var slice = RoleUnderTest.slice(log, index - 1, index);
+      node.from(C, new AppendEntries(1, slice, index, node.ports.now, 0));
+      node.persistAll();
+    }
+    return node.state().log().lastIndex();
+  }
+
+  private void loseStore() {
+    node.deliver(new StateMachineFailed(1, new StateLostException("lost")));
+  }
+
+  @Test
+  void without_its_store_it_keeps_committed_commands_only_on_disk() {
+    loseStore();
+    assertThat(offerThrough(150)).isEqualTo(150);
+    assertThat(node.state().log().retainedBytes()).isLessThan(4 * ROOM);
+  }
+
+  @Test
+  void while_it_is_given_a_state_it_takes_no_more_entries_than_its_heap_has_room_for() {
+    loseStore();
+    offerThrough(2);
+    node.from(C, new FetchSnapshot(1, commit.position(), List.of(new FetchSnapshot.Source(B, 1))));
+    node.from(B, SnapshotPart.writing(1, commit, 0));
+    assertThat(offerThrough(300)).isGreaterThan(150);
+    assertThat(node.state().log().retainedBytes()).isLessThan(5 * ROOM);
+  }
+
+  @Test
+  void so_it_does_if_it_cannot_restore_a_state() {
+    node.deliver(new StateMachineFailed(1, new IOException("no room for another damaged store")));
+    assertThat(offerThrough(300)).isGreaterThan(150);
+    assertThat(node.state().log().retainedBytes()).isLessThan(5 * ROOM);
+  }
+
+  /** The others may have stopped too, and need this member to commit a skip. */
+  @Test
+  void while_nobody_gives_it_a_state_it_takes_all_entries() {
+    loseStore();
+    offerThrough(2);
+    node.from(C, new FetchSnapshot(1, commit.position(), List.of(new FetchSnapshot.Source(B, 1))));
+    node.from(B, SnapshotPart.none(1));
+    assertThat(offerThrough(300)).isEqualTo(300);
+  }
+
+  @Test
+  void after_a_skip_it_reads_the_commands_back() {
+    put(40, LogEntry.Kind.SKIP, new SkippedEntry(2, log[1].hash()).toPayload());
+    node.deliver(new Applied(1));
+    offerThrough(2);
+    node.deliver(new StateMachineFailed(2, new IllegalStateException("poisoned")));
+    node.ports.applied.clear();
+    offerThrough(40);
+    assertThat(node.ports.logRead).containsExactly(2L);
+    node.deliver(new LogRead(2, List.of(log).subList(1, 40)));
+    node.deliver(new Applied(1));
+    assertThat(node.ports.applied).isEqualTo(List.of(log).subList(1, 40));
+  }
+}
