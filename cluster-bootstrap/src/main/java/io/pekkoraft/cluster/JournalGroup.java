@@ -11,6 +11,7 @@ import io.pekkoraft.journal.client.BatchingJournalClient;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.MemberWithFallback;
 import io.pekkoraft.journal.machine.JournalMachine;
+import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.store.DamagedFiles;
 import io.pekkoraft.journal.store.MemoryStore;
 import io.pekkoraft.journal.store.OrderedStore;
@@ -19,9 +20,11 @@ import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -149,7 +152,7 @@ public final class JournalGroup implements SystemGroup {
     return started().group().whenReady(timeout);
   }
 
-  /** Removes from this process's store all that was deleted before this call. */
+  /** Removes from this process's store and snapshots all that was deleted before this call. */
   public CompletionStage<Done> purge(Duration timeout) {
     Started present = started();
     LocalMember member = present.member();
@@ -158,6 +161,8 @@ public final class JournalGroup implements SystemGroup {
       return CompletableFuture.completedFuture(Done.done());
     }
     JournalClient ofMember = newClient(member); // no other member may answer in its place
+    TimeAndChance time = TimeAndChance.of(here.system());
+    long beganNanos = time.monotonicNanos();
     CompletableFuture<Done> purged =
         ofMember
             .persistenceIds(0, 0, 1, ReadConsistency.linearizable()) // the member catches up
@@ -166,7 +171,12 @@ public final class JournalGroup implements SystemGroup {
             .thenCompose(committed -> store.purge())
             .thenApply(nothing -> Done.done())
             .toCompletableFuture();
-    return Deadlines.fail(here.system(), purged, timeout, "the purge has not finished yet");
+    byte[] emptyBatch = new JournalBatch(1, 0, 0, 0, List.of()).encode();
+    return Deadlines.fail(here.system(), purged, timeout, "the purge has not finished yet")
+        .thenCompose(
+            rewritten ->
+                member.removeSnapshotFiles(
+                    emptyBatch, timeout.minusNanos(time.monotonicNanos() - beganNanos)));
   }
 
   private Started started() {

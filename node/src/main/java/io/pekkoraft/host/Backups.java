@@ -49,6 +49,10 @@ final class Backups {
     this.files = files;
   }
 
+  SnapshotFiles files() {
+    return files;
+  }
+
   private Executor mayBlock() {
     return system.dispatchers().lookup(DispatcherSelector.blocking());
   }

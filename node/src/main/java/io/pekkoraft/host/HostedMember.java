@@ -1,6 +1,7 @@
 package io.pekkoraft.host;
 
 import io.pekkoraft.api.RaftGroup;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
@@ -13,4 +14,13 @@ public interface HostedMember extends RaftGroup {
    * it: dependent actions must not block.
    */
   CompletionStage<Done> ended();
+
+  /**
+   * Removes the files that earlier backups and transfers of a {@link
+   * io.pekkoraft.api.FileBackedState} have left at this member. It waits for those that are still
+   * running, and fails with a {@link java.util.concurrent.TimeoutException} after {@code timeout}.
+   *
+   * @param idleCommand a command that changes nothing, and which may be proposed several times
+   */
+  CompletionStage<Done> removeSnapshotFiles(byte[] idleCommand, Duration timeout);
 }

@@ -64,6 +64,13 @@ final class LocalRaftGroup implements HostedMember {
   /** A snapshot that was asked for gives way to requests for this share of its timeout. */
   private static final int PATIENT_SHARE = 4;
 
+  /** Why a snapshot is asked for. */
+  private enum Purpose {
+    SNAPSHOT,
+    BACKUP,
+    RELEASE
+  }
+
   private final ActorSystem<?> system;
   private final TimeAndChance time;
   private final Completions completions;
@@ -183,7 +190,7 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<Long> snapshot(Duration timeout) {
-    return completions.handOver(take(false, 0, null, timeout).thenApply(SnapshotDescriptor::index));
+    return completions.handOver(take(Purpose.SNAPSHOT, 0, null, timeout).thenApply(SnapshotDescriptor::index));
   }
 
   @Override
@@ -209,7 +216,7 @@ final class LocalRaftGroup implements HostedMember {
     long deadline = time.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
     return (leastIndex, unreadable) ->
         take(
-            true,
+            Purpose.BACKUP,
             leastIndex,
             unreadable,
             Duration.ofNanos(Math.max(0, deadline - time.monotonicNanos())));
@@ -225,8 +232,18 @@ final class LocalRaftGroup implements HostedMember {
     return completions.handOver(backups.save(backup(timeout), file, BackupFile::saveIncrementally));
   }
 
+  @Override
+  public CompletionStage<Done> removeSnapshotFiles(byte[] idleCommand, Duration timeout) {
+    return new SnapshotFileRemoval(
+            system,
+            backups.files(),
+            () -> requestQueue.submit(idleCommand, timeout),
+            index -> take(Purpose.RELEASE, index, null, timeout))
+        .start(timeout);
+  }
+
   private CompletionStage<SnapshotDescriptor> take(
-      boolean withState,
+      Purpose purpose,
       long leastIndex,
       @Nullable SnapshotDescriptor unreadable,
       Duration timeout) {
@@ -236,12 +253,13 @@ final class LocalRaftGroup implements HostedMember {
         why -> answer.completeExceptionally(new IOException("no snapshot: " + why));
     node.tell(
         new NodeCommand.TakeSnapshot(
-            withState,
+            purpose == Purpose.BACKUP,
             unreadable,
             atMost.toNanos() / PATIENT_SHARE,
             answer::complete,
             refused,
-            leastIndex));
+            leastIndex,
+            purpose == Purpose.RELEASE));
     stop.ifEndedBefore(answer, () -> refused.accept(STOPPED));
     return Deadlines.fail(
         system,

@@ -383,6 +383,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param refused receives the reason why there is no snapshot
    * @param leastIndex an entry that the snapshot must also include, and which may not be applied
    *     yet
+   * @param releasesOlder whether older snapshots are no longer kept for backups and transfers that
+   *     have ended. The answer then waits for an older one that is still being written
    */
   record TakeSnapshot(
       boolean withState,
@@ -390,7 +392,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
       long patienceNanos,
       Consumer<SnapshotDescriptor> taken,
       Consumer<String> refused,
-      long leastIndex)
+      long leastIndex,
+      boolean releasesOlder)
       implements NodeCommand {
     /** Asks for a snapshot of what is applied now. */
     public TakeSnapshot(
@@ -399,7 +402,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
         long patienceNanos,
         Consumer<SnapshotDescriptor> taken,
         Consumer<String> refused) {
-      this(withState, unreadable, patienceNanos, taken, refused, 0);
+      this(withState, unreadable, patienceNanos, taken, refused, 0, false);
     }
 
     @Override

@@ -37,6 +37,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.javadsl.Source;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,6 +127,14 @@ public final class LocalMember extends MemberRequests {
   @Override
   @Nullable RaftGroup running() {
     return lifecycle.state().run();
+  }
+
+  /** See {@link HostedMember#removeSnapshotFiles}. */
+  public CompletionStage<Done> removeSnapshotFiles(byte[] idleCommand, Duration timeout) {
+    HostedMember run = lifecycle.state().run();
+    return run == null
+        ? CompletableFuture.failedFuture(new IOException(whyNotStarted()))
+        : run.removeSnapshotFiles(idleCommand, timeout);
   }
 
   @Override

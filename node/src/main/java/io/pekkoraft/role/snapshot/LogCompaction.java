@@ -187,6 +187,9 @@ public final class LogCompaction implements Applying.Listener {
       if (asked.unreadable() != null) {
         unreadable(asked.unreadable());
       }
+      if (asked.releasesOlder()) {
+        export.releaseSilent();
+      }
       long index = Math.max(asked.leastIndex(), applying.appliedIndex());
       unanswered.add(new Wanted(Math.max(1, index), asked, node.monotonicNanos()));
       answerWanted();
@@ -213,6 +216,9 @@ public final class LogCompaction implements Applying.Listener {
 
   private @Nullable SnapshotDescriptor answer(Wanted wanted) {
     SnapshotDescriptor newest = node.state().snapshot();
+    if (wanted.asked().releasesOlder() && export.writesBefore(wanted.index())) {
+      return null;
+    }
     if (!wanted.asked().withState()) {
       return reaching(wanted.index(), newest);
     }

@@ -20,6 +20,9 @@ public final class Retention {
   /** Nothing is kept for a member that has not been heard for so long. */
   private static final int PATIENCE_ELECTION_TIMEOUTS = 120;
 
+  /** A member that is fetching, or catching up, is heard several times within this time. */
+  private static final int ACTIVE_ELECTION_TIMEOUTS = 4;
+
   /**
    * @param droppedBefore the {@link #droppedBytes} when its snapshot was first needed
    */
@@ -73,6 +76,11 @@ public final class Retention {
     needs.remove(member);
   }
 
+  /** Keeps nothing more for members that seem to have finished, or to be down. */
+  void releaseSilent() {
+    needs.values().removeIf(need -> isSilentFor(need, ACTIVE_ELECTION_TIMEOUTS));
+  }
+
   /** The snapshot for whose sake the log is kept for this member; null if there is none. */
   public @Nullable SnapshotDescriptor of(NodeId member) {
     Need need = needs.get(member);
@@ -85,8 +93,12 @@ public final class Retention {
   }
 
   private boolean isOver(Need need) {
+    return isSilentFor(need, PATIENCE_ELECTION_TIMEOUTS);
+  }
+
+  private boolean isSilentFor(Need need, int electionTimeouts) {
     return node.monotonicNanos() - need.heardNanos()
-        >= PATIENCE_ELECTION_TIMEOUTS * node.settings().electionTimeoutNanos();
+        >= electionTimeouts * node.settings().electionTimeoutNanos();
   }
 
   /** Its member begins with the newest snapshot then. */

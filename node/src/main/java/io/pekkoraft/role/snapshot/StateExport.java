@@ -75,6 +75,19 @@ final class StateExport {
     }
   }
 
+  /** Whether a file of an entry before this one is being written. */
+  boolean writesBefore(long index) {
+    return writing != null && writing.index() < index;
+  }
+
+  /** {@link Retention#releaseSilent}, except for the file that is being written. */
+  void releaseSilent() {
+    if (writing != null) {
+      retention.heard(node.self());
+    }
+    retention.releaseSilent();
+  }
+
   /** {@link Retention#cut}, after which the file may be gone. */
   NodePorts.Kept cut(SnapshotDescriptor newest, long dropped) {
     if (writing != null) {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,19 +183,35 @@ final class FilePool {
 
   synchronized void deleteUnused() throws IOException {
     List<String> names = storage.list();
-    Set<String> used = new HashSet<>();
+    Set<String> used = namedBy(names);
     holds.forEach(hold -> used.addAll(hold.names));
     for (String name : names) {
-      if (FileList.isList(name)) {
-        filesOf(name).forEach(file -> used.add(file.storedName()));
-      }
-    }
-    for (String name : names) {
-      if (name.startsWith(ListedFile.PREFIX)
-          && !used.contains(name.replace(SnapshotFiles.DAMAGED, ""))) {
+      if (isFileOutside(name, used)) {
         storage.delete(name); // not gradually, because the store may still have the file open
       }
     }
+  }
+
+  /** Whether the pool has a file that none of the selected lists names. */
+  synchronized boolean hasFilesOutside(Predicate<String> lists) throws IOException {
+    List<String> names = storage.list();
+    Set<String> named = namedBy(names.stream().filter(lists).toList());
+    return names.stream().anyMatch(name -> isFileOutside(name, named));
+  }
+
+  private Set<String> namedBy(List<String> names) throws IOException {
+    Set<String> named = new HashSet<>();
+    for (String name : names) {
+      if (FileList.isList(name)) {
+        filesOf(name).forEach(file -> named.add(file.storedName()));
+      }
+    }
+    return named;
+  }
+
+  private static boolean isFileOutside(String name, Set<String> used) {
+    return name.startsWith(ListedFile.PREFIX)
+        && !used.contains(name.replace(SnapshotFiles.DAMAGED, ""));
   }
 
   private List<ListedFile> filesOf(String list) throws IOException {

@@ -337,6 +337,15 @@ public final class SnapshotFiles implements AutoCloseable {
     pool.deleteUnused();
   }
 
+  /**
+   * Returns whether a file of a {@link FileList} is still there that no complete list from {@code
+   * index} on has. Any thread may ask.
+   */
+  public boolean hasFilesOfListsBefore(long index) throws IOException {
+    String first = name(index, "");
+    return pool.hasFilesOutside(name -> name.startsWith(SNAPSHOT) && name.compareTo(first) >= 0);
+  }
+
   /** Names sort by index. */
   static String name(long index, String suffix) {
     return SNAPSHOT + String.format(Locale.ROOT, "%019d", index) + "-" + suffix;
