@@ -202,6 +202,11 @@ final class ActorPorts implements NodePorts {
   }
 
   @Override
+  public void takeStreamToSend() {
+    stateMachine.ask(new StateMachineActor.TakeStream(snapshotWriter));
+  }
+
+  @Override
   public long capturedBytesWritten() {
     return pace.writtenBytes();
   }

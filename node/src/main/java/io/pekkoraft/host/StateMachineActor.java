@@ -115,7 +115,15 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   record TakeSnapshot(ActorRef<Supplier<NodeCommand>> writer, boolean toSend) implements Command {
     @Override
     public @Nullable NodeCommand perform(Applier applier) {
-      return toSend ? applier.takeSnapshotToSend(writer::tell) : applier.takeSnapshot(writer::tell);
+      return toSend ? applier.takeSnapshotToSend(true, writer::tell) : applier.takeSnapshot(writer::tell);
+    }
+  }
+
+  /** A snapshot for another member, which cannot read a list of files. */
+  record TakeStream(ActorRef<Supplier<NodeCommand>> writer) implements Command {
+    @Override
+    public @Nullable NodeCommand perform(Applier applier) {
+      return applier.takeSnapshotToSend(false, writer::tell);
     }
   }
 

@@ -368,14 +368,14 @@ public final class Applier {
     if (stopped != null) {
       return new NodeCommand.SnapshotNotTaken(new SnapshotLaterException(stopped));
     }
-    return store != null ? commit(store) : writing.write(appliedIndex, own, beside);
+    return store != null ? commit(store) : writing.write(appliedIndex, own, false, beside);
   }
 
   /**
    * As {@link #takeSnapshot}; a state that is in a store of its own is written to a file too, for
    * another member.
    */
-  public @Nullable NodeCommand takeSnapshotToSend(Consumer<Supplier<NodeCommand>> beside) {
+  public @Nullable NodeCommand takeSnapshotToSend(boolean mayBeList, Consumer<Supplier<NodeCommand>> beside) {
     NodeCommand taken = commitOrWrite(beside);
     if (store == null || !(taken instanceof NodeCommand.SnapshotTaken)) {
       return taken;
@@ -383,7 +383,7 @@ public final class Applier {
     return stateIndex() > appliedIndex
         ? new NodeCommand.SnapshotNotTaken(
             new SnapshotLaterException("the log has yet to reach the state"))
-        : writing.write(appliedIndex, own, beside);
+        : writing.write(appliedIndex, own, mayBeList, beside);
   }
 
   /**

@@ -46,16 +46,17 @@ final class StateWriting {
    * Makes the file of a snapshot.
    *
    * @param index of the last entry that was applied
+   * @param mayBeList whether a {@link FileBackedState} is asked for its files
    * @return null if {@code beside} was given the writing, which then has the report
    */
   @Nullable NodeCommand write(
-      long index, ProtocolState own, Consumer<Supplier<NodeCommand>> beside) {
+      long index, ProtocolState own, boolean mayBeList, Consumer<Supplier<NodeCommand>> beside) {
     if (writesBeside.get()) {
       return new NodeCommand.SnapshotNotTaken(
           new SnapshotLaterException("one is still being written"));
     }
     try {
-      if (machine.store() instanceof FileBackedState store
+      if (mayBeList && machine.store() instanceof FileBackedState store
           && beginList(store, index, own, beside)) {
         return null;
       }

@@ -18,7 +18,10 @@ public enum Feature {
   FETCHED_SNAPSHOTS(1),
 
   /** The entry {@link io.pekkoraft.layout.SessionRequest.NameEpoch}, and snapshots behind it. */
-  EPOCHS(2);
+  EPOCHS(2),
+
+  /** A snapshot that is a {@link io.pekkoraft.persistence.snapshot.FileList}. */
+  FILE_LISTS(3);
 
   /** All that this version understands, as in {@link Header#features}. */
   public static final long ALL = bits(EnumSet.allOf(Feature.class));

@@ -229,6 +229,11 @@ public final class NodeContext {
     return isHeard && feature.isIn(own.features() & bootIds.featuresOf(peer));
   }
 
+  /** Whether the peer was heard, and did not name this feature. */
+  public boolean isKnownToLack(NodeId peer, Feature feature) {
+    return bootIds.of(peer) != Header.UNKNOWN_LIFE && !feature.isIn(bootIds.featuresOf(peer));
+  }
+
   /** Whether this node understands it; the configuration may have switched it off. */
   public boolean understands(Feature feature) {
     return feature.isIn(own.features());

@@ -159,6 +159,11 @@ public interface NodePorts {
     takeSnapshot();
   }
 
+  /** The same, but never as a list of files. */
+  default void takeStreamToSend() {
+    takeSnapshotToSend();
+  }
+
   /** A snapshot that is being written or sent cannot give way to requests for so long. */
   default void hurrySnapshots(long forNanos) {}
 

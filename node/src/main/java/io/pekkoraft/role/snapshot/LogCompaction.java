@@ -317,7 +317,7 @@ public final class LogCompaction implements Applying.Listener {
    */
   public @Nullable SnapshotDescriptor reaching(long index) {
     SnapshotDescriptor newest = node.state().snapshot();
-    if (newest != null && !newest.hasState()) {
+    if (newest != null && (!newest.hasState() || !export.isReadable(newest))) {
       return exported(index);
     }
     SnapshotDescriptor rewritten = export.reaching(node.state().snapshotIndex());
@@ -350,9 +350,18 @@ public final class LogCompaction implements Applying.Listener {
         && applying.appliedIndex() >= Math.max(index, state.snapshotIndex())) {
       begunIndex = applying.handedIndex(); // the state machine works in order
       export.begins(descriptor(state, new SnapshotTaken(begunIndex, "", 0, "")));
-      ports.takeSnapshotToSend();
+      if (export.mayBeList()) {
+        ports.takeSnapshotToSend();
+      } else {
+        ports.takeStreamToSend();
+      }
     }
     return ready;
+  }
+
+  /** {@link StateExport#isReadable}. */
+  boolean isReadable(SnapshotDescriptor snapshot) {
+    return export.isReadable(snapshot);
   }
 
   /** {@link StateExport#writing}. */

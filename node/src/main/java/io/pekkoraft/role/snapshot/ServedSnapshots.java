@@ -61,6 +61,7 @@ public final class ServedSnapshots {
     Given before = given.get(member);
     if (before != null
         && before.snapshot().index() >= index
+        && compaction.isReadable(before.snapshot())
         && before.snapshot().equals(compaction.retention().of(member))) {
       return before.snapshot();
     }

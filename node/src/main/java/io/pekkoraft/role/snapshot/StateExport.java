@@ -1,7 +1,9 @@
 package io.pekkoraft.role.snapshot;
 
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand.SnapshotTaken;
+import io.pekkoraft.persistence.snapshot.FileList;
 import io.pekkoraft.role.SnapshotWay;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
@@ -29,9 +31,21 @@ final class StateExport {
     return writing;
   }
 
-  /** The one that was written, if it goes so far; else null. */
+  /** The one that was written, if it goes so far and all members can read it; else null. */
   @Nullable SnapshotDescriptor reaching(long index) {
-    return written != null && written.index() >= index ? written : null;
+    return written != null && written.index() >= index && isReadable(written) ? written : null;
+  }
+
+  /** False for a list of files while a member of the group cannot read those. */
+  boolean isReadable(SnapshotDescriptor snapshot) {
+    return !FileList.isList(snapshot.contentHash()) || mayBeList();
+  }
+
+  /** A member that has not been heard is no obstacle: it is heard before it is given a snapshot. */
+  boolean mayBeList() {
+    return node.understands(Feature.FILE_LISTS)
+        && node.state().configuration().members().stream()
+            .noneMatch(one -> !one.witness() && node.isKnownToLack(one.id(), Feature.FILE_LISTS));
   }
 
   void begins(SnapshotDescriptor withoutFile) {

@@ -207,7 +207,7 @@ final class SimulatedStateMachine {
         () -> {
           NodeCommand report =
               toSend
-                  ? applier.takeSnapshotToSend(this::writeBeside)
+                  ? applier.takeSnapshotToSend(true, this::writeBeside)
                   : applier.takeSnapshot(this::writeBeside);
           if (report != null) {
             written(report);
