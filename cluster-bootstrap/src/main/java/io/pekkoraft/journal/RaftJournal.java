@@ -100,12 +100,12 @@ public final class RaftJournal implements Extension {
   /**
    * Rewrites this member's store without the events, snapshots and states that were deleted before
    * this call, and removes the files that the member has kept from earlier backups and transfers.
-   * Call it on every member: in a process that stores nothing, it does nothing. The
-   * write-ahead log keeps its copies until their segments are reused, and backups keep theirs.
+   * Call it on every member: in a process that stores nothing, it does nothing. The write-ahead log
+   * keeps its copies until their segments are reused, and backups keep theirs.
    *
    * @return a stage that completes when those files no longer contain that data. It waits for a
-   *     backup or transfer that still uses older files. It fails
-   *     with a {@link TimeoutException} after {@code timeout}, and the rewrite then goes on
+   *     backup or transfer that still uses older files. It fails with a {@link TimeoutException}
+   *     after {@code timeout}, and the rewrite then goes on
    */
   public CompletionStage<Done> purge(Duration timeout) {
     return Completions.of(system).handOver(group.purge(Objects.requireNonNull(timeout, "timeout")));

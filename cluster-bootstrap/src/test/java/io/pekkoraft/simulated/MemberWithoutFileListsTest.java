@@ -2,15 +2,15 @@ package io.pekkoraft.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cluster.PekkoRaft;
-import io.pekkoraft.cluster.RaftMember;
-import io.pekkoraft.testkit.fullstack.ApplicationCluster;
-import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
-import io.pekkoraft.testkit.fullstack.QuietLog;
 import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.persistence.file.StateFile;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

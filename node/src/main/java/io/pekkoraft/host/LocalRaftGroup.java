@@ -190,7 +190,8 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<Long> snapshot(Duration timeout) {
-    return completions.handOver(take(Purpose.SNAPSHOT, 0, null, timeout).thenApply(SnapshotDescriptor::index));
+    return completions.handOver(
+        take(Purpose.SNAPSHOT, 0, null, timeout).thenApply(SnapshotDescriptor::index));
   }
 
   @Override
@@ -243,10 +244,7 @@ final class LocalRaftGroup implements HostedMember {
   }
 
   private CompletionStage<SnapshotDescriptor> take(
-      Purpose purpose,
-      long leastIndex,
-      @Nullable SnapshotDescriptor unreadable,
-      Duration timeout) {
+      Purpose purpose, long leastIndex, @Nullable SnapshotDescriptor unreadable, Duration timeout) {
     CompletableFuture<SnapshotDescriptor> answer = new CompletableFuture<>();
     Duration atMost = timeout.compareTo(LONGEST) < 0 ? RequestQueue.bounded(timeout) : LONGEST;
     Consumer<String> refused =

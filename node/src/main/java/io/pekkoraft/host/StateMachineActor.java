@@ -115,7 +115,9 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   record TakeSnapshot(ActorRef<Supplier<NodeCommand>> writer, boolean toSend) implements Command {
     @Override
     public @Nullable NodeCommand perform(Applier applier) {
-      return toSend ? applier.takeSnapshotToSend(true, writer::tell) : applier.takeSnapshot(writer::tell);
+      return toSend
+          ? applier.takeSnapshotToSend(true, writer::tell)
+          : applier.takeSnapshot(writer::tell);
     }
   }
 

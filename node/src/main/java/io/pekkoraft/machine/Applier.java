@@ -375,7 +375,8 @@ public final class Applier {
    * As {@link #takeSnapshot}; a state that is in a store of its own is written to a file too, for
    * another member.
    */
-  public @Nullable NodeCommand takeSnapshotToSend(boolean mayBeList, Consumer<Supplier<NodeCommand>> beside) {
+  public @Nullable NodeCommand takeSnapshotToSend(
+      boolean mayBeList, Consumer<Supplier<NodeCommand>> beside) {
     NodeCommand taken = commitOrWrite(beside);
     if (store == null || !(taken instanceof NodeCommand.SnapshotTaken)) {
       return taken;

@@ -56,7 +56,8 @@ final class StateWriting {
           new SnapshotLaterException("one is still being written"));
     }
     try {
-      if (mayBeList && machine.store() instanceof FileBackedState store
+      if (mayBeList
+          && machine.store() instanceof FileBackedState store
           && beginList(store, index, own, beside)) {
         return null;
       }

@@ -217,8 +217,7 @@ class JournalActor extends AbstractPersistentActor {
   private void onReplayed(PersistentRepr stored) {
     RecoveryCheck check = recovering();
     if (stored.payload() instanceof LogBatch batch) {
-      check.onEvent(
-          stored.sequenceNr(), unloading.recovered(check.newestSnapshot(), batch));
+      check.onEvent(stored.sequenceNr(), unloading.recovered(check.newestSnapshot(), batch));
       retained.add(stored.sequenceNr(), batch);
     } else if (stored.payload() instanceof JournalEvent event) {
       check.onEvent(stored.sequenceNr(), event);

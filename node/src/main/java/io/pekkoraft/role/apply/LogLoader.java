@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 
 /**
  * Reads committed entries that are {@linkplain LogEntry#unloaded unloaded} back from the journal,
- * for the state machine: after a start, when a command is undone, and when a stopped member goes on.
+ * for the state machine: after a start, when a command is undone, and when a stopped member goes
+ * on.
  */
 final class LogLoader {
   private final NodeContext node;
