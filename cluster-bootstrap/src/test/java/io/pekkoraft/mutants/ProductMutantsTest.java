@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("sweep")
 @Tag("mutants")
 class ProductMutantsTest {
-  private static final long LAST_SEED = 2_000;
+  private static final long CANDIDATES = 2_000;
   private static final int TRIES = Integer.getInteger("raft.mutants.seeds", 60);
   private static final boolean RECORDS = Boolean.getBoolean("raft.mutants.record");
 
@@ -98,7 +98,7 @@ class ProductMutantsTest {
     if (known != null) {
       seeds.add(known.seed());
     }
-    ProductTrial.seedsWith(mutant.needs(), LAST_SEED).limit(TRIES).forEach(seeds::add);
+    ProductTrial.seedsWith(mutant.needs(), CANDIDATES).limit(TRIES).forEach(seeds::add);
     return seeds;
   }
 }

@@ -45,6 +45,22 @@ final class Catalog {
           new Workload.Kind("events by tag", 0.7, Group.JOURNAL, EventQueryWorkload::byTag),
           new Workload.Kind("events by slices", 0.7, Group.JOURNAL, EventQueryWorkload::bySlices));
 
+  /** The first seed that draws from {@link #STATE_WORKLOADS}, and may have a large ledger. */
+  static final long FIRST_STATE_SEED = 30_001;
+
+  /** To keep their runs short, these are combined only with the workloads of the ledger. */
+  static final List<Workload.Kind> STATE_WORKLOADS =
+      List.of(
+          new Workload.Kind("entities", 1, Group.JOURNAL, EntityWorkload::new),
+          new Workload.Kind("projections", 0.7, Group.JOURNAL, ProjectionWorkload::new),
+          new Workload.Kind("durable states", 1, Group.JOURNAL, StateWorkload::new),
+          new Workload.Kind("state changes", 0.7, Group.JOURNAL, StateQueryWorkload::new));
+
+  static final String LARGE_LEDGER = "large ledger";
+
+  /** Takes the place of one of the first three operations if the ledger is large. */
+  static final Operation ABSENCE = new AbsenceOperation();
+
   static final List<Operation> OPERATIONS =
       List.of(
           new LostDiskOperation(),
@@ -90,8 +106,21 @@ final class Catalog {
     if (seed < FIRST_LATER_SEED) {
       return WORKLOADS.stream();
     }
+    if (seed >= FIRST_STATE_SEED) {
+      return Stream.concat(
+          WORKLOADS.stream().filter(kind -> kind.group() == Group.LEDGER),
+          STATE_WORKLOADS.stream());
+    }
     List<Workload.Kind> further = seed < FIRST_JOURNAL_SEED ? LATER_WORKLOADS : JOURNAL_WORKLOADS;
     return Stream.concat(WORKLOADS.stream(), further.stream());
+  }
+
+  /** The names of what the seeds from {@link #FIRST_STATE_SEED} on add. */
+  static List<String> namesOfStateSeeds() {
+    return Stream.concat(
+            STATE_WORKLOADS.stream().map(Workload.Kind::name),
+            Stream.of(LARGE_LEDGER, ABSENCE.name()))
+        .toList();
   }
 
   /** The names of all that a sweep has to reach. */

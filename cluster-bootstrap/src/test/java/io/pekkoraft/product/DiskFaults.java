@@ -5,11 +5,13 @@ import java.util.List;
 
 /** Disks that are slow, hang, or are full. */
 final class DiskFaults {
+  static final String FULL = "full disk";
+
   static final List<Fault> ALL =
       List.of(
           new Fault("slow disk", DiskFaults::slow),
           new Fault("hung disk", (run, victim) -> hang(victim)),
-          new Fault("full disk", (run, victim) -> fill(victim)));
+          new Fault(FULL, (run, victim) -> fill(victim)));
 
   private DiskFaults() {}
 

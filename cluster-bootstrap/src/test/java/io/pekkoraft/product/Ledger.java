@@ -22,6 +22,10 @@ class Ledger implements StateMachine {
   private static final Duration TIMER = Duration.ofSeconds(1);
 
   State state = State.EMPTY;
+
+  /** Whether this object has got a state from a snapshot. */
+  boolean wasRestored;
+
   private final Run run;
   private final Node node;
   private final Era era;
@@ -135,6 +139,7 @@ class Ledger implements StateMachine {
   @Override
   public void restore(InputStream in) throws IOException {
     state = run.history.state(new DataInputStream(in).readLong());
+    wasRestored = true;
     reportState("a snapshot");
     if (state != State.EMPTY) {
       run.story.reached(Situation.SNAPSHOT_RESTORED);

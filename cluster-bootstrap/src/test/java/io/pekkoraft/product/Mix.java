@@ -53,6 +53,9 @@ final class Mix {
   /** The workloads' pauses are multiplied by it. Most runs are lightly loaded, to be quick. */
   final int slowness;
 
+  /** Whether the ledger is a {@code DurableState} that reports a large size. */
+  final boolean hasLargeLedger;
+
   final List<Feature> features;
   final List<Workload.Kind> workloads;
   final List<Group> groups;
@@ -64,12 +67,20 @@ final class Mix {
     founders = Founders.values()[stream("founders").nextInt(Founders.values().length)];
     fourth = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)];
     slowness = stream("load").nextInt(5) == 0 ? 1 : 2;
-    features = Stream.of(Feature.values()).filter(one -> draws(one.name(), 0.5)).toList();
+    hasLargeLedger = seed >= Catalog.FIRST_STATE_SEED && draws(Catalog.LARGE_LEDGER, 0.6);
+    features =
+        Stream.of(Feature.values())
+            .filter(
+                one -> draws(one.name(), 0.5) || (hasLargeLedger && one == Feature.DURABLE_STATE))
+            .toList();
     workloads = Catalog.workloadsOf(seed).filter(one -> draws(one.name(), one.share())).toList();
     groups = workloads.stream().map(Workload.Kind::group).distinct().sorted().toList();
     faults = Catalog.FAULTS.stream().filter(one -> draws(one.name(), 0.6)).toList();
     for (int round = 0; round < ROUNDS; round++) {
       addRound(Catalog.OPERATIONS);
+    }
+    if (hasLargeLedger && !WITHOUT.contains(Catalog.ABSENCE.name())) {
+      operations.set(stream(Catalog.ABSENCE.name()).nextInt(ROUNDS), Catalog.ABSENCE);
     }
     if (draws(GROUP_ROUNDS, GROUP_ROUNDS_SHARE)) {
       addRound(Catalog.GROUP_OPERATIONS);
@@ -110,6 +121,9 @@ final class Mix {
   List<String> names() {
     List<String> names = new ArrayList<>(List.of(founders.name(), fourth.name()));
     features.forEach(feature -> names.add(feature.name()));
+    if (hasLargeLedger) {
+      names.add(Catalog.LARGE_LEDGER);
+    }
     workloads.forEach(workload -> names.add(workload.name()));
     return names;
   }

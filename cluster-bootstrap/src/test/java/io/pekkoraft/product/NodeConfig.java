@@ -50,6 +50,7 @@ final class NodeConfig {
     return """
     pekko.persistence.journal.plugin = pekko-raft.journal.events
     pekko.persistence.snapshot-store.plugin = pekko-raft.journal.snapshots
+    pekko.persistence.state.plugin = pekko-raft.journal.state
     pekko-raft.journal { enabled = on, query.page-size = 8 }
     pekko-raft.request-timeout = %d ms
     """

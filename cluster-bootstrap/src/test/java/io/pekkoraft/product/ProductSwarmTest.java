@@ -65,6 +65,16 @@ class ProductSwarmTest {
   }
 
   @Test
+  @Tag("sweep")
+  void durable_states_projections_and_the_kept_log_keep_all_promises() throws Exception {
+    Sweep sweep = Sweep.of(Catalog.FIRST_STATE_SEED + 5, 2, THREADS, false);
+    sweep.requirePassed();
+    assertThat(sweep.counts().keySet())
+        .containsAll(Catalog.namesOfStateSeeds())
+        .contains(AbsenceOperation.CAUGHT_UP);
+  }
+
+  @Test
   @Tag("extended")
   @Timeout(value = 12, unit = TimeUnit.HOURS) // the number of seeds is an option
   void many_seeds_keep_all_promises_and_reach_every_situation() throws Exception {

@@ -31,14 +31,17 @@ public final class ProductTrial implements LongFunction<@Nullable String> {
   }
 
   /**
-   * The seeds from 1 to {@code last} whose mix has all that is needed. Those with the fewest groups
-   * come first, because they are the quickest to run.
+   * Those of {@code count} seeds whose mix has all that is needed. They begin at 1, or at the first
+   * seed with durable states if only those can meet a need. Those with the fewest groups come
+   * first, because they are the quickest to run.
    *
    * @param needs each is a name from the {@link Catalog} or of a {@link Group}, {@code A or B}, or
    *     {@code no A}
    */
-  public static LongStream seedsWith(List<String> needs, long last) {
-    return LongStream.rangeClosed(1, last)
+  public static LongStream seedsWith(List<String> needs, long count) {
+    boolean isLate = needs.stream().anyMatch(Catalog.namesOfStateSeeds()::contains);
+    long first = isLate ? Catalog.FIRST_STATE_SEED : 1;
+    return LongStream.range(first, first + count)
         .mapToObj(Mix::new)
         .filter(mix -> needs.stream().allMatch(need -> isMet(need, drawn(mix))))
         .sorted(Comparator.comparingInt(mix -> mix.groups.size()))
@@ -62,6 +65,7 @@ public final class ProductTrial implements LongFunction<@Nullable String> {
 
   private static String known(String name) {
     if (!Catalog.names().contains(name)
+        && !Catalog.namesOfStateSeeds().contains(name)
         && Stream.of(Group.values()).noneMatch(group -> group.name().equals(name))) {
       throw new IllegalArgumentException("no seed can draw '" + name + "': see Catalog for names");
     }

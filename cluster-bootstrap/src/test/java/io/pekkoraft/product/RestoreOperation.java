@@ -28,6 +28,7 @@ final class RestoreOperation implements Operation {
     boolean isScheduled = hasOwnSchedule(run) && run.chance(0.7);
     State kept = isScheduled ? State.EMPTY : run.history.era().confirmed;
     Map<String, JournalHistory.Written> keptEvents = isScheduled ? Map.of() : run.journal.stored();
+    List<StateHistory.Revision> keptStates = isScheduled ? List.of() : run.states.newest();
     List<Path> paths = isScheduled ? List.of(run.files.schedule) : backUp(run);
     run.elapse(run.random.nextInt(2_000));
     run.deployment.stopAllMembers();
@@ -46,6 +47,7 @@ final class RestoreOperation implements Operation {
     }
     run.history.beginEra(kept);
     run.journal.beginEra(keptEvents);
+    run.states.beginEra(keptStates);
     NewGroup.begin(run, first, stray);
   }
 

@@ -24,6 +24,7 @@ final class Run {
   final History history;
   final History replicatedHistory;
   final JournalHistory journal;
+  final StateHistory states;
   final EffectReceiver effects;
   final RealFiles files;
   final Deployment deployment;
@@ -60,6 +61,7 @@ final class Run {
     history = new History(this);
     replicatedHistory = new History(this);
     journal = new JournalHistory(this);
+    states = new StateHistory(this);
     effects = new EffectReceiver(this);
     deployment = new Deployment(this);
     service = new Service(this);

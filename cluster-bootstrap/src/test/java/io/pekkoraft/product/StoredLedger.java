@@ -15,11 +15,21 @@ final class StoredLedger extends Ledger implements DurableState {
     boolean isForeign;
   }
 
+  /** Above the size from which members keep their log for an absent one. */
+  private static final long LARGE_BYTES = 33 << 20;
+
   private final Store store;
+  private final boolean isLarge;
 
   StoredLedger(Run run, Node node) {
     super(run, node);
     this.store = node.store;
+    this.isLarge = run.mix.hasLargeLedger;
+  }
+
+  @Override
+  public long sizeBytes() {
+    return isLarge ? LARGE_BYTES : 0;
   }
 
   @Override

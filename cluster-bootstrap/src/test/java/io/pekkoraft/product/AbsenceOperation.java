@@ -1,0 +1,65 @@
+package io.pekkoraft.product;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A member of a large ledger stays down while the others take snapshots, restart and suffer faults.
+ * When it returns, it has to catch up from the log that they have kept for it.
+ */
+final class AbsenceOperation implements Operation {
+
+  /** Counts the members that had to catch up without a snapshot, and did. */
+  static final String CAUGHT_UP = "a return without a snapshot";
+
+  @Override
+  public String name() {
+    return "absent member";
+  }
+
+  @Override
+  public void perform(Run run) {
+    Node node = run.any(run.deployment.select(Node::hasState));
+    int fullDisks = fullDisks(run);
+    run.story.tell(node + " is switched off");
+    run.deployment.kill(node);
+    node.isAway = true;
+    run.service.await();
+    takeSnapshots(run);
+    // Until then they have the entries in memory too.
+    run.story.tell("the other members restart");
+    others(run).forEach(run.deployment::restart);
+    Storm.blow(run);
+    run.service.await();
+    takeSnapshots(run);
+    run.story.tell(node + " is switched on");
+    node.isAway = false;
+    run.deployment.start(node);
+    Ledger ledger = node.process().ledger;
+    run.service.await();
+    // The log is not kept on a full disk, or for a member that the autopilot has replaced.
+    if (fullDisks(run) == fullDisks && !run.mix.hasAutopilot()) {
+      run.require(
+          !ledger.wasRestored,
+          Invariant.LOG_IS_KEPT,
+          () -> node + " has fetched a snapshot instead of the entries that it missed");
+      run.story.count(CAUGHT_UP);
+    }
+  }
+
+  private static int fullDisks(Run run) {
+    return run.story.counts().getOrDefault(DiskFaults.FULL, 0);
+  }
+
+  private static List<Node> others(Run run) {
+    return run.deployment.select(node -> node.hasState() && !node.isAway);
+  }
+
+  private static void takeSnapshots(Run run) {
+    for (Node node : others(run)) {
+      AppProcess process = node.process();
+      long index = process.ask(() -> process.member(Group.LEDGER).snapshot(Duration.ofSeconds(10)));
+      run.story.tell(node + " takes a snapshot at entry " + index);
+    }
+  }
+}
