@@ -67,7 +67,8 @@ class ProductSwarmTest {
   @Test
   @Tag("sweep")
   void durable_states_projections_and_the_kept_log_keep_all_promises() throws Exception {
-    Sweep sweep = Sweep.of(Catalog.FIRST_STATE_SEED + 5, 2, THREADS, false);
+    // These have a large ledger, and neither a full disk nor the autopilot.
+    Sweep sweep = Sweep.of(30_055, 2, THREADS, false);
     sweep.requirePassed();
     assertThat(sweep.counts().keySet())
         .containsAll(Catalog.namesOfStateSeeds())

@@ -75,7 +75,7 @@ class RandomMigrationTest {
       try (Systems systems = new Systems(directory.resolve("seed" + seed), "a")) {
         new RoundTrip(systems, seed).run();
       } catch (Exception | AssertionError failure) {
-        throw new AssertionError("failed with -Draft.seed.first=" + seed, failure);
+        throw new AssertionError("with -Draft.seed.first=" + seed + ": " + failure, failure);
       }
     }
   }
