@@ -106,13 +106,17 @@ final class Catalog {
     if (seed < FIRST_LATER_SEED) {
       return WORKLOADS.stream();
     }
-    if (seed >= FIRST_STATE_SEED) {
+    if (isStateSeed(seed)) {
       return Stream.concat(
           WORKLOADS.stream().filter(kind -> kind.group() == Group.LEDGER),
           STATE_WORKLOADS.stream());
     }
     List<Workload.Kind> further = seed < FIRST_JOURNAL_SEED ? LATER_WORKLOADS : JOURNAL_WORKLOADS;
     return Stream.concat(WORKLOADS.stream(), further.stream());
+  }
+
+  static boolean isStateSeed(long seed) {
+    return seed >= FIRST_STATE_SEED && seed < DowningWorkload.FIRST_SEED;
   }
 
   /** The names of what the seeds from {@link #FIRST_STATE_SEED} on add. */

@@ -67,7 +67,7 @@ final class Mix {
     founders = Founders.values()[stream("founders").nextInt(Founders.values().length)];
     fourth = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)];
     slowness = stream("load").nextInt(5) == 0 ? 1 : 2;
-    hasLargeLedger = seed >= Catalog.FIRST_STATE_SEED && draws(Catalog.LARGE_LEDGER, 0.6);
+    hasLargeLedger = Catalog.isStateSeed(seed) && draws(Catalog.LARGE_LEDGER, 0.6);
     features =
         Stream.of(Feature.values())
             .filter(
