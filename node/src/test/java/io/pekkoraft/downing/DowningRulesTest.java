@@ -114,6 +114,14 @@ class DowningRulesTest {
   }
 
   @Test
+  void the_served_cluster_announces_the_expulsion_of_a_foreign_node() {
+    Node foreign = world.cluster("x").get(0);
+    world.elapse(12_000);
+    assertThat(world.expulsions()).containsExactly("x FOREIGN");
+    assertThat(all).anyMatch(node -> node.announced.contains(foreign.id));
+  }
+
+  @Test
   void a_cut_that_heals_in_time_costs_no_node() {
     for (int i = 0; i < 2; i++) {
       d.cutFrom.add(e.id);

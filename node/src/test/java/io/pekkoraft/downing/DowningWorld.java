@@ -28,6 +28,7 @@ final class DowningWorld {
     final NodeAgent agent;
     final Set<ClusterNode> cutFrom = new HashSet<>();
     final List<ClusterNode> downed = new ArrayList<>();
+    final List<ClusterNode> announced = new ArrayList<>();
     boolean silent;
     int stops;
     long memberEpoch;
@@ -57,7 +58,9 @@ final class DowningWorld {
     }
 
     @Override
-    public void expelled(Expulsion expulsion) {}
+    public void expelled(Expulsion expulsion) {
+      announced.add(expulsion.node());
+    }
   }
 
   final CoordinationTable table = new CoordinationTable();

@@ -9,6 +9,7 @@ import io.pekkoraft.downing.Expulsion.Cause;
 import io.pekkoraft.downing.NodeAgent.State;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.metrics.RaftMetrics;
+import io.pekkoraft.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -88,6 +89,27 @@ class DowningIT {
       nodes.untilUp(1, 3);
       nodes.untilIs(State.RUNNING, 0, 1, 2);
       nodes.untilAllAnswer(0);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void an_expelled_node_that_all_others_have_quarantined_ends_when_the_cut_heals() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(3, INCLUDE);
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+      nodes.link(false, 0, 1, 2);
+      String expelled = nodes.get(0).address().toString();
+      nodes.until(
+          "both others have quarantined it",
+          () ->
+              IntStream.of(1, 2)
+                  .mapToObj(node -> Transport.of(nodes.get(node)).describeQuarantine(expelled))
+                  .noneMatch(String::isEmpty));
+
+      nodes.link(true, 0, 1, 2);
+
+      nodes.untilEnded(0);
     }
   }
 
