@@ -24,8 +24,10 @@ final class FenceRow {
           + " NULL)";
   private static final String SELECT = "SELECT token FROM pekko_raft_fence WHERE name = ?";
   private static final String INSERT = "INSERT INTO pekko_raft_fence (token, name) VALUES (?, ?)";
+
+  /** A needless update would make the present instance's repeatable-read transactions fail. */
   private static final String RAISE =
-      "UPDATE pekko_raft_fence SET token = GREATEST(token, ?) WHERE name = ?";
+      "UPDATE pekko_raft_fence SET token = ? WHERE name = ? AND token < ?";
 
   /** SQL states of PostgreSQL and H2. */
   private static final List<String> NO_TABLE = List.of("42P01", "42S02", "42S04");
@@ -76,7 +78,8 @@ final class FenceRow {
 
   private void store(Connection connection) throws SQLException {
     try {
-      if (write(connection, RAISE)) {
+      if (exists(connection)) {
+        write(connection, RAISE);
         return;
       }
     } catch (SQLException failure) {
@@ -95,20 +98,32 @@ final class FenceRow {
     }
   }
 
+  private boolean exists(Connection connection) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(SELECT)) {
+      statement.setString(1, name);
+      try (ResultSet row = statement.executeQuery()) {
+        return row.next();
+      }
+    }
+  }
+
   private static void tolerate(List<String> states, SQLException failure) throws SQLException {
     if (failure.getSQLState() == null || !states.contains(failure.getSQLState())) {
       throw failure;
     }
   }
 
-  private boolean write(Connection connection, String sql) throws SQLException {
+  private void write(Connection connection, String sql) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       if (postgresql) { // H2 has a lock timeout, and would keep this one for the whole session
         statement.setQueryTimeout(CLAIM_TIMEOUT_SECONDS);
       }
       statement.setLong(1, token);
       statement.setString(2, name);
-      return statement.executeUpdate() == 1;
+      if (sql.equals(RAISE)) {
+        statement.setLong(3, token);
+      }
+      statement.executeUpdate();
     }
   }
 
@@ -123,6 +138,11 @@ final class FenceRow {
     } else {
       compare(connection, SELECT + " FOR SHARE");
     }
+  }
+
+  /** Whether the transaction may have written through a large object, which H2 does not allow. */
+  boolean mayHaveWrittenLargeObject(Connection connection) throws SQLException {
+    return postgresql && hasWritten(connection);
   }
 
   /** Asks PostgreSQL itself, because its driver can be set to ignore {@code setReadOnly}. */

@@ -5,7 +5,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Array;
+import java.sql.Blob;
 import java.sql.CallableStatement;
+import java.sql.Clob;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -38,6 +40,9 @@ final class FencedConnection {
   private final Object lock = new Object();
 
   private boolean inTransaction;
+
+  /** A large object can begin a transaction and write in it, without a call that is seen here. */
+  private volatile boolean gaveLargeObject;
 
   private FencedConnection(Connection connection, FenceRow row) {
     this.connection = connection;
@@ -114,7 +119,9 @@ final class FencedConnection {
           return commitAfter(() -> null);
         }
         case "setAutoCommit" -> {
-          if ((Boolean) arguments[0] && inTransaction) {
+          if ((Boolean) arguments[0]
+              && (inTransaction
+                  || (gaveLargeObject && row.mayHaveWrittenLargeObject(connection)))) {
             commitAfter(() -> null);
           }
         }
@@ -189,6 +196,9 @@ final class FencedConnection {
     private @Nullable Object wrap(@Nullable Object result) {
       if (result == null) {
         return null;
+      }
+      if (result instanceof Blob || result instanceof Clob) {
+        gaveLargeObject = true;
       }
       for (Handler known = this; known != null; known = known.parent) {
         if (result == known.target || (known.parent == null && result instanceof Connection)) {

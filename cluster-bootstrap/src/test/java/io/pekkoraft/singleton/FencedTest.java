@@ -2,10 +2,12 @@ package io.pekkoraft.singleton;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.sql.Blob;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -174,6 +176,42 @@ class FencedTest {
       other.commit();
     }
     assertThat(invoices(source)).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @MethodSource("isolationLevels")
+  void a_stale_or_repeated_claim_does_not_disturb_the_present_instance(int level)
+      throws SQLException {
+    try (Connection present = begin(instance(2), level, 1)) {
+      present.createStatement().execute("SELECT * FROM pekko_raft_fence"); // fixes the snapshot
+      assertThatThrownBy(() -> instance(1)).isInstanceOf(StaleTokenException.class);
+      instance(2);
+      present.commit();
+    }
+    assertThat(invoices(pool)).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_write_through_a_large_object_is_fenced(boolean isStale) throws SQLException {
+    assumeTrue(pool.getJdbcUrl().contains("postgresql"), "H2 cannot change a stored large object");
+    try (Connection connection = instance(1).getConnection()) {
+      connection.setAutoCommit(false);
+      ResultSet row = connection.createStatement().executeQuery("SELECT lo_from_bytea(0, 'a')");
+      assertThat(row.next()).isTrue();
+      String drop = "SELECT lo_unlink(" + row.getLong(1) + ")";
+      Blob blob = row.getBlob(1);
+      connection.commit();
+      blob.setBytes(1, new byte[] {'b'});
+
+      if (isStale) {
+        instance(2);
+        assertThatThrownBy(() -> connection.setAutoCommit(true))
+            .isInstanceOf(StaleTokenException.class);
+      }
+      connection.setAutoCommit(true);
+      run(pool, drop);
+    }
   }
 
   /** A driver may treat {@code setReadOnly} as a hint, and let the transaction write. */
