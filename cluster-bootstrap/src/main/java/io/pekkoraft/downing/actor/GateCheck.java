@@ -13,10 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
 
-/** Refuses a configuration that would let entities or singletons run on a node without a lease. */
+/**
+ * Refuses a configuration that overrides a part of {@code pekko-raft-cluster.conf} which downing
+ * needs.
+ */
 final class GateCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
   private static final String MAILBOX = "pekko-raft.downing.mailbox";
+  private static final String LEASE = "pekko-raft.downing.lease";
   static final String SINGLETONS = "singletonManager";
   private static final String GUARDIAN = "pekko.cluster.sharding.guardian-name";
 
@@ -36,14 +40,34 @@ final class GateCheck {
         requireGate(system, path, 2);
       }
     }
-    for (String key :
-        List.of("pekko.cluster.sharding.use-lease", "pekko.cluster.singleton.use-lease")) {
-      if (config.hasPath(key) && config.getString(key).isEmpty()) {
-        throw new ConfigurationException(
-            key
-                + " is empty, so a node without a lease could not stop its work. Keep the value"
-                + " that pekko-raft-cluster.conf sets.");
-      }
+    String stops = "a node without a lease could not stop its work";
+    requireValue(config, "singleton.use-lease", LEASE, stops);
+    for (String sharding : List.of("sharding.", "sharded-daemon-process.sharding.")) {
+      requireValue(config, sharding + "use-lease", LEASE, stops);
+      requireValue(
+          config,
+          sharding + "coordinator-singleton.use-lease",
+          "",
+          "a lost lease would shut the node's shard regions down for good");
+      requireValue(
+          config,
+          sharding + "coordinator-state.write-majority-plus",
+          "all",
+          "an entity could run twice when only a minority of the nodes remains");
+    }
+    requireValue(
+        config,
+        "failure-detector.implementation-class",
+        ExpulsionDetector.class.getName(),
+        "Pekko would be slow to remove an expelled node");
+  }
+
+  private static void requireValue(Config config, String setting, String value, String otherwise) {
+    String key = "pekko.cluster." + setting;
+    if (config.hasPath(key) && !config.getString(key).equals(value)) {
+      throw new ConfigurationException(
+          "%s must be \"%s\", as pekko-raft-cluster.conf sets it, but is \"%s\". With that value, %s."
+              .formatted(key, value, config.getString(key), otherwise));
     }
   }
 

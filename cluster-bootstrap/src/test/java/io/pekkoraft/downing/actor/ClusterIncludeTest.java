@@ -42,6 +42,14 @@ class ClusterIncludeTest {
   }
 
   @Test
+  void each_shard_coordinator_writes_its_state_to_all_nodes() {
+    assertThat(load(INCLUDE).entrySet())
+        .filteredOn(entry -> entry.getKey().endsWith("write-majority-plus"))
+        .extracting(entry -> entry.getValue().unwrapped())
+        .containsExactly("all", "all");
+  }
+
+  @Test
   void an_application_with_both_includes_becomes_ready_in_the_test_kit() {
     Duration limit = Duration.ofSeconds(30);
     try (ApplicationCluster cluster =
@@ -79,9 +87,14 @@ class ClusterIncludeTest {
     "actor.deployment.\"/singletonManagerBilling/*\".mailbox = mine, /singletonManagerBilling/*",
     "actor.deployment.\"/*/workers\".dispatcher = mine, /singletonManager*/*",
     "cluster.sharding.guardian-name = shards, /shards/*/*/*",
-    "cluster.sharding.use-lease = \"\", sharding.use-lease is empty"
+    "cluster.sharding.use-lease = \"\", sharding.use-lease must be",
+    "cluster.singleton.use-lease = pekko-raft.lease, singleton.use-lease must be",
+    "cluster.sharding.coordinator-singleton.use-lease = mine, coordinator-singleton.use-lease",
+    "cluster.sharding.coordinator-state.write-majority-plus = 3, write-majority-plus must be",
+    "cluster.sharded-daemon-process.sharding.use-lease = mine, process.sharding.use-lease",
+    "cluster.failure-detector.implementation-class = Mine, implementation-class must be"
   })
-  void a_setting_that_takes_the_gate_away_is_refused(String setting, String advice) {
+  void a_setting_that_downing_cannot_work_with_is_refused(String setting, String advice) {
     ActorTestKit kit =
         ActorTestKit.create(load(INCLUDE + "pekko-raft.downing.mode = off\npekko." + setting));
     try {
