@@ -1,6 +1,8 @@
 package io.pekkoraft.downing.actor;
 
 import io.pekkoraft.time.TimeAndChance;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -148,23 +151,31 @@ final class Gate implements Extension {
   }
 
   /**
-   * A shard stops its entities when it loses its lease. A singleton's manager only sends a message,
-   * which cannot pass the gate, so the singleton is stopped here. The manager has to learn of the
-   * loss first, or it would never start the singleton again.
+   * Tells the holders, and stops their gated children. A singleton's manager would only send a
+   * message, which cannot pass the gate, and a shard ignores the loss during a handoff. A manager
+   * has to learn of the loss first, or it would never start the singleton again.
    */
   synchronized void revokeLeases() {
-    String prefix = singletonLeasePrefix(system.name());
-    List<ActorRef> singletons =
-        actors.stream()
-            .collect(Collectors.groupingBy(actor -> actor.path().parent()))
-            .entrySet()
-            .stream()
-            .filter(children -> held.containsKey(prefix + children.getKey()))
-            .flatMap(children -> children.getValue().stream())
-            .toList();
+    Set<String> lost = Set.copyOf(held.keySet());
+    Map<ActorPath, List<ActorRef>> byParent =
+        actors.stream().collect(Collectors.groupingBy(actor -> actor.path().parent()));
     List<Runnable> holders = List.copyOf(held.values());
     held.clear();
     holders.forEach(Runnable::run);
-    singletons.forEach(this::stop);
+    byParent.forEach(
+        (parent, children) -> {
+          if (lost.contains(singletonLeasePrefix(system.name()) + parent)) {
+            children.forEach(this::stop);
+          } else if (lost.contains(shardLease(parent))) {
+            // There can be millions, and the calling thread has to go on asking for a lease.
+            system.executionContext().execute(() -> children.forEach(this::stop));
+          }
+        });
+  }
+
+  /** The name that Pekko would give to the lease of a shard at this path. */
+  private String shardLease(ActorPath shard) {
+    String typeAndId = shard.parent().name() + "-" + shard.name();
+    return system.name() + "-shard-" + URLDecoder.decode(typeAndId, StandardCharsets.UTF_8);
   }
 }

@@ -2,9 +2,11 @@ package io.pekkoraft.downing.actor;
 
 import com.typesafe.config.Config;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -35,7 +37,7 @@ public final class GatedMailbox
 
   @Override
   public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
-    if (tracksOldestMember(owner.get().path())) {
+    if (tracksOldestMember(owner.get().path()) || servesShard(owner.get())) {
       return new UnboundedDequeBasedMailbox().create(owner, system);
     }
     Gate gate = Gate.of(Adapter.toTyped(system.get()));
@@ -50,6 +52,22 @@ public final class GatedMailbox
    */
   private static boolean tracksOldestMember(ActorPath path) {
     return path.name().startsWith("$") && path.parent().name().startsWith(GateCheck.SINGLETONS);
+  }
+
+  /**
+   * The deployment for entities also matches two children of a shard that run no application code.
+   * A pause would count towards the shard's deadlines for the one, and a stop would leave a handoff
+   * unanswered by the other. An entity can have the same name, so the class decides.
+   */
+  private static boolean servesShard(ActorRef actor) {
+    return List.of("RememberEntitiesStore", "HandOffStopper").contains(actor.path().name())
+        && actor instanceof ActorRefWithCell local
+        && local
+            .underlying()
+            .props()
+            .actorClass()
+            .getName()
+            .startsWith("org.apache.pekko.cluster.sharding.");
   }
 
   /** The messages of one actor. */

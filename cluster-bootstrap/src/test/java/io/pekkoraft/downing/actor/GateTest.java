@@ -2,29 +2,43 @@ package io.pekkoraft.downing.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.AbstractActorWithStash;
+import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
+import org.apache.pekko.cluster.sharding.ShardRegion;
+import org.apache.pekko.cluster.sharding.internal.EventSourcedRememberEntitiesProvider;
 import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MessageQueue;
+import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import scala.Option;
+import scala.concurrent.duration.FiniteDuration;
+import scala.jdk.javaapi.CollectionConverters;
 
 class GateTest {
   private static final String MAILBOX = "pekko-raft.downing.mailbox";
 
-  private final ActorTestKit kit = ActorTestKit.create();
+  private final ActorTestKit kit =
+      ActorTestKit.create(
+          ConfigFactory.parseString(
+              "pekko.persistence.journal.plugin = pekko.persistence.journal.inmem"));
   private final Gate gate = Gate.of(kit.system());
   private volatile boolean open;
 
@@ -56,6 +70,40 @@ class GateTest {
     public Receive createReceive() {
       return receiveBuilder().matchAny(any -> child.forward(any, getContext())).build();
     }
+  }
+
+  /**
+   * Creates a child for each name that it gets. Like a shard in a handoff, it ignores its lease.
+   */
+  private static final class Parent extends AbstractActor {
+    record Create(String name, Props props) {}
+
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder()
+          .match(
+              Create.class,
+              child ->
+                  getSender().tell(getContext().actorOf(child.props(), child.name()), getSelf()))
+          .build();
+    }
+  }
+
+  private static ActorRef child(ActorRef parent, String name, Props props) {
+    return (ActorRef)
+        Patterns.ask(parent, new Parent.Create(name, props), Duration.ofSeconds(20))
+            .toCompletableFuture()
+            .join();
+  }
+
+  /** A shard that holds its lease, with the path and the lease name that Sharding would give it. */
+  private ActorRef shard() {
+    ExtendedActorSystem classic = (ExtendedActorSystem) kit.system().classicSystem();
+    Props parent = Props.create(Parent.class, Parent::new);
+    ActorRef region = child(classic.systemActorOf(parent, "sharding"), "my+type", parent);
+    var unused = gate.acquire(classic.name() + "-shard-my type-a/b", () -> {}, Duration.ofHours(1));
+    gate.answerLeases(true, System.nanoTime());
+    return child(region, "a%2Fb", parent);
   }
 
   @BeforeEach
@@ -125,6 +173,47 @@ class GateTest {
     gate.revokeLeases();
     manager.tell("stopped", replyTo);
     probe.expectMessage(Duration.ofSeconds(20), "stopped");
+  }
+
+  @Test
+  void the_entities_of_a_shard_in_a_handoff_are_stopped_and_the_handoff_completes() {
+    var coordinator = kit.createTestProbe();
+    ActorRef shard = shard();
+    ActorRef entity = child(shard, "entity", Props.empty().withMailbox(MAILBOX));
+    Props stopper =
+        ShardRegion.HandOffStopper$.MODULE$.props(
+            "my type",
+            "a/b",
+            Adapter.toClassic(coordinator.ref()),
+            CollectionConverters.asScala(List.of(entity)).toSet(),
+            "stop",
+            FiniteDuration.apply(1, TimeUnit.HOURS));
+    child(shard, "HandOffStopper", stopper.withMailbox(MAILBOX));
+
+    gate.revokeLeases();
+
+    assertThat(coordinator.receiveMessage(Duration.ofSeconds(20))).hasToString("ShardStopped(a/b)");
+  }
+
+  @Test
+  void an_entity_with_the_name_of_an_actor_of_sharding_has_the_gate() {
+    ActorRef entity = child(shard(), "RememberEntitiesStore", Props.empty().withMailbox(MAILBOX));
+    gate.revokeLeases();
+    kit.createTestProbe().expectTerminated(Adapter.toTyped(entity), Duration.ofSeconds(20));
+  }
+
+  @Test
+  void the_store_of_remembered_entities_does_not_pause() {
+    var probe = kit.createTestProbe();
+    ActorSystem classic = kit.system().classicSystem();
+    Props store =
+        new EventSourcedRememberEntitiesProvider("my type", ClusterShardingSettings.create(classic))
+            .shardStoreProps("a/b");
+
+    child(shard(), "RememberEntitiesStore", store.withMailbox(MAILBOX))
+        .tell(new Identify("running"), Adapter.toClassic(probe.ref()));
+
+    probe.expectMessageClass(ActorIdentity.class, Duration.ofSeconds(20));
   }
 
   @Test
