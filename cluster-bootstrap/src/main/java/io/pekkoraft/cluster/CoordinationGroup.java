@@ -109,6 +109,7 @@ final class CoordinationGroup implements SystemGroup {
           new Downing.Groups(
               here.book()::addresses,
               groups::byName,
+              () -> groups.byName().values().stream().anyMatch(member -> member.isOutOfService()),
               (leader, to) ->
                   DistantMember.at(here.system(), leader)
                       .transferLeadership(name(), to, settings.electionTimeout())));

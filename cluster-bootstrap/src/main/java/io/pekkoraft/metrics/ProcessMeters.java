@@ -39,6 +39,9 @@ public final class ProcessMeters {
           .tag("state", state.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }
+    Gauge.builder("pekko.raft.downing.stuck", () -> status.isStuckAtCut() ? 1 : 0)
+        .description("1 on the leader while ending a cut would cost a group its majority")
+        .register(registry);
     FunctionCounter.builder("pekko.raft.downing.pauses", status, DowningStatus::pauses)
         .description("How often the lease of this Cluster node has lapsed")
         .register(registry);

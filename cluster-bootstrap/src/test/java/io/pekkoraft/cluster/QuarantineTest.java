@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.pekkoraft.transport.Transport;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -70,6 +71,23 @@ class QuarantineTest {
 
       systems.shutDown("c");
       assertThat(logged()).as("an orderly stop is not reported").hasSize(4);
+    }
+  }
+
+  @Test
+  void the_quarantine_of_a_downed_cluster_node_is_not_logged() {
+    try (Systems systems = new Systems(temp, "a", "b", "c")) {
+      RaftMember a = start(systems, "a");
+      RaftMember b = start(systems, "b");
+      Systems.await("a and b hear each other", () -> waitsOnlyForC(a) && waitsOnlyForC(b));
+      ActorSystem<?> downed = systems.running("b");
+      Transport.of(systems.running("a"))
+          .expectQuarantine(AddressUidExtension.get(downed).longAddressUid());
+
+      quarantine(systems.running("a"), downed);
+
+      Systems.await("a knows it", () -> why(a).contains("this process has quarantined"));
+      assertThat(logged()).noneMatch(line -> line.contains("this process has quarantined"));
     }
   }
 

@@ -73,6 +73,7 @@ public final class Arbiter {
    */
   private final Map<ClusterNode, Long> grantedNanos = new HashMap<>();
 
+  private final List<Expulsion> unannounced = new ArrayList<>();
   private Roster roster;
   private @Nullable Leadership leadership;
   private long epoch;
@@ -135,7 +136,7 @@ public final class Arbiter {
     }
     if (!roster.belongsTo(epoch)) {
       return "the coordination group is new, and waits until the leases of any earlier one are"
-                 + " over";
+          + " over";
     }
     if (isLeaving(report.node())) {
       return "it is being expelled";
@@ -145,7 +146,7 @@ public final class Arbiter {
         ? "it has not been admitted yet"
         : "the log serves another Cluster, that of "
             + served.get(0)
-            + ". If this lasts, check the seed nodes";
+            + ". If this lasts, correct the seed nodes, or restart the nodes of that Cluster";
   }
 
   /**
@@ -185,6 +186,21 @@ public final class Arbiter {
     return cuts.isStuck();
   }
 
+  /** Names the broken links of a cut that has lasted too long, or is empty if there is none. */
+  public String describeCut() {
+    return cuts.describe();
+  }
+
+  /**
+   * The expulsions that this leader has seen committed since the last call. A node learns only
+   * those of its own members, so these include some that no node of the served Cluster learns.
+   */
+  public List<Expulsion> takeExpulsions() {
+    List<Expulsion> taken = List.copyOf(unannounced);
+    unannounced.clear();
+    return taken;
+  }
+
   private boolean leads(Leadership present, long nowNanos) {
     // A leadership is over before the epoch changes, so one that holds after this read is of it.
     long presentEpoch = memberEpoch.getAsLong();
@@ -204,7 +220,13 @@ public final class Arbiter {
     leadership = present;
     epoch = presentEpoch;
     provenNanos = nowNanos;
+    Roster known = roster;
     roster = roster.updatedTo(table.get());
+    if (before == present && roster != known) {
+      roster.expulsions().stream()
+          .filter(one -> !known.isExpelled(one.node()))
+          .forEach(unannounced::add);
+    }
     return true;
   }
 
@@ -287,9 +309,9 @@ public final class Arbiter {
     (logDecides ? silent : unknownTo(holders, silent)).forEach(node -> bar(node, Cause.SILENT));
     if (logDecides) {
       Predicate<ClusterNode> isStranger = node -> isNew(node) && !recent.containsKey(node);
-      cuts.decide(holders, isStranger, () -> remaining(recent.keySet()), nowNanos)
+      cuts.decide(holders, isStranger, () -> remaining(recent), nowNanos)
           .forEach(node -> bar(node, Cause.CUT));
-      barForeign(holders, recent.keySet(), nowNanos);
+      barForeign(holders, recent, nowNanos);
     } else {
       foreignSinceNanos.clear();
     }
@@ -299,27 +321,43 @@ public final class Arbiter {
    * A node can join only once, so one outside the served Cluster has to restart. It is either in a
    * second Cluster, or the node that welcomed it failed before it told the others.
    */
-  private void barForeign(List<Report> holders, Set<ClusterNode> reporting, long nowNanos) {
-    Set<ClusterNode> foreign = unknownTo(holders, reporting.stream().filter(this::isNew).toList());
+  private void barForeign(List<Report> holders, Map<ClusterNode, Report> recent, long nowNanos) {
+    Set<ClusterNode> foreign =
+        unknownTo(holders, recent.keySet().stream().filter(this::isNew).toList());
     foreignSinceNanos.keySet().retainAll(foreign);
     for (ClusterNode node : foreign) {
       long sinceNanos = foreignSinceNanos.computeIfAbsent(node, first -> nowNanos);
       if (nowNanos - sinceNanos >= times.healWithinNanos()
-          && remaining(reporting).canSpare(List.of(node))) {
+          && isWorthRestarting(node, holders, remaining(recent))) {
         bar(node, Cause.FOREIGN);
       }
     }
   }
 
-  /** The majorities without the nodes that are silent or about to end. */
-  private Majorities remaining(Set<ClusterNode> reporting) {
+  /**
+   * The voters are usually the seed nodes. If the served Cluster has none of them, a voter that
+   * restarts would only join the others again, and they would be expelled in turns without end.
+   */
+  private static boolean isWorthRestarting(
+      ClusterNode node, List<Report> holders, Majorities left) {
+    boolean servesVoter = holders.stream().map(Report::node).anyMatch(left::isVoter);
+    return left.canSpare(List.of(node)) && (servesVoter || !left.isVoter(node));
+  }
+
+  /** The majorities without the nodes that are silent, about to end, or have a failed member. */
+  private Majorities remaining(Map<ClusterNode, Report> recent) {
     Majorities known = majorities.get();
     Set<String> running = new HashSet<>(known.running());
     roster.admitted().forEach(node -> running.remove(node.address()));
     roster.expulsions().forEach(one -> running.remove(one.node().address()));
-    reporting.stream()
+    recent.keySet().stream()
         .filter(node -> !isLeaving(node))
         .forEach(node -> running.add(node.address()));
+    for (Report report : recent.values()) {
+      if (report.hasFailedMember()) {
+        running.remove(report.node().address());
+      }
+    }
     return new Majorities(known.groups(), running);
   }
 

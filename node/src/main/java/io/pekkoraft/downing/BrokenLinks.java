@@ -9,14 +9,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Tracks how long the links between nodes have been broken, and applies {@link CutRule} in time.
  */
 final class BrokenLinks {
+  private static final int MAX_NAMED = 10;
+
   private final long healWithinNanos;
   private final Map<Link, Long> brokenSince = new LinkedHashMap<>();
   private boolean stuck;
+  private String description = "";
 
   BrokenLinks(long healWithinNanos) {
     this.healWithinNanos = healWithinNanos;
@@ -25,6 +29,12 @@ final class BrokenLinks {
   void clear() {
     brokenSince.clear();
     stuck = false;
+    description = "";
+  }
+
+  /** Names the links of the latest decision for as long as any link is broken. */
+  String describe() {
+    return description;
   }
 
   /** Whether a cut has lasted too long, and every way to end it would cost a majority. */
@@ -56,7 +66,10 @@ final class BrokenLinks {
       }
     }
     brokenSince.keySet().retainAll(broken);
-    stuck &= !broken.isEmpty();
+    if (broken.isEmpty()) {
+      stuck = false;
+      description = "";
+    }
     if (brokenFor(healWithinNanos, nowNanos).isEmpty()) {
       return List.of();
     }
@@ -66,10 +79,22 @@ final class BrokenLinks {
     List<ClusterNode> chosen =
         strangers.isEmpty() ? CutRule.fewest(holders, lasting, majorities.get()) : strangers;
     stuck = chosen.isEmpty();
+    description = named(lasting);
     if (stuck) {
       brokenSince.clear(); // The next attempt comes after another wait.
     }
     return chosen;
+  }
+
+  private static String named(List<Link> links) {
+    String first =
+        links.stream()
+            .map(link -> link.from().address() + " cannot reach " + link.to().address())
+            .sorted()
+            .limit(MAX_NAMED)
+            .collect(Collectors.joining(", "));
+    int more = links.size() - MAX_NAMED;
+    return more > 0 ? first + ", and " + more + " more links are broken" : first;
   }
 
   private List<Link> brokenFor(long nanos, long nowNanos) {

@@ -6,6 +6,11 @@ public interface ClusterPort {
   /** Whether this node's own failure detector and remoting can reach a member. */
   boolean reaches(ClusterNode member);
 
+  /** Whether this process has a member of some group that should take part, but does not. */
+  default boolean hasFailedMember() {
+    return false;
+  }
+
   /** Marks a present member as down, which may be this node. */
   void down(ClusterNode member);
 

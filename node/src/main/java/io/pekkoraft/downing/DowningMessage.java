@@ -20,6 +20,7 @@ public sealed interface DowningMessage {
    * @param sentNanos the send time on the node's clock
    * @param pausedNanos how long ago its lease lapsed; 0 if it is valid or the node never had one
    * @param logDecides false while the node still has another downing provider
+   * @param hasFailedMember true if its process has a member of some group that does not take part
    * @param resigned null unless the node has stopped its work for good
    * @param members the UIDs of the members that it knows
    * @param departed members that were downed or removed, and whose expulsion it has not seen
@@ -31,6 +32,7 @@ public sealed interface DowningMessage {
       long sentNanos,
       long pausedNanos,
       boolean logDecides,
+      boolean hasFailedMember,
       Expulsion.@Nullable Cause resigned,
       List<Long> members,
       List<ClusterNode> departed,

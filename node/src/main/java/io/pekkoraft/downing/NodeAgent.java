@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * or else that of its first verdict. It takes neither leases nor expulsions from any other, which
  * may have forgotten that this node was expelled. When only another epoch answers, the node ends,
  * so that its process restarts as a new node. {@link Arbiter} has the rest of the safety argument.
+ *
+ * <p>A node also ends when most arbiters have quarantined it, as they do after its expulsion. It
+ * could never learn of that expulsion. The lack of a lease alone ends no node.
  *
  * <p>Any thread may call {@link #mayRun}. The other methods are for one thread at a time.
  */
@@ -43,6 +47,7 @@ public final class NodeAgent {
   private final Set<ClusterNode> members = new LinkedHashSet<>();
   private final Set<ClusterNode> departed = new LinkedHashSet<>();
   private final Set<ClusterNode> expelled = new HashSet<>();
+  private final Set<ClusterNode> quarantinedBy = new HashSet<>();
   private volatile long untilNanos;
   private volatile @Nullable Cause resigned;
   private State state = State.WAITING;
@@ -124,6 +129,36 @@ public final class NodeAgent {
     if (!member.equals(self)) {
       members.remove(member);
       expelled.remove(member);
+      quarantinedBy.remove(member);
+    }
+  }
+
+  /** The member drops everything that Pekko's remoting brings from this node, for good. */
+  public void onQuarantinedBy(ClusterNode member) {
+    if (members.contains(member)) {
+      quarantinedBy.add(member);
+    }
+  }
+
+  /**
+   * Ends a node without work if it is shut out by most members of its Cluster that have an arbiter.
+   *
+   * @param arbiters the addresses of the processes with a member of the coordination group
+   * @param isConnected true of an address with a direct connection, which a quarantine spares
+   */
+  public void endIfShutOut(Set<String> arbiters, Predicate<String> isConnected) {
+    if (state != State.STOPPED && state != State.WAITING) {
+      return;
+    }
+    List<ClusterNode> asked =
+        members.stream().filter(one -> arbiters.contains(one.address())).toList();
+    long closed =
+        asked.stream()
+            .filter(one -> quarantinedBy.contains(one) && !isConnected.test(one.address()))
+            .count();
+    if (closed > asked.size() / 2) {
+      resign(Cause.CUT);
+      cluster.down(self);
     }
   }
 
@@ -147,6 +182,7 @@ public final class NodeAgent {
         nowNanos,
         state == State.WAITING ? 0 : Math.max(0, nowNanos - untilNanos),
         logDecides,
+        cluster.hasFailedMember(),
         resigned,
         members.stream().map(ClusterNode::uid).toList(),
         List.copyOf(departed),

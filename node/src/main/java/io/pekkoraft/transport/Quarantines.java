@@ -1,5 +1,7 @@
 package io.pekkoraft.transport;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.pekko.actor.Address;
@@ -43,6 +45,7 @@ final class Quarantines {
   private final @Nullable ArteryTransport artery;
 
   private final Map<String, Quarantine> byProcess = new LinkedHashMap<>();
+  private final Deque<Long> expected = new ArrayDeque<>();
 
   Quarantines(ActorSystem<?> system) {
     this.system = system;
@@ -99,7 +102,17 @@ final class Quarantines {
     if (byProcess.size() > MAX_REMEMBERED) {
       byProcess.remove(byProcess.keySet().iterator().next());
     }
-    LOG.warn("{} (docs/operations/troubleshoot.md)", explanation);
+    if (!expected.contains(peer.uid())) {
+      LOG.warn("{} (docs/operations/troubleshoot.md)", explanation);
+    }
+  }
+
+  /** A quarantine of the process with this UID is remembered like any other, but not logged. */
+  synchronized void expect(long uid) {
+    expected.addLast(uid);
+    if (expected.size() > MAX_REMEMBERED) {
+      expected.removeFirst();
+    }
   }
 
   /**

@@ -111,6 +111,12 @@ public interface Transport {
    */
   String describeQuarantine(String process);
 
+  /**
+   * Pekko Cluster has downed the process with this UID, and will quarantine it when it removes it.
+   * That is no fault, so it is not logged.
+   */
+  void expectQuarantine(long uid);
+
   /** An actor of another process. */
   interface Recipient {
 

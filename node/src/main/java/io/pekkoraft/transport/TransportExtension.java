@@ -372,6 +372,11 @@ final class TransportExtension implements Transport, Extension {
   }
 
   @Override
+  public void expectQuarantine(long uid) {
+    quarantines.expect(uid);
+  }
+
+  @Override
   public Recipient recipient(String process, String actor) {
     Recipient there = OverArtery.recipient(system, process + "/system/" + actor);
     if (process.equals(own.toString())) {

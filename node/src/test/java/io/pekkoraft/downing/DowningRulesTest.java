@@ -9,6 +9,7 @@ import io.pekkoraft.downing.DowningWorld.Node;
 import io.pekkoraft.downing.NodeAgent.State;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -118,7 +119,25 @@ class DowningRulesTest {
     Node foreign = world.cluster("x").get(0);
     world.elapse(12_000);
     assertThat(world.expulsions()).containsExactly("x FOREIGN");
-    assertThat(all).anyMatch(node -> node.announced.contains(foreign.id));
+    assertThat(world.arbiter.takeExpulsions())
+        .containsExactly(new Expulsion(foreign.id, Expulsion.Cause.FOREIGN));
+
+    world.cluster("y").get(0).agent.resign(Expulsion.Cause.LEFT);
+    world.elapse(1000);
+    assertThat(world.arbiter.takeExpulsions()).as("only the new one").hasSize(1);
+  }
+
+  @Test
+  void voters_that_all_restarted_into_a_second_cluster_are_not_expelled_in_turns() {
+    DowningWorld split = new DowningWorld();
+    Node survivor = split.cluster("s").get(0);
+    List<Node> second = split.cluster("a", "b", "c", "x");
+    split.elapse(30_000);
+    assertThat(split.expulsions()).containsExactly("x FOREIGN");
+
+    survivor.agent.resign(Expulsion.Cause.LEFT);
+    split.elapse(1000);
+    assertThat(second.subList(0, 3)).allMatch(Node::runs);
   }
 
   @Test
@@ -148,6 +167,52 @@ class DowningRulesTest {
     world.elapse(30_000);
     assertThat(world.expulsions()).containsExactly("c SILENT");
     assertThat(world.arbiter.isStuckAtCut()).isTrue();
+  }
+
+  @Test
+  void a_voter_whose_member_has_failed_does_not_count_towards_the_majority() {
+    c.hasFailedMember = true;
+    a.cutFrom.add(b.id);
+    world.elapse(30_000);
+    assertThat(world.expulsions()).isEmpty();
+    assertThat(world.arbiter.describeCut()).isEqualTo("a cannot reach b");
+
+    c.hasFailedMember = false;
+    world.elapse(11_000);
+    assertThat(world.expulsions()).containsExactly("b CUT");
+    assertThat(world.arbiter.describeCut()).isEmpty();
+  }
+
+  @Test
+  void a_node_without_work_ends_when_most_voters_have_quarantined_it() {
+    Node waiting = world.cluster("x").get(0);
+    List.of(a, b, c).forEach(node -> waiting.agent.onMember(node.id));
+    d.silent = true;
+    world.elapse(2000);
+    for (Node node : List.of(d, waiting)) {
+      node.agent.onQuarantinedBy(a.id);
+      node.agent.onQuarantinedBy(b.id);
+      node.agent.endIfShutOut(Set.of("a", "b", "c", "gone", "moved"), address -> false);
+      assertThat(node.agent.state()).isEqualTo(State.ENDED);
+      assertThat(node.downed).containsExactly(node.id);
+    }
+  }
+
+  @Test
+  void quarantines_end_no_node_that_can_still_get_a_lease() {
+    Set<String> voters = Set.of("a", "b", "c");
+    List.of(a, b).forEach(by -> d.agent.onQuarantinedBy(by.id));
+    List.of(a, d).forEach(by -> e.agent.onQuarantinedBy(by.id));
+    world.hasMajority = false;
+    world.elapse(600);
+    d.agent.endIfShutOut(voters, address -> false); // It has only paused.
+    world.elapse(60_000);
+    d.agent.endIfShutOut(voters, "b"::equals);
+    e.agent.endIfShutOut(voters, address -> false);
+
+    world.elect();
+    world.elapse(200);
+    assertThat(all).allMatch(Node::runs);
   }
 
   @Test

@@ -28,8 +28,8 @@ final class DowningWorld {
     final NodeAgent agent;
     final Set<ClusterNode> cutFrom = new HashSet<>();
     final List<ClusterNode> downed = new ArrayList<>();
-    final List<ClusterNode> announced = new ArrayList<>();
     boolean silent;
+    boolean hasFailedMember;
     int stops;
     long memberEpoch;
 
@@ -48,6 +48,11 @@ final class DowningWorld {
     }
 
     @Override
+    public boolean hasFailedMember() {
+      return hasFailedMember;
+    }
+
+    @Override
     public void down(ClusterNode member) {
       downed.add(member);
     }
@@ -58,9 +63,7 @@ final class DowningWorld {
     }
 
     @Override
-    public void expelled(Expulsion expulsion) {
-      announced.add(expulsion.node());
-    }
+    public void expelled(Expulsion expulsion) {}
   }
 
   final CoordinationTable table = new CoordinationTable();

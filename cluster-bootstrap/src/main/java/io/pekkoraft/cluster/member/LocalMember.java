@@ -184,6 +184,11 @@ public final class LocalMember extends MemberRequests {
     return lifecycle.state() instanceof Stopped;
   }
 
+  /** Whether it has failed or still has to join its group, and was not stopped on purpose. */
+  public boolean isOutOfService() {
+    return !lifecycle.state().isRunning() && !isStopped();
+  }
+
   /** Whether the stop is complete, so that the group can be started again or deleted. */
   public boolean isReleased() {
     return lifecycle.isReleased();

@@ -7,6 +7,7 @@ import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.NodeAgent;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.Transport;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -105,6 +106,9 @@ final class AgentActor extends AbstractBehavior<Object> {
 
   private Behavior<Object> onTick() {
     long now = clock.monotonicNanos();
+    if (unanswered >= PATIENCE) {
+      agent.endIfShutOut(members.addresses(), Transport.of(getContext().getSystem())::isConnected);
+    }
     update(now);
     Report report = agent.report(now);
     Set<String> receivers = unanswered < PATIENCE ? Set.of(leader) : members.addresses();

@@ -44,6 +44,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   private final Downing.Groups groups;
   private final TimeAndChance clock;
   private final DowningSender sender;
+  private final DowningStatus announcer;
   private final Arbiter arbiter;
   private final Map<String, Configuration> configurations = new HashMap<>();
   private @Nullable NodeId leader;
@@ -66,6 +67,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     this.groups = groups;
     clock = TimeAndChance.of(context.getSystem());
     sender = new DowningSender(context.getSystem());
+    announcer = DowningStatus.of(context.getSystem());
     arbiter = new Arbiter(settings.times(), group::epoch, hosted.table()::view, this::majorities);
   }
 
@@ -104,21 +106,18 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   private Behavior<Object> onTick() {
     askForStatus();
     Leadership leadership = group.leadership();
+    arbiter.takeExpulsions().forEach(announcer::expelled);
     if (leadership == null) {
+      announcer.cut("", false);
       return this;
     }
-    boolean wasStuck = arbiter.isStuckAtCut();
     for (TableCommand command : arbiter.tick(leadership, clock.monotonicNanos())) {
       byte[] bytes = command.proposedAt(clock.timeOfDayMicros()).toBytes();
       group
           .proposeInTerm(leadership.term(), bytes, settings.electionTimeout())
           .thenAccept(outcome -> logIfFull(command, outcome));
     }
-    if (arbiter.isStuckAtCut() && !wasStuck) {
-      LOG.warn(
-          "Some Cluster nodes cannot reach each other, but none is expelled, because a group would"
-              + " lose its majority. Repair the network, or start the voters that are down.");
-    }
+    announcer.cut(arbiter.describeCut(), arbiter.isStuckAtCut());
     return this;
   }
 

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -40,12 +41,14 @@ public final class Downing {
    *
    * @param addresses of the processes that have members
    * @param members those that run here, by the name of their group
+   * @param hasFailedMember whether one of those should take part in its group, but does not
    * @param askToHandOver asks the coordination group's leader at an address to transfer its
    *     leadership to a member
    */
   public record Groups(
       Supplier<Map<NodeId, String>> addresses,
       Supplier<Map<String, ? extends RaftGroup>> members,
+      BooleanSupplier hasFailedMember,
       BiConsumer<String, NodeId> askToHandOver) {}
 
   private Downing() {}
@@ -74,7 +77,7 @@ public final class Downing {
           startAgent(
               system,
               settings,
-              new PekkoCluster(system),
+              new PekkoCluster(system, groups.hasFailedMember()),
               () -> groups.addresses().get().values(),
               hosted == null ? () -> 0 : hosted.group()::epoch);
     }

@@ -42,6 +42,7 @@ public final class DowningSerializer extends FrameSerializer {
       output.writeLong(report.sentNanos());
       Fields.writeCounter(output, "pause", report.pausedNanos());
       Fields.writeBoolean(output, report.logDecides());
+      Fields.writeBoolean(output, report.hasFailedMember());
       Fields.writeBoolean(output, report.resigned() != null);
       if (report.resigned() != null) {
         writeCause(output, report.resigned());
@@ -78,6 +79,7 @@ public final class DowningSerializer extends FrameSerializer {
               input.readLong(),
               Fields.readCounter(input, "pause"),
               Fields.readBoolean(input, "log decides"),
+              Fields.readBoolean(input, "failed member"),
               Fields.readBoolean(input, "resigned") ? readCause(input) : null,
               readAll(input, Input::readLong),
               readAll(input, DowningSerializer::readNode),

@@ -23,11 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs and counts the pauses of this node and the expulsions that it learns. Safe for any thread.
+ * Logs and counts the pauses of this node, and the cuts and expulsions that its agent or arbiter
+ * learns. Safe for any thread.
  */
 public final class DowningStatus implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
   private static final int KEPT_EVENTS = 10;
+  private static final int KEPT_EXPELLED = 1000;
   private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private static final ExtensionId<DowningStatus> ID =
@@ -43,6 +45,9 @@ public final class DowningStatus implements Extension {
   private final TimeAndChance clock;
   private final Deque<Event> events = new ArrayDeque<>();
   private final Map<Cause, Long> expulsions = new HashMap<>();
+  private final Deque<Expulsion> announced = new ArrayDeque<>();
+  private String brokenLinks = "";
+  private boolean isStuckAtCut;
   private @Nullable State state;
   private String reason = "";
   private long loggedNanos;
@@ -75,9 +80,37 @@ public final class DowningStatus implements Extension {
     }
   }
 
+  /** The leader's process learns most expulsions twice: from its arbiter and from its agent. */
   synchronized void expelled(Expulsion expulsion) {
+    if (announced.contains(expulsion)) {
+      return;
+    }
+    announced.addLast(expulsion);
+    if (announced.size() > KEPT_EXPELLED) {
+      announced.removeFirst();
+    }
     expulsions.merge(expulsion.cause(), 1L, Long::sum);
     note("the Cluster node " + expulsion, expulsion.cause() != Cause.LEFT);
+  }
+
+  /**
+   * @param links empty if this process does not lead, or knows of no cut that has lasted too long
+   */
+  synchronized void cut(String links, boolean isStuck) {
+    if (!links.isEmpty() && (!links.equals(brokenLinks) || isStuck != isStuckAtCut)) {
+      String outcome =
+          isStuck
+              ? ". No node is expelled, because a group would lose its majority. Repair the"
+                  + " network, or start the voters that are down"
+              : "";
+      note("a cut between Cluster nodes has not healed: " + links + outcome, true);
+    }
+    brokenLinks = links;
+    isStuckAtCut = isStuck;
+  }
+
+  public synchronized boolean isStuckAtCut() {
+    return isStuckAtCut;
   }
 
   private void note(String text, boolean isFault) {
@@ -135,7 +168,7 @@ public final class DowningStatus implements Extension {
   public synchronized RaftHealth health() {
     return state == null || state == State.RUNNING || state == State.PAUSED
         ? RaftHealth.GOOD
-        : new RaftHealth(true, false, describe());
+        : new RaftHealth(state != State.ENDED, false, describe());
   }
 
   public synchronized long pauses() {

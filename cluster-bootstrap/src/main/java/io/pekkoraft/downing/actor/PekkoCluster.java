@@ -3,11 +3,13 @@ package io.pekkoraft.downing.actor;
 import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.NodeAgent;
+import io.pekkoraft.transport.Transport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -16,6 +18,7 @@ import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.event.EventStream;
+import org.apache.pekko.remote.UniqueAddress;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 
@@ -23,12 +26,14 @@ import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 final class PekkoCluster implements ClusterMembership {
   private final ActorSystem<?> system;
   private final Cluster cluster;
+  private final BooleanSupplier hasFailedMember;
   private final Set<String> expelledAddresses;
   private final Map<Long, Member> members = new HashMap<>();
   private final Set<Long> quarantined = new HashSet<>();
 
-  PekkoCluster(ActorSystem<?> system) {
+  PekkoCluster(ActorSystem<?> system, BooleanSupplier hasFailedMember) {
     this.system = system;
+    this.hasFailedMember = hasFailedMember;
     cluster = Cluster.get(system);
     expelledAddresses = ExpulsionDetector.expelledIn(system.classicSystem().eventStream());
   }
@@ -69,7 +74,9 @@ final class PekkoCluster implements ClusterMembership {
     } else if (event instanceof QuarantinedEvent by) {
       quarantined.add(by.uniqueAddress().uid());
     } else if (event instanceof ThisActorSystemQuarantinedEvent of) {
-      quarantined.add(of.remoteAddress().uid());
+      UniqueAddress by = of.remoteAddress();
+      quarantined.add(by.uid());
+      agent.onQuarantinedBy(new ClusterNode(by.address().toString(), by.uid()));
     }
     quarantined.retainAll(members.keySet());
   }
@@ -83,6 +90,7 @@ final class PekkoCluster implements ClusterMembership {
       expelledAddresses.remove(node.address());
       agent.onRemoved(node);
     } else if (member.status().equals(MemberStatus.down())) {
+      Transport.of(system).expectQuarantine(node.uid());
       agent.onDowned(node);
     } else {
       agent.onMember(node);
@@ -94,6 +102,11 @@ final class PekkoCluster implements ClusterMembership {
   public boolean reaches(ClusterNode node) {
     return !quarantined.contains(node.uid())
         && cluster.failureDetector().isAvailable(member(node).address());
+  }
+
+  @Override
+  public boolean hasFailedMember() {
+    return hasFailedMember.getAsBoolean();
   }
 
   @Override

@@ -22,9 +22,12 @@ public final class DowningExamples {
         Stream.of(Cause.values()).map(cause -> new Expulsion(B, cause)).toList();
     return Map.of(
         "downing report",
-            bytes(new Report(A, -9, -1, 2, true, null, List.of(-7L, 8L), List.of(), List.of(B))),
+            bytes(
+                new Report(
+                    A, -9, -1, 2, true, false, null, List.of(-7L, 8L), List.of(), List.of(B))),
         "downing resignation",
-            bytes(new Report(A, -9, 1, 0, false, Cause.LEFT, List.of(), List.of(B), List.of())),
+            bytes(
+                new Report(A, -9, 1, 0, false, true, Cause.LEFT, List.of(), List.of(B), List.of())),
         "downing lease", bytes(new Verdict(A, -9, -1, 400, "", expelled)),
         "downing refusal", bytes(new Verdict(A, -9, 1, 0, "no", List.of())));
   }

@@ -132,6 +132,9 @@ class DowningIT {
       nodes.untilUp(0, 3);
       nodes.untilAllAnswer(0);
       assertThat(nodes.status(0).expulsions(Cause.CUT)).isEqualTo(2);
+      assertThat(
+              IntStream.range(0, 3).mapToObj(nodes::status).flatMap(one -> one.history().stream()))
+          .anyMatch(change -> change.what().contains(" cannot reach "));
     }
   }
 
@@ -170,6 +173,11 @@ class DowningIT {
       assertThat(PekkoRaft.get(nodes.get(3)).health().toCompletableFuture().join().ready())
           .isFalse();
       nodes.untilEnded(3);
+      nodes.until(
+          "the served Cluster has announced it",
+          () ->
+              IntStream.range(0, 3)
+                  .anyMatch(node -> nodes.status(node).expulsions(Cause.FOREIGN) == 1));
     }
   }
 

@@ -1,0 +1,54 @@
+package io.pekkoraft.downing.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.downing.ClusterNode;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.Expulsion.Cause;
+import io.pekkoraft.downing.NodeAgent.State;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(QuietLog.class)
+class DowningStatusTest {
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final DowningStatus status = DowningStatus.of(kit.system());
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  @Test
+  void only_a_node_that_has_ended_needs_a_restart() {
+    for (State state : State.values()) {
+      status.update(state, "of a test", 0);
+      assertThat(status.health().alive()).as("%s", state).isEqualTo(state != State.ENDED);
+    }
+  }
+
+  @Test
+  void an_expulsion_that_the_arbiter_and_the_agent_both_announce_counts_once() {
+    Expulsion expulsion = new Expulsion(new ClusterNode("a", 1), Cause.SILENT);
+    status.expelled(expulsion);
+    status.expelled(expulsion);
+    assertThat(status.expulsions(Cause.SILENT)).isOne();
+    assertThat(status.history()).extracting(Explanation.Change::what).hasSize(1);
+  }
+
+  @Test
+  void a_stuck_cut_is_announced_once_with_its_links() {
+    status.cut("a cannot reach b", true);
+    status.cut("a cannot reach b", true);
+    assertThat(status.isStuckAtCut()).isTrue();
+    status.cut("", false);
+    assertThat(status.isStuckAtCut()).isFalse();
+    assertThat(status.history())
+        .singleElement()
+        .satisfies(one -> assertThat(one.what()).contains("a cannot reach b", "its majority"));
+  }
+}
