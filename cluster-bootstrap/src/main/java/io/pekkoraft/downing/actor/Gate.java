@@ -5,6 +5,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -156,7 +157,7 @@ final class Gate implements Extension {
    * has to learn of the loss first, or it would never start the singleton again.
    */
   synchronized void revokeLeases() {
-    Set<String> lost = Set.copyOf(held.keySet());
+    Set<String> lost = new HashSet<>(held.keySet());
     Map<ActorPath, List<ActorRef>> byParent =
         actors.stream().collect(Collectors.groupingBy(actor -> actor.path().parent()));
     List<Runnable> holders = List.copyOf(held.values());
