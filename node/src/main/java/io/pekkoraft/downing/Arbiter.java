@@ -66,6 +66,7 @@ public final class Arbiter {
   private final Map<ClusterNode, Cause> barred = new LinkedHashMap<>();
   private final Map<String, Proposed> pending = new LinkedHashMap<>();
   private final Map<ClusterNode, Long> foreignSinceNanos = new HashMap<>();
+  private final Map<ClusterNode, Long> otherEpochSinceNanos = new HashMap<>();
   private final Map<ClusterNode, Long> resignedNanos = new HashMap<>();
 
   /**
@@ -110,7 +111,7 @@ public final class Arbiter {
     ClusterNode node = report.node();
     attendance.hear(report, roster.isAdmitted(node), nowNanos);
     if (isOfOtherEpoch(report)) {
-      bar(node, Cause.EPOCH); // New nodes may have joined its Cluster, and have to down it.
+      onOtherEpoch(node, nowNanos);
     }
     if (report.resigned() != null) {
       resignedNanos.putIfAbsent(node, nowNanos);
@@ -123,6 +124,17 @@ public final class Arbiter {
     report.departed().forEach(other -> bar(other, Cause.DOWNED));
     grantedNanos.put(node, nowNanos);
     return new Verdict(node, epoch, report.sentNanos(), leaseNanos, "", expelled);
+  }
+
+  /**
+   * New nodes may have joined the Cluster of such a node, and have to down it. But this group may
+   * be the leftover one, to which healthy nodes report during each election of their own group.
+   */
+  private void onOtherEpoch(ClusterNode node, long nowNanos) {
+    long sinceNanos = otherEpochSinceNanos.computeIfAbsent(node, first -> nowNanos);
+    if (roster.isAdmitted(node) || nowNanos - sinceNanos >= times.healWithinNanos()) {
+      bar(node, Cause.EPOCH);
+    }
   }
 
   private boolean isOfOtherEpoch(Report report) {
@@ -163,12 +175,13 @@ public final class Arbiter {
     resignedNanos.keySet().retainAll(barred.keySet());
     grantedNanos.keySet().removeIf(node -> !roster.isAdmitted(node));
     attendance.forgetSilentExcept(roster::isAdmitted, nowNanos);
+    Map<ClusterNode, Report> recent = attendance.recent(nowNanos);
+    otherEpochSinceNanos.keySet().retainAll(recent.keySet());
 
     if (!roster.belongsTo(epoch)) {
       takeOverRoster(present, nowNanos);
       return due(nowNanos);
     }
-    Map<ClusterNode, Report> recent = attendance.recent(nowNanos);
     barFailed(recent, nowNanos);
     admit(recent, nowNanos);
     barred.forEach(
@@ -239,7 +252,7 @@ public final class Arbiter {
   }
 
   private boolean isNew(ClusterNode node) {
-    return !roster.isAdmitted(node) && !isLeaving(node);
+    return !roster.isAdmitted(node) && !isLeaving(node) && !otherEpochSinceNanos.containsKey(node);
   }
 
   /** The reports of the nodes that get leases, the oldest node first. */

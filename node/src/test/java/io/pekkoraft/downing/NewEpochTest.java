@@ -9,6 +9,7 @@ import io.pekkoraft.downing.Expulsion.Cause;
 import io.pekkoraft.downing.NodeAgent.State;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The coordination group is restored, recovered or formed again while nodes keep running. */
@@ -95,7 +96,7 @@ class NewEpochTest {
     formAgain();
     Node fresh = world.cluster("x").get(0);
     old.forEach(node -> fresh.agent.onMember(node.id));
-    world.elapse(2000);
+    world.elapse(10_000);
     assertThat(fresh.downed).containsExactlyInAnyOrder(a.id, d.id, e.id);
     assertThat(fresh.agent.mayStart(world.now)).isTrue();
   }
@@ -110,6 +111,30 @@ class NewEpochTest {
     world.elapse(100);
     assertThat(d.runs()).isTrue();
     assertThat(d.downed).isEmpty();
+  }
+
+  @Test
+  void a_leftover_group_downs_no_node_that_reports_to_it_during_an_election() throws IOException {
+    DowningWorld leftover = new DowningWorld();
+    leftover.restore(leftover.backup());
+    leftover.elapse(1700);
+    Node founder = leftover.cluster("f").get(0);
+    List<Node> others = List.of(d, e); // Node a has the same UID as the founder.
+    others.forEach(node -> founder.agent.onMember(node.id));
+
+    // After two unanswered reports, a node reports to every configured address.
+    world.hasMajority = false;
+    world.elapse(600);
+    for (Node node : others) {
+      leftover.arbiter.onReport(
+          Objects.requireNonNull(node.agent.report(world.now)), leftover.leadership, leftover.now);
+    }
+    world.elect();
+    world.elapse(200);
+    leftover.elapse(200);
+
+    assertThat(old).allMatch(Node::runs);
+    assertThat(founder.downed).isEmpty();
   }
 
   @Test
