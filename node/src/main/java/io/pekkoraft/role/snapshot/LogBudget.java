@@ -103,9 +103,16 @@ public final class LogBudget {
    * @param stateIsComing see {@link Applying#needsMoreEntries}
    */
   public boolean holdsBack(boolean stateIsComing) {
-    return !isLeft()
-        && !applying.needsMoreEntries(stateIsComing)
-        && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
+    boolean fillsHeap =
+        !isLeft() && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
+    return (fillsHeap || fillsDisk()) && !applying.needsMoreEntries(stateIsComing);
+  }
+
+  /** A stopped member may take as much more of the disk as the log for an absent member may. */
+  private boolean fillsDisk() {
+    return applying.passedOverIndex() > 0
+        && log().unloadedBytes() - MAX_ROOMS * diskBytes() - mostBytes()
+            > node.settings().snapshots().keptLogBytes();
   }
 
   /**

@@ -17,7 +17,9 @@ import io.pekkoraft.message.NodeCommand.LogRead;
 import io.pekkoraft.message.NodeCommand.StateMachineFailed;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.RoleUnderTest;
+import io.pekkoraft.role.SnapshotSettings;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,9 +33,8 @@ class StoppedFollowerLogTest {
   private static final long ROOM = 4 * LogEntry.heapBytes(COMMAND);
 
   private final LogEntry[] log = new LogEntry[300];
-  private final RoleUnderTest node =
-      new RoleUnderTest(RoleUnderTest.settings(16, ROOM), 0, "a", "b", "c");
   private final SnapshotDescriptor commit;
+  private RoleUnderTest node;
 
   StoppedFollowerLogTest() {
     for (int index = 1; index <= log.length; index++) {
@@ -41,7 +42,13 @@ class StoppedFollowerLogTest {
     }
     var members = RoleUnderTest.configuration("a", "b", "c");
     commit = new SnapshotDescriptor(log[0].position(), log[0].hash(), members, "", 0, "");
-    node.recover(List.of(new LogBatch(new HardState(1, null), commit, 0, List.of())));
+    node = recovered(RoleUnderTest.settings(16, ROOM));
+  }
+
+  private RoleUnderTest recovered(NodeSettings settings) {
+    RoleUnderTest member = new RoleUnderTest(settings, 0, "a", "b", "c");
+    member.recover(List.of(new LogBatch(new HardState(1, null), commit, 0, List.of())));
+    return member;
   }
 
   private void put(int index, LogEntry.Kind kind, byte[] payload) {
@@ -85,6 +92,14 @@ class StoppedFollowerLogTest {
     node.deliver(new StateMachineFailed(1, new IOException("no room for another damaged store")));
     assertThat(offerThrough(300)).isGreaterThan(150);
     assertThat(node.state().log().retainedBytes()).isLessThan(5 * ROOM);
+  }
+
+  @Test
+  void its_commands_take_no_more_of_the_disk_than_the_kept_log_may() {
+    SnapshotSettings keepsFifty = new SnapshotSettings(null, null, 1, 50 * COMMAND);
+    node = recovered(RoleUnderTest.settings(16, ROOM).with(keepsFifty));
+    node.deliver(new StateMachineFailed(1, new IOException("no room for another damaged store")));
+    assertThat(offerThrough(300)).isBetween(50L, 90L);
   }
 
   /** The others may have stopped too, and need this member to commit a skip. */
