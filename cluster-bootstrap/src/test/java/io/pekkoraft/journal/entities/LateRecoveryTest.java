@@ -1,0 +1,53 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
+import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** A recovery is sent by two routes, and the first copy arrives after the entity has moved. */
+class LateRecoveryTest {
+
+  @Test
+  void a_late_copy_of_a_recovery_fails_the_newer_instance_and_loses_no_event() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      ApplicationCluster cluster = entities.cluster();
+      String leader = entities.leader();
+      String first = cluster.others(leader).get(0);
+      String second = cluster.others(leader).get(1);
+      cluster.names().forEach(entities::awaitReady);
+      entities.await(entities.diary(leader, "1").append("one"));
+
+      // The link to the leader stalls just as the recovery is sent, and later delivers everything.
+      boolean[] isStalled = {false};
+      cluster
+          .network()
+          .hold(
+              flight -> {
+                isStalled[0] |= flight.is(PeerMessage.ForwardProposal.class);
+                return isStalled[0]
+                    && List.of(flight.from().name(), flight.to().name())
+                        .containsAll(List.of(first, leader));
+              });
+      Diary older = entities.diary(first, "1");
+      assertThat(entities.await(older.read())).isEqualTo("one");
+      Diary newer = entities.diary(second, "1");
+      assertThat(entities.await(newer.read())).isEqualTo("one");
+      cluster.network().holdNothing();
+      cluster.network().releaseAll();
+      cluster.elapse(Duration.ofSeconds(1));
+
+      assertThat(entities.await(older.append(" two"))).isEqualTo("one two");
+      CompletableFuture<String> deposed = newer.append(" fork");
+      cluster.await("the newer instance fails", LIMIT, newer::isStopped);
+      assertThat(deposed).isNotDone();
+      assertThat(entities.await(entities.diary(second, "1").read())).isEqualTo("one two");
+    }
+  }
+}
