@@ -6,6 +6,7 @@ import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.client.RemoteClient;
+import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.cluster.address.Candidates;
 import io.pekkoraft.cluster.config.AddressSettings;
 import io.pekkoraft.cluster.config.ContactPoints;
@@ -72,15 +73,20 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
    *     message says what to set
    */
   public static DistantGroup at(ActorSystem<?> system, String group, String... processes) {
+    return at(system, group, List.of(processes), WeakReads.IN_TURN);
+  }
+
+  private static DistantGroup at(
+      ActorSystem<?> system, String group, Collection<String> processes, WeakReads weakReads) {
     RemotingCheck.check(system);
-    Set<String> addresses = new TreeSet<>(List.of(processes));
+    Set<String> addresses = new TreeSet<>(processes);
     if (addresses.isEmpty()) {
       throw new IllegalArgumentException("give the address of at least one member");
     }
     addresses.forEach(DistantGroup::checkAddress);
     return new DistantGroup(
         new RemoteClient(
-            system, group, () -> CompletableFuture.completedFuture(addresses), SESSION));
+            system, group, () -> CompletableFuture.completedFuture(addresses), SESSION, weakReads));
   }
 
   private static void checkAddress(String process) {
@@ -104,6 +110,10 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
    * @throws OperatorException if the configuration is wrong; the message names the setting
    */
   public static DistantGroup find(ActorSystem<?> system, String group) {
+    return find(system, group, WeakReads.IN_TURN);
+  }
+
+  static DistantGroup find(ActorSystem<?> system, String group, WeakReads weakReads) {
     NodeConfiguration configuration = NodeConfiguration.of(system.settings().config());
     OwnAddress own = OwnAddress.of(system);
     if (configuration.addresses().from() == AddressSettings.From.CONFIGURATION) {
@@ -115,11 +125,11 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
                 + group
                 + "' cannot be found.");
       }
-      return at(system, group, listed.toArray(new String[0]));
+      return at(system, group, listed, weakReads);
     }
     RemotingCheck.check(system);
     Candidates candidates = ContactPoints.of(system, configuration.addresses(), own.text());
-    return new DistantGroup(new RemoteClient(system, group, candidates::look, SESSION));
+    return new DistantGroup(new RemoteClient(system, group, candidates::look, SESSION, weakReads));
   }
 
   /**

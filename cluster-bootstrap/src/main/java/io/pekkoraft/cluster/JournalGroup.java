@@ -3,6 +3,7 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.cluster.config.JournalConfiguration;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.LocalMember;
@@ -196,7 +197,7 @@ public final class JournalGroup implements SystemGroup {
   }
 
   private Started connect(@Nullable LocalMember witness) {
-    RaftClient remote = DistantGroup.find(here.system(), name()).withoutSession();
+    RaftClient remote = findMembers().withoutSession();
     return new Started(newClient(remote), remote, witness, null);
   }
 
@@ -218,8 +219,13 @@ public final class JournalGroup implements SystemGroup {
     return new Started(newClient(group), group, member, store);
   }
 
+  /** A replay reads page after page, so one member that is behind would delay every long replay. */
+  private DistantGroup findMembers() {
+    return DistantGroup.find(here.system(), name(), WeakReads.AT_LEADER);
+  }
+
   private MemberWithFallback.Remote findOthers() {
-    DistantGroup others = DistantGroup.find(here.system(), name());
+    DistantGroup others = findMembers();
     return new MemberWithFallback.Remote(others.withoutSession(), others::close);
   }
 

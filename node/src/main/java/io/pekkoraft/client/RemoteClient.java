@@ -63,7 +63,8 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
       ActorSystem<?> system,
       String group,
       Supplier<? extends CompletionStage<Set<String>>> candidates,
-      Duration timeToLive) {
+      Duration timeToLive,
+      WeakReads weakReads) {
     NameRules.check("a group's name", group);
     this.scheduler = ClientScheduler.of(system);
     this.timeToLive = timeToLive;
@@ -93,6 +94,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
             queue,
             maxRequests,
             candidates,
+            weakReads,
             new RemoteClientActor.Listener() {
               @Override
               public void polled(@Nullable String reason) {

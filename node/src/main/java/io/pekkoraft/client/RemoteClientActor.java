@@ -85,6 +85,7 @@ final class RemoteClientActor {
       RequestQueue queue,
       int maxSent,
       Supplier<? extends CompletionStage<Set<String>>> candidates,
+      WeakReads weakReads,
       Listener listener) {
     this.self = self;
     this.clients = Clients.of(system);
@@ -92,7 +93,8 @@ final class RemoteClientActor {
     this.candidates = candidates;
     this.listener = listener;
     this.number = clients.add(self);
-    this.group = new RemoteGroup(groupName, queue, this::endpoint);
+    this.group =
+        new RemoteGroup(groupName, system.address().toString(), weakReads, queue, this::endpoint);
     this.window =
         new SendWindow(
             maxSent,
@@ -121,6 +123,7 @@ final class RemoteClientActor {
       RequestQueue queue,
       int maxSent,
       Supplier<? extends CompletionStage<Set<String>>> candidates,
+      WeakReads weakReads,
       Listener listener) {
     ActorRef<Object> started =
         system.systemActorOf(
@@ -136,6 +139,7 @@ final class RemoteClientActor {
                                     queue,
                                     maxSent,
                                     candidates,
+                                    weakReads,
                                     listener)
                                 .behavior())),
             actorName,

@@ -22,6 +22,8 @@ final class RemoteGroup {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteGroup.class);
 
   private final String name;
+  private final String ownProcess;
+  private final WeakReads weakReads;
   private final RequestQueue queue;
   private final Function<String, Consumer<ClientMessage>> endpoints;
 
@@ -42,13 +44,20 @@ final class RemoteGroup {
   private long turn;
 
   /**
+   * @param ownProcess the Artery address of the client's process
    * @param queue holds the epoch, where other threads can read it
    * @param endpoints how to send to a process; throws {@link IllegalArgumentException} if the text
    *     is not an address
    */
   RemoteGroup(
-      String name, RequestQueue queue, Function<String, Consumer<ClientMessage>> endpoints) {
+      String name,
+      String ownProcess,
+      WeakReads weakReads,
+      RequestQueue queue,
+      Function<String, Consumer<ClientMessage>> endpoints) {
     this.name = name;
+    this.ownProcess = ownProcess;
+    this.weakReads = weakReads;
     this.queue = queue;
     this.endpoints = endpoints;
   }
@@ -231,7 +240,8 @@ final class RemoteGroup {
 
   /**
    * The leader; or, if the client has not reached it for two election timeouts, a member that knows
-   * the leader and can forward to it. Null if there is neither.
+   * the leader and can forward to it. Null if there is neither. A member in the client's own
+   * process does not count, because it uses the same connection.
    */
   @Nullable RemoteMember routeToLeader() {
     RemoteMember direct = contacts.get(leader);
@@ -241,7 +251,7 @@ final class RemoteGroup {
     }
     if (round - leaderSeenInRound > 2 * RemoteMember.POLLS_UNTIL_LOST) {
       for (RemoteMember contact : contacts.values()) {
-        if (serves(contact) && contact.knowsLeader) {
+        if (serves(contact) && contact.knowsLeader && !contact.process.equals(ownProcess)) {
           return contact;
         }
       }
@@ -249,8 +259,12 @@ final class RemoteGroup {
     return null;
   }
 
-  /** Each reachable member in turn; null if there is none. */
+  /** The member for the next weak read; null if none is reachable. */
   @Nullable RemoteMember nextMember() {
+    RemoteMember preferred = weakReads == WeakReads.AT_LEADER ? routeToLeader() : null;
+    if (preferred != null) {
+      return preferred;
+    }
     List<RemoteMember> reachable =
         contacts.values().stream()
             .filter(contact -> serves(contact) && members.contains(contact.process))

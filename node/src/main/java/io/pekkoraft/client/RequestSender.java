@@ -21,8 +21,8 @@ import java.util.Map;
 
 /**
  * Sends the requests of a remote client, and completes them with the members' answers. Commands,
- * linearizable reads and lease reads go to the leader; other reads go to all members in turn. A
- * request waits here while there is no such member, or no room in the {@link SendWindow}. Used by
+ * linearizable reads and lease reads go to the leader; other reads go where {@link WeakReads} says.
+ * A request waits here while there is no such member, or no room in the {@link SendWindow}. Used by
  * one actor.
  */
 final class RequestSender {

@@ -144,12 +144,7 @@ public final class MemberWithFallback implements RaftClient {
     @Override
     public CompletionStage<ReadOutcome> read(
         byte[] query, ReadConsistency consistency, Duration timeout) {
-      return send(
-          ABANDONED_READ,
-          to ->
-              to != member && consistency instanceof ReadConsistency.NotBefore least
-                  ? readRemotely(bound(to), query, least, timeout)
-                  : bound(to).read(query, consistency, timeout));
+      return send(ABANDONED_READ, to -> bound(to).read(query, consistency, timeout));
     }
 
     private RaftClient bound(RaftClient to) {
@@ -177,26 +172,6 @@ public final class MemberWithFallback implements RaftClient {
       var unused = answer.whenComplete((result, failure) -> settle(request, result, failure));
       return request.result;
     }
-  }
-
-  /**
-   * A remote client sends such reads to all members in turn, including the one that cannot serve.
-   * So the leader is asked first. If the entry is not committed yet, any member may wait for it,
-   * but only briefly.
-   */
-  private CompletionStage<ReadOutcome> readRemotely(
-      RaftClient others, byte[] query, ReadConsistency.NotBefore least, Duration timeout) {
-    long deadline = scheduler.monotonicNanos() + timeout.toNanos();
-    return others
-        .read(query, ReadConsistency.linearizable(), timeout)
-        .thenCompose(
-            outcome -> {
-              if (outcome instanceof ReadOutcome.Answered old && old.index() < least.index()) {
-                long left = Math.min(deadline - scheduler.monotonicNanos(), PATIENCE.toNanos());
-                return others.read(query, least, Duration.ofNanos(left));
-              }
-              return CompletableFuture.completedFuture(outcome);
-            });
   }
 
   /** Returns where the request has to go. */

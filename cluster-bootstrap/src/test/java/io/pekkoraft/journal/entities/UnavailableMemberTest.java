@@ -138,6 +138,14 @@ class UnavailableMemberTest {
   }
 
   @Test
+  void entities_go_on_when_their_member_hears_the_leader_but_is_not_heard() {
+    Diary diary = entities.diary(node, "1");
+    entities.await(diary.read());
+    cluster.cutOneWay(node, leader);
+    assertThat(within(Duration.ofSeconds(9), diary.append(" two"))).isEqualTo("one two");
+  }
+
+  @Test
   void a_live_query_hears_of_events_that_its_member_does_not_apply() {
     Diary writer = entities.diary(leader, "1");
     entities.await(writer.read());

@@ -6,6 +6,7 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.client.RemoteClient;
+import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.host.RaftNodeSettings;
 import io.pekkoraft.log.Configuration;
@@ -192,7 +193,8 @@ final class SharedSwarm {
               system,
               GROUP.group(),
               () -> CompletableFuture.completedFuture(known),
-              Duration.ofMinutes(1));
+              Duration.ofMinutes(1),
+              WeakReads.IN_TURN);
       structures = RaftStructures.of(system, client, TIME_TO_LIVE);
     }
     clients.put(
