@@ -240,8 +240,7 @@ final class RemoteGroup {
 
   /**
    * The leader; or, if the client has not reached it for two election timeouts, a member that knows
-   * the leader and can forward to it. Null if there is neither. A member in the client's own
-   * process does not count, because it uses the same connection.
+   * the leader and can forward to it. Null if there is neither.
    */
   @Nullable RemoteMember routeToLeader() {
     RemoteMember direct = contacts.get(leader);
@@ -251,12 +250,23 @@ final class RemoteGroup {
     }
     if (round - leaderSeenInRound > 2 * RemoteMember.POLLS_UNTIL_LOST) {
       for (RemoteMember contact : contacts.values()) {
-        if (serves(contact) && contact.knowsLeader && !contact.process.equals(ownProcess)) {
+        if (canForward(contact)) {
           return contact;
         }
       }
     }
     return null;
+  }
+
+  /**
+   * A witness is not among the {@link #members}, and forwards nothing. A member in the client's own
+   * process would use the same connection as the client.
+   */
+  private boolean canForward(RemoteMember contact) {
+    return serves(contact)
+        && contact.knowsLeader
+        && members.contains(contact.process)
+        && !contact.process.equals(ownProcess);
   }
 
   /** The member for the next weak read; null if none is reachable. */
