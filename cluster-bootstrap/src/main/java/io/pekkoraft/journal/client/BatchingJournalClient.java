@@ -68,7 +68,8 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletionStage<Long> open(String id) {
     if (!settings.fenceByRecovery()) {
-      return eventsOf(id, 1, 0, 0, ReadConsistency.linearizable()).thenApply(JournalPage::last);
+      return eventsOf(id, 1, 0, 0, ReadConsistency.linearizable())
+          .thenApply(page -> known(Kind.EVENTS, id, page).last());
     }
     return sender.submit(
         Kind.EVENTS, id, 0, 0, (count, none) -> new JournalOperation.Open(id, count));
@@ -77,11 +78,11 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletionStage<Void> write(String id, long follows, List<EntityEvent> events) {
     boolean asOwner = settings.fenceByRecovery();
-    return change(
-        Kind.EVENTS,
-        id,
-        0,
-        (count, none) -> new JournalOperation.Append(id, count, asOwner, follows, events));
+    ChangeSender.Steps append =
+        (count, none) -> new JournalOperation.Append(id, count, asOwner, follows, events);
+    return asOwner || follows == 0
+        ? change(Kind.EVENTS, id, 0, append)
+        : successor(Kind.EVENTS, id, 0, append);
   }
 
   @Override
@@ -155,7 +156,7 @@ public final class BatchingJournalClient implements JournalClient {
   public CompletionStage<Optional<EntityState>> getState(String id) {
     return reader
         .read(() -> new PageQuery.StateOf(id), ReadConsistency.linearizable(), EntityState::read)
-        .thenApply(page -> page.items().stream().findFirst());
+        .thenApply(page -> known(Kind.STATE, id, page).items().stream().findFirst());
   }
 
   @Override
@@ -172,11 +173,25 @@ public final class BatchingJournalClient implements JournalClient {
   private CompletionStage<Void> putState(
       String id, long revision, @Nullable SerializedValue value, String tag) {
     long now = link.timeOfDayMicros() / 1000;
-    return change(
-        Kind.STATE,
-        id,
-        revision,
-        (count, next) -> new JournalOperation.PutState(id, count, next, value, tag, now));
+    ChangeSender.Steps put =
+        (count, next) -> new JournalOperation.PutState(id, count, next, value, tag, now);
+    return revision <= 1
+        ? change(Kind.STATE, id, revision, put)
+        : successor(Kind.STATE, id, revision, put);
+  }
+
+  private CompletionStage<Void> successor(
+      Kind kind, String id, long first, ChangeSender.Steps steps) {
+    return sender.submitSuccessor(kind, id, first, steps).thenAccept(value -> {});
+  }
+
+  /** Notes that the page has the present state of an id, unless its epoch is over. */
+  private <T> JournalPage<T> known(Kind kind, String id, JournalPage<T> page) {
+    GroupEpoch present = link.epoch();
+    if (page.epoch() == present.number()) {
+      present.know(new PendingChange.Lane(kind, id));
+    }
+    return page;
   }
 
   private CompletionStage<Void> change(Kind kind, String id, long first, ChangeSender.Steps steps) {

@@ -68,18 +68,28 @@ final class ChangeSender {
    */
   CompletableFuture<Long> submit(
       PendingChange.Kind kind, String id, long first, int snapshotBytes, Steps steps) {
+    return submit(new PendingChange.Lane(kind, id), first, snapshotBytes, false, steps);
+  }
+
+  /**
+   * Submits a change that only the number of its predecessor protects. Numbers repeat after a
+   * restore, so it fails unless this process has read or written the id in the present epoch.
+   */
+  CompletableFuture<Long> submitSuccessor(
+      PendingChange.Kind kind, String id, long first, Steps steps) {
+    return submit(new PendingChange.Lane(kind, id), first, 0, true, steps);
+  }
+
+  private CompletableFuture<Long> submit(
+      PendingChange.Lane lane, long first, int snapshotBytes, boolean isSuccessor, Steps steps) {
     PendingChange change;
     boolean startsTicking;
     synchronized (this) {
       GroupEpoch epoch = link.epoch(); // first, so that the count is above its first count
       long count = link.nextCount(); // under the lock, so that counts grow within a lane
-      change =
-          new PendingChange(
-              new PendingChange.Lane(kind, id),
-              epoch,
-              snapshotBytes,
-              value -> steps.make(count, value));
-      JournalRequestException refusal = admit(change, first);
+      change = new PendingChange(lane, epoch, snapshotBytes, value -> steps.make(count, value));
+      JournalRequestException refusal =
+          isSuccessor && epoch.mayBeOutdated(lane) ? epochChanged(change) : admit(change, first);
       if (refusal != null) {
         failures.merge(refusal.reason(), 1L, Long::sum);
         return CompletableFuture.failedFuture(refusal);
@@ -229,6 +239,7 @@ final class ChangeSender {
   private void answered(PendingChange change, OperationResult result, List<Runnable> completions) {
     switch (result.code()) {
       case DONE -> {
+        change.epoch.know(change.lane);
         queue.end(change);
         completions.add(() -> change.result.complete(result.value()));
       }
@@ -270,8 +281,7 @@ final class ChangeSender {
       PendingChange change, Outcome outcome, boolean isEpochOver, List<Runnable> completions) {
     JournalRequestException failure;
     if (isEpochOver) {
-      String why = "The journal was recovered, restored or formed again. Recover the entity.";
-      failure = failure(change, Reason.EPOCH_CHANGED, why);
+      failure = epochChanged(change);
     } else if (outcome instanceof Outcome.Committed) {
       String why = "The members cannot read it. They may run an older release.";
       failure = failure(change, Reason.INVALID, why);
@@ -329,6 +339,11 @@ final class ChangeSender {
     queue.end(change);
     failures.merge(failure.reason(), 1L, Long::sum);
     completions.add(() -> change.result.completeExceptionally(failure));
+  }
+
+  private static JournalRequestException epochChanged(PendingChange change) {
+    String why = "The journal was recovered, restored or formed again. Recover the entity.";
+    return failure(change, Reason.EPOCH_CHANGED, why);
   }
 
   private static JournalRequestException invalid(PendingChange change, RuntimeException cause) {

@@ -67,7 +67,8 @@ final class GroupLink {
   }
 
   Duration attemptTimeout(long deadline) {
-    return Duration.ofNanos(Math.min(nanosUntil(deadline), ATTEMPT.toNanos()));
+    long longest = Math.min(ATTEMPT.toNanos(), timeout.toNanos() / 2); // leaves time for a retry
+    return Duration.ofNanos(Math.min(nanosUntil(deadline), longest));
   }
 
   /** Runs {@code task} after a delay, or {@code ended} if the actor system ends first. */

@@ -1,0 +1,78 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
+import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/**
+ * An entity on node b, which has no member, outlives the loss of its last write. A new instance on
+ * node a then stores another write with the same number.
+ */
+class OutlivedRestoreTest {
+  private static final String MEMBERS =
+      "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]\n";
+  private static final ApplicationTestKit WITH_CLIENT =
+      KIT.processes(2)
+          .config("a", MEMBERS)
+          .config("b", MEMBERS + "pekko-raft.node { id = \"\", data-dir = \"\" }");
+
+  @Test
+  void a_durable_state_from_before_does_not_replace_a_confirmed_update() {
+    try (SimulatedEntities entities = SimulatedEntities.start(WITH_CLIENT)) {
+      Note old = entities.note("b", "1");
+      entities.await(old.append("lost"));
+      beginNewEpoch(entities);
+      entities.await(entities.note("a", "1").append("confirmed"));
+
+      CompletableFuture<String> written = old.append(" more");
+      entities.cluster().await("the write ends", LIMIT, () -> written.isDone() || old.isStopped());
+      assertThat(entities.await(entities.note("a", "1").read())).isEqualTo("confirmed");
+      assertThat(entities.await(entities.note("b", "1").append(" again")))
+          .isEqualTo("confirmed again");
+    }
+  }
+
+  @Test
+  void an_event_sourced_entity_from_before_stores_no_event() {
+    assertStoresNoEvent(WITH_CLIENT);
+  }
+
+  @Test
+  void it_stores_none_without_the_fence_by_recovery_either() {
+    assertStoresNoEvent(WITH_CLIENT.config("pekko-raft.journal.fence-by-recovery = off"));
+  }
+
+  private static void assertStoresNoEvent(ApplicationTestKit kit) {
+    try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
+      Diary old = entities.diary("b", "1");
+      entities.await(old.append("lost"));
+      beginNewEpoch(entities);
+      entities.await(entities.diary("a", "1").append("confirmed"));
+
+      CompletableFuture<String> written = old.append(" more");
+      entities.cluster().await("the write ends", LIMIT, () -> written.isDone() || old.isStopped());
+      assertThat(entities.await(entities.diary("a", "1").read())).isEqualTo("confirmed");
+      assertThat(entities.await(entities.diary("b", "1").append(" again")))
+          .isEqualTo("confirmed again");
+    }
+  }
+
+  /** This is like the restore of an empty backup. Node b notices it by an unrelated read. */
+  private static void beginNewEpoch(SimulatedEntities entities) {
+    ApplicationCluster cluster = entities.cluster();
+    cluster.crash("a");
+    cluster.machine("a").disk().wipe();
+    cluster.start("a");
+    entities.awaitReady("a");
+    entities.await(
+        cluster.on(
+            "b",
+            system -> RaftReadJournal.get(system).currentLastSequenceNumberByPersistenceId("x")));
+  }
+}
