@@ -239,7 +239,9 @@ final class ChangeSender {
   private void answered(PendingChange change, OperationResult result, List<Runnable> completions) {
     switch (result.code()) {
       case DONE -> {
-        change.epoch.know(change.lane);
+        if (isProtectedByNumberAlone(change.lane.kind())) {
+          change.epoch.know(change.lane);
+        }
         queue.end(change);
         completions.add(() -> change.result.complete(result.value()));
       }
@@ -274,6 +276,11 @@ final class ChangeSender {
         fail(change, failure(change, Reason.FENCED, why), completions);
       }
     }
+  }
+
+  private boolean isProtectedByNumberAlone(PendingChange.Kind kind) {
+    return kind == PendingChange.Kind.STATE
+        || (kind == PendingChange.Kind.EVENTS && !settings.fenceByRecovery());
   }
 
   /** Ends a change whose command had no results, unless another attempt can help. */
@@ -342,7 +349,9 @@ final class ChangeSender {
   }
 
   private static JournalRequestException epochChanged(PendingChange change) {
-    String why = "The journal was recovered, restored or formed again. Recover the entity.";
+    String why =
+        "The journal was recovered, restored or formed again. Recover the entity or read the state"
+            + " on this node, or restart the node.";
     return failure(change, Reason.EPOCH_CHANGED, why);
   }
 

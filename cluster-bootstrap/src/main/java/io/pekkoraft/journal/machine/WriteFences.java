@@ -37,6 +37,9 @@ final class WriteFences {
     if (write.follows() != head.highest && !mayBeginAnywhere(head, batch)) {
       return new OperationResult(OperationResult.Code.CONFLICT, head.highest);
     }
+    if (write.asOwner() && write.follows() > 0 && mayBeOutdated(head, batch)) {
+      return fenced(head); // a restored history can have the same owner and length as a lost one
+    }
     return null;
   }
 
