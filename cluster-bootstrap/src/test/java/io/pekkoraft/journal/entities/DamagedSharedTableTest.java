@@ -4,6 +4,7 @@ import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.LIMIT;
 import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.PATIENT;
 import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.await;
 import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.member;
+import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.readFromOwnMember;
 import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.ready;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,11 +30,11 @@ class DamagedSharedTableTest {
       await(diary.append("stored"));
       await(member(b).snapshot(LIMIT));
       await(diary.append(" logged"));
-      await(new Diary(ready(a), "1").read());
+      readFromOwnMember(a);
       systems.kill("b");
       Path store = systems.data("b").resolve("group-journal/store");
       Files.move(store, directory.resolve("lost"));
-      await(new Diary(ready(systems.start("b", PATIENT)), "1").read());
+      readFromOwnMember(systems.start("b", PATIENT));
       systems.kill("b");
 
       try (var files = Files.newDirectoryStream(store.resolveSibling("snapshots"), "file-*")) {
@@ -45,8 +46,9 @@ class DamagedSharedTableTest {
       }
       Files.move(store, directory.resolve("damaged"));
 
-      assertThat(await(new Diary(ready(systems.start("b", PATIENT)), "1").read()))
-          .isEqualTo("stored logged");
+      b = systems.start("b", PATIENT);
+      readFromOwnMember(b);
+      assertThat(await(new Diary(b, "1").read())).isEqualTo("stored logged");
     }
   }
 }

@@ -4,11 +4,15 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.INCLUDE;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.cluster.LostMajority;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.client.BatchingJournalClient;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClientSettings;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import java.io.IOException;
@@ -188,24 +192,28 @@ class EntitiesOnRocksDbTest {
       ActorSystem<?> leader = name.equals("a") ? a : b;
       Path store = systems.data(name).resolve("group-journal/store");
 
-      await(new Diary(ready(leader), "1").read()); // the commit has to hold the event
+      readFromOwnMember(leader); // the commit has to hold the event
       await(member(leader).snapshot(LIMIT));
       damage(store, ".sst");
       assertThat(await(new Diary(leader, "1").read())).isEqualTo(text);
+      readFromOwnMember(leader);
       assertThat(store.resolve("damaged-1-format")).exists();
 
       Note note = new Note(leader, "1");
       await(note.append(text));
-      await(new Note(leader, "1").read()); // it may follow now, and has to apply before it commits
+      readFromOwnMember(leader); // it may follow now, and has to apply before it commits
       await(member(leader).snapshot(LIMIT));
       damage(store, ".sst");
       assertThat(await(note.append("!"))).isEqualTo(text + "!"); // reads the stored revision
       assertThat(await(new Note(leader, "1").read())).isEqualTo(text + "!");
+      readFromOwnMember(leader);
       assertThat(store.resolve("damaged-2-format")).exists();
 
       systems.kill(name);
       damage(store, "place");
-      assertThat(await(new Diary(systems.start(name, PATIENT), "1").read())).isEqualTo(text);
+      ActorSystem<?> restarted = systems.start(name, PATIENT);
+      assertThat(await(new Diary(restarted, "1").read())).isEqualTo(text);
+      readFromOwnMember(restarted);
       assertThat(store.resolve("damaged-3-format")).exists();
     }
   }
@@ -226,8 +234,23 @@ class EntitiesOnRocksDbTest {
   }
 
   private static void assertEntities(ActorSystem<?> system, String events) throws Exception {
-    assertThat(await(new Diary(ready(system), "1").read())).isEqualTo(events);
+    readFromOwnMember(system);
+    assertThat(await(new Diary(system, "1").read())).isEqualTo(events);
     assertThat(await(new Note(system, "1").read())).isEqualTo("note");
+  }
+
+  /**
+   * Waits until the system's member has caught up, and has read a diary from its store. An entity
+   * does not show that, because it may use the other member.
+   */
+  static void readFromOwnMember(ActorSystem<?> system) throws Exception {
+    JournalClientSettings settings = JournalClientSettings.of(LIMIT, 1 << 20);
+    JournalClient client = new BatchingJournalClient(system, member(ready(system)), settings);
+    try {
+      await(client.eventsOf("Diary|1", 1, Long.MAX_VALUE, 10, ReadConsistency.linearizable()));
+    } finally {
+      client.close();
+    }
   }
 
   static ActorSystem<?> ready(ActorSystem<?> system) throws Exception {
