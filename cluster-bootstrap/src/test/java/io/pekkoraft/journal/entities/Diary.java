@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.typed.DeleteEventsCompleted;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryFailed;
+import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
@@ -25,6 +26,7 @@ final class Diary {
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
   private final CompletableFuture<Long> deletedTo = new CompletableFuture<>();
   private final ActorRef<Append> entity;
+  private volatile boolean hasLoadedSnapshot;
 
   Diary(ActorSystem<?> system, String id) {
     this(system, id, RetentionCriteria.disabled());
@@ -44,6 +46,10 @@ final class Diary {
 
   CompletableFuture<String> read() {
     return append();
+  }
+
+  boolean hasLoadedSnapshot() {
+    return hasLoadedSnapshot;
   }
 
   boolean isStopped() {
@@ -87,6 +93,22 @@ final class Diary {
     @Override
     public RetentionCriteria retentionCriteria() {
       return retention;
+    }
+
+    @Override
+    public SnapshotAdapter<String> snapshotAdapter() {
+      return new SnapshotAdapter<>() {
+        @Override
+        public Object toJournal(String text) {
+          return text;
+        }
+
+        @Override
+        public String fromJournal(Object stored) {
+          hasLoadedSnapshot = true;
+          return (String) stored;
+        }
+      };
     }
 
     @Override

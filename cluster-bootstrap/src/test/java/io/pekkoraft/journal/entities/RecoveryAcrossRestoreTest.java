@@ -1,0 +1,93 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
+import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
+import org.junit.jupiter.api.Test;
+
+/**
+ * An entity on node b, which has no member, has loaded its snapshot when the group loses its data.
+ * The rest of its recovery is answered by the new group, which has another history of that id.
+ */
+class RecoveryAcrossRestoreTest {
+  private static final String MEMBERS =
+      "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]\n";
+  private static final ApplicationTestKit WITH_CLIENT =
+      KIT.processes(2)
+          .config("a", MEMBERS)
+          .config("b", MEMBERS + "pekko-raft.node { id = \"\", data-dir = \"\" }");
+  private static final RetentionCriteria RETENTION = RetentionCriteria.snapshotEvery(1, 2);
+
+  @Test
+  void an_entity_that_is_slow_to_deserialize_its_snapshot_does_not_replace_a_confirmed_event() {
+    String loads = "pekko.actor.default-blocking-io-dispatcher";
+    ApplicationTestKit kit =
+        WITH_CLIENT.config("pekko-raft.journal.snapshots.load-dispatcher = " + loads);
+    try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
+      ApplicationCluster cluster = entities.cluster();
+      saveSnapshot(entities);
+      cluster.machine("b").hang(loads::equals);
+      Diary old = cluster.on("b", system -> new Diary(system, "1", RETENTION));
+      cluster.elapse(Duration.ofMillis(500)); // the snapshot arrives
+      beginOtherHistory(entities);
+      readOnClient(entities);
+      cluster.machine("b").hangNoMore();
+
+      assertKeepsConfirmedEvent(entities, old);
+    }
+  }
+
+  @Test
+  void without_the_fence_an_entity_that_waits_for_its_highest_number_replaces_none_either() {
+    ApplicationTestKit kit = WITH_CLIENT.config("pekko-raft.journal.fence-by-recovery = off");
+    try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
+      ApplicationCluster cluster = entities.cluster();
+      saveSnapshot(entities);
+      Diary old = cluster.on("b", system -> new Diary(system, "1", RETENTION));
+      cluster.await("the snapshot is loaded", LIMIT, old::hasLoadedSnapshot);
+      cluster.isolate("b");
+      beginOtherHistory(entities);
+      cluster.heal();
+
+      assertKeepsConfirmedEvent(entities, old);
+    }
+  }
+
+  private static void saveSnapshot(SimulatedEntities entities) {
+    ApplicationCluster cluster = entities.cluster();
+    entities.await(cluster.on("a", system -> new Diary(system, "1", RETENTION)).append("lost"));
+    readOnClient(entities);
+    cluster.elapse(Duration.ofSeconds(1)); // time for the snapshot
+  }
+
+  private static void readOnClient(SimulatedEntities entities) {
+    ApplicationCluster cluster = entities.cluster();
+    entities.await(
+        cluster.on(
+            "b",
+            system -> RaftReadJournal.get(system).currentLastSequenceNumberByPersistenceId("x")));
+  }
+
+  private static void beginOtherHistory(SimulatedEntities entities) {
+    ApplicationCluster cluster = entities.cluster();
+    cluster.crash("a");
+    cluster.machine("a").disk().wipe();
+    cluster.start("a");
+    entities.awaitReady("a");
+    entities.await(entities.diary("a", "1").append("confirmed"));
+  }
+
+  private static void assertKeepsConfirmedEvent(SimulatedEntities entities, Diary old) {
+    CompletableFuture<String> written = old.append(" more");
+    entities.cluster().await("the write ends", LIMIT, () -> written.isDone() || old.isStopped());
+    entities.cluster().elapse(Duration.ofSeconds(1)); // time for a snapshot
+    assertThat(entities.await(entities.diary("a", "1").read())).isEqualTo("confirmed");
+  }
+}
