@@ -32,7 +32,7 @@ final class JournalMeters {
         .register(registry);
     for (JournalRequestException.Reason reason : JournalRequestException.Reason.values()) {
       FunctionCounter.builder("pekko.raft.journal.failed", client, it -> it.failures(reason))
-          .description("Writes, deletions and recoveries of this process that have failed")
+          .description("Requests of this process that the journal has refused or not answered")
           .tags(tags)
           .tag("reason", reason.name().toLowerCase(Locale.ROOT))
           .register(registry);

@@ -257,7 +257,7 @@ public final class BatchingJournalClient implements JournalClient {
 
   @Override
   public long failures(JournalRequestException.Reason reason) {
-    return sender.failures(reason);
+    return sender.failures(reason) + reader.failures(reason);
   }
 
   @Override

@@ -7,16 +7,23 @@ import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.PageQuery;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Sends queries, and repeats each until it is answered or its deadline has passed. */
 final class PageReader {
   private final GroupLink link;
+  private final Map<Reason, Long> failures = new ConcurrentHashMap<>();
 
   PageReader(GroupLink link) {
     this.link = link;
+  }
+
+  long failures(Reason reason) {
+    return failures.getOrDefault(reason, 0L);
   }
 
   <T> CompletableFuture<JournalPage<T>> read(
@@ -105,6 +112,7 @@ final class PageReader {
     }
 
     private void fail(Reason reason, String message) {
+      failures.merge(reason, 1L, Long::sum);
       page.completeExceptionally(new JournalRequestException(reason, false, message));
     }
   }

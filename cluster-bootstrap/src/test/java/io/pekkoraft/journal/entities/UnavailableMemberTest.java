@@ -9,6 +9,7 @@ import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.message.ClientEnvelope;
@@ -191,6 +192,8 @@ class UnavailableMemberTest {
         cluster.on(node, system -> RaftJournal.get(system).purge(LIMIT)).toCompletableFuture();
     cluster.elapse(Duration.ofSeconds(3));
     assertThat(purge).isNotDone();
+    var status = entities.await(cluster.on(node, system -> entities.member(node).status()));
+    assertThat(status.snapshotIndex()).as("the store is rewritten only afterwards").isZero();
     cluster.network().holdNothing();
     cluster.network().releaseAll();
     entities.await(purge);
@@ -206,6 +209,16 @@ class UnavailableMemberTest {
     var unused = diary.append(" lost");
     assertThat(within(Duration.ofSeconds(4), lastPage()).last()).isEqualTo(2);
     cluster.await("the write fails", Duration.ofSeconds(11), diary::isStopped);
+  }
+
+  @Test
+  void a_recovery_that_finds_no_majority_is_counted_as_a_failure() {
+    cluster.others(node).forEach(cluster::crash);
+    cluster.elapse(Duration.ofSeconds(3));
+    Diary diary = entities.diary(node, "1");
+    cluster.await("the recovery fails", LIMIT, diary::isStopped);
+    JournalClient client = cluster.on(node, system -> JournalGroup.of(system).client());
+    assertThat(client.failures(JournalRequestException.Reason.UNAVAILABLE)).isEqualTo(1);
   }
 
   @Test
