@@ -137,7 +137,7 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   @Override
-  public CompletionStage<Optional<EntitySnapshot>> loadSnapshot(
+  public CompletionStage<Optional<FoundSnapshot>> loadSnapshot(
       String id, SnapshotCriteria criteria) {
     return new SnapshotLoad(link, reader, id, criteria).start();
   }

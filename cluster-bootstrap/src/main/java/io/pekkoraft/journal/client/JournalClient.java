@@ -67,7 +67,7 @@ public interface JournalClient extends AutoCloseable {
   CompletionStage<Void> saveSnapshot(String persistenceId, EntitySnapshot snapshot);
 
   /** Reads the selected snapshot with the highest sequence number. The read is linearizable. */
-  CompletionStage<Optional<EntitySnapshot>> loadSnapshot(
+  CompletionStage<Optional<FoundSnapshot>> loadSnapshot(
       String persistenceId, SnapshotCriteria criteria);
 
   CompletionStage<Void> deleteSnapshots(String persistenceId, SnapshotCriteria criteria);
@@ -132,7 +132,7 @@ public interface JournalClient extends AutoCloseable {
   /** Returns the size of the changes that have no answer yet. */
   long waitingBytes();
 
-  /** Returns how many changes have failed for a reason. */
+  /** Returns how many changes and reads have failed for a reason. */
   long failures(JournalRequestException.Reason reason);
 
   /** Fails the unanswered writes and waits, and all later requests. The group is not closed. */

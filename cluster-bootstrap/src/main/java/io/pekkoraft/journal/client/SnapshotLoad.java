@@ -30,7 +30,7 @@ final class SnapshotLoad {
   private final PageReader reader;
   private final String id;
   private final SnapshotCriteria criteria;
-  private final CompletableFuture<Optional<EntitySnapshot>> result = new CompletableFuture<>();
+  private final CompletableFuture<Optional<FoundSnapshot>> result = new CompletableFuture<>();
   private final long deadline;
 
   SnapshotLoad(GroupLink link, PageReader reader, String id, SnapshotCriteria criteria) {
@@ -41,7 +41,7 @@ final class SnapshotLoad {
     this.deadline = link.newDeadline();
   }
 
-  CompletionStage<Optional<EntitySnapshot>> start() {
+  CompletionStage<Optional<FoundSnapshot>> start() {
     search(criteria);
     return result;
   }
@@ -66,8 +66,8 @@ final class SnapshotLoad {
     SnapshotHeader header = found.header;
     if (part == header.parts()) {
       byte[] content = found.content.toByteArray();
-      result.complete(
-          Optional.of(EntitySnapshot.of(header.sequenceNr(), header.timestamp(), content)));
+      EntitySnapshot snapshot = EntitySnapshot.of(header.sequenceNr(), header.timestamp(), content);
+      result.complete(Optional.of(new FoundSnapshot(snapshot, first.epoch())));
       return;
     }
     then(

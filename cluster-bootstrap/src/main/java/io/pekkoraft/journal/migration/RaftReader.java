@@ -106,7 +106,8 @@ final class RaftReader {
     for (ScannedId found : numbers(Table.SNAPSHOTS)) {
       String id = found.persistenceId();
       var loaded = client.loadSnapshot(id, SnapshotCriteria.exactly(found.sequenceNr()));
-      receiver.accept(new Item.Snapshot(id, Blocking.await(ACTION, loaded).orElseThrow()));
+      receiver.accept(
+          new Item.Snapshot(id, Blocking.await(ACTION, loaded).orElseThrow().snapshot()));
     }
   }
 

@@ -9,9 +9,10 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the criteria with which a recovery has loaded its snapshot, until it replays its
- * events. Pekko tells them only to the snapshot store, but a {@link PagedReplay} needs them to tell
- * whether it may leave out deleted events. Thread-safe.
+ * Remembers how a recovery has loaded its snapshot, until it replays its events. Only the snapshot
+ * store learns this, but the journal needs it: the criteria tell a {@link PagedReplay} whether it
+ * may leave out deleted events, and the epoch tells whether the snapshot and the events belong to
+ * one history. Thread-safe.
  */
 final class LoadedSnapshots implements Extension {
   /** No replay follows if the entity stops or has another journal, so old loads are forgotten. */
@@ -28,7 +29,7 @@ final class LoadedSnapshots implements Extension {
   private record Load(String id, long sequenceNr) {}
 
   /** Two instances of an entity can recover at the same time. */
-  private record Recoveries(SnapshotCriteria criteria, long count) {}
+  private record Recoveries(SnapshotCriteria criteria, long epoch, long count) {}
 
   private final Map<Load, Recoveries> loads = new LinkedHashMap<>();
 
@@ -40,14 +41,21 @@ final class LoadedSnapshots implements Extension {
 
   /**
    * @param sequenceNr that of the snapshot that was found, or 0 if there was none
+   * @param epoch the epoch in which it was found, or 0 if there was none
    */
-  synchronized void add(String id, long sequenceNr, SnapshotCriteria criteria) {
+  synchronized void add(String id, long sequenceNr, SnapshotCriteria criteria, long epoch) {
     Load load = new Load(id, sequenceNr);
     Recoveries others = loads.remove(load);
-    loads.put(load, new Recoveries(criteria, others == null ? 1 : others.count() + 1));
+    loads.put(load, new Recoveries(criteria, epoch, others == null ? 1 : others.count() + 1));
     if (loads.size() > MOST_LOADS) {
       loads.remove(loads.keySet().iterator().next());
     }
+  }
+
+  /** Whether the latest recovery from this snapshot has found it in another epoch. */
+  synchronized boolean isOutdated(String id, long sequenceNr, long presentEpoch) {
+    Recoveries waiting = loads.get(new Load(id, sequenceNr));
+    return waiting != null && waiting.epoch() != 0 && waiting.epoch() != presentEpoch;
   }
 
   /** Returns null if the recovery has not asked the journal's snapshot store. */
@@ -58,7 +66,7 @@ final class LoadedSnapshots implements Extension {
       return null;
     }
     if (waiting.count() > 1) {
-      loads.put(load, new Recoveries(waiting.criteria(), waiting.count() - 1));
+      loads.put(load, new Recoveries(waiting.criteria(), waiting.epoch(), waiting.count() - 1));
     }
     return waiting.criteria();
   }

@@ -82,10 +82,7 @@ final class PagedReplay {
 
   private CompletionStage<Void> check(JournalPage<StampedEvent> page, long from, boolean isFirst) {
     if (page.last() < to || epoch != page.epoch()) {
-      throw new JournalRequestException(
-          Reason.EPOCH_CHANGED,
-          false,
-          "The journal was recovered or restored while '" + id + "' replayed its events.");
+      throw restoredDuringRecovery(id);
     }
     boolean isComplete =
         !page.items().isEmpty() && page.items().get(0).event().sequenceNr() == from;
@@ -105,6 +102,14 @@ final class PagedReplay {
                 throw overtaken();
               }
             });
+  }
+
+  static JournalRequestException restoredDuringRecovery(String id) {
+    return new JournalRequestException(
+        Reason.EPOCH_CHANGED,
+        false,
+        "The journal was recovered or restored while the entity '%s' recovered. Start it again."
+            .formatted(id));
   }
 
   private JournalRequestException overtaken() {

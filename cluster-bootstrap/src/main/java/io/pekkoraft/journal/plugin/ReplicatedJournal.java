@@ -120,6 +120,13 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     return ScalaFutures.of(
         client()
             .open(persistenceId)
+            .thenApply(
+                highest -> {
+                  if (loaded.isOutdated(persistenceId, ofSnapshot, client().epoch())) {
+                    throw PagedReplay.restoredDuringRecovery(persistenceId);
+                  }
+                  return highest;
+                })
             .whenComplete(
                 (highest, failure) -> {
                   if (failure == null) {

@@ -2,6 +2,7 @@ package io.pekkoraft.journal.plugin;
 
 import com.typesafe.config.Config;
 import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.journal.client.FoundSnapshot;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
@@ -63,9 +64,10 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
   }
 
   private Optional<SelectedSnapshot> offer(
-      String id, SnapshotCriteria wanted, Optional<EntitySnapshot> found) {
-    Optional<SelectedSnapshot> selected = found.map(stored -> convert(id, stored));
-    loaded.add(id, found.map(EntitySnapshot::sequenceNr).orElse(0L), wanted);
+      String id, SnapshotCriteria wanted, Optional<FoundSnapshot> found) {
+    Optional<SelectedSnapshot> selected = found.map(stored -> convert(id, stored.snapshot()));
+    long sequenceNr = found.map(stored -> stored.snapshot().sequenceNr()).orElse(0L);
+    loaded.add(id, sequenceNr, wanted, found.map(FoundSnapshot::epoch).orElse(0L));
     return selected;
   }
 

@@ -113,8 +113,7 @@ class BatchingJournalClientTest {
     assertThat(caller.<Long>call(c -> c.open("lost"))).isEqualTo(10);
 
     EntitySnapshot large = new EntitySnapshot(10, 3, value(5 * COMMAND_BYTES), value(2));
-    Function<JournalClient, CompletionStage<Optional<EntitySnapshot>>> load =
-        c -> c.loadSnapshot("lost", SnapshotCriteria.ALL);
+    Function<JournalClient, CompletionStage<Optional<EntitySnapshot>>> load = c -> load(c, "lost");
     caller.call(c -> c.saveSnapshot("lost", large));
     assertThat(caller.call(load)).contains(large);
     caller.call(c -> c.deleteSnapshots("lost", SnapshotCriteria.ALL));
@@ -126,6 +125,12 @@ class BatchingJournalClientTest {
     assertThat(tombstone.revision()).isEqualTo(4);
     assertThat(tombstone.value()).isNull();
     assertThat(caller.traffic.commandSizes).allMatch(n -> n <= COMMAND_BYTES);
+  }
+
+  private static CompletionStage<Optional<EntitySnapshot>> load(JournalClient client, String id) {
+    return client
+        .loadSnapshot(id, SnapshotCriteria.ALL)
+        .thenApply(found -> found.map(FoundSnapshot::snapshot));
   }
 
   /** Writes one event after the other until told to stop, and returns how many it wrote. */
@@ -232,8 +237,7 @@ class BatchingJournalClientTest {
 
     assertThat(second.reason()).isEqualTo(Reason.OVERLOADED);
     assertThat(numbers(caller, "held|2")).containsExactly(1L);
-    Optional<EntitySnapshot> first =
-        caller.call(c -> c.loadSnapshot("held|1", SnapshotCriteria.ALL));
+    Optional<EntitySnapshot> first = caller.call(c -> load(c, "held|1"));
     assertThat(first).contains(large);
     caller.call(c -> c.saveSnapshot("held|2", large));
   }
