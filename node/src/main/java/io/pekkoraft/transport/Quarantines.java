@@ -47,6 +47,9 @@ final class Quarantines {
   private final Map<String, Quarantine> byProcess = new LinkedHashMap<>();
   private final Deque<Long> expected = new ArrayDeque<>();
 
+  /** Gets Artery's events, and ignores the replies to probes. Null until {@link #listen}. */
+  private volatile @Nullable ActorRef<Object> listener;
+
   Quarantines(ActorSystem<?> system) {
     this.system = system;
     this.artery =
@@ -62,7 +65,7 @@ final class Quarantines {
     if (artery == null) {
       return;
     }
-    ActorRef<Object> listener =
+    ActorRef<Object> started =
         system.systemActorOf(
             Behaviors.receiveMessage(
                 event -> {
@@ -72,8 +75,9 @@ final class Quarantines {
             "pekko-raft.quarantines",
             Props.empty());
     EventStream events = Adapter.toClassic(system).eventStream();
-    events.subscribe(Adapter.toClassic(listener), QuarantinedEvent.class);
-    events.subscribe(Adapter.toClassic(listener), ThisActorSystemQuarantinedEvent.class);
+    events.subscribe(Adapter.toClassic(started), QuarantinedEvent.class);
+    events.subscribe(Adapter.toClassic(started), ThisActorSystemQuarantinedEvent.class);
+    listener = started;
   }
 
   private void onEvent(Object event) {
@@ -121,7 +125,8 @@ final class Quarantines {
    * the restarted process, which may have no reason to speak first.
    */
   void lookForSuccessor(String process) {
-    if (artery == null || artery.isShutdown() || !describe(process).isEmpty()) {
+    ActorRef<Object> replyTo = listener;
+    if (artery == null || replyTo == null || artery.isShutdown() || !describe(process).isEmpty()) {
       return;
     }
     boolean hasEnded = AddressFromURIString.unapply(process).exists(this::isQuarantined);
@@ -129,7 +134,7 @@ final class Quarantines {
       system
           .classicSystem()
           .actorSelection(process + "/system")
-          .tell(new Identify(process), Adapter.toClassic(system.ignoreRef()));
+          .tell(new Identify(process), Adapter.toClassic(replyTo));
     }
   }
 
