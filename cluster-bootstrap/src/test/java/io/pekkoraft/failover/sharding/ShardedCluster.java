@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -26,6 +29,8 @@ import java.util.stream.IntStream;
 final class ShardedCluster implements AutoCloseable {
   static final int VOTERS = 3;
   static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Pattern DROP =
+      Pattern.compile("Dropping \\[(\\d+)] buffered messages to shard \\[(\\d+)] during hand off");
 
   /**
    * A node's view of the Cluster; {@code up} is 0 while a member joins, leaves or is unreachable.
@@ -293,6 +298,28 @@ final class ShardedCluster implements AutoCloseable {
     long since = System.nanoTime();
     process(id).tell("write 0");
     await(id + " has no request under way", () -> view(id).nanos() > since && view(id).idle());
+  }
+
+  /**
+   * The entity of each message that a shard region has dropped on purpose, as the logs report.
+   * Pekko does that with messages that arrive just as their shard begins to move.
+   */
+  List<String> droppedBySharding() throws IOException {
+    List<String> entities = new ArrayList<>();
+    Matcher drop = DROP.matcher(logs());
+    while (drop.find()) {
+      entities.addAll(Collections.nCopies(Integer.parseInt(drop.group(1)), drop.group(2)));
+    }
+    return entities;
+  }
+
+  /** What all processes have logged so far. */
+  String logs() throws IOException {
+    StringBuilder all = new StringBuilder();
+    for (String id : ids()) {
+      all.append(Files.readString(directory.resolve(id + ".log")));
+    }
+    return all.toString();
   }
 
   @Override

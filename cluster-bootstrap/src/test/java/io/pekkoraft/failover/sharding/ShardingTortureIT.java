@@ -151,7 +151,7 @@ class ShardingTortureIT {
   }
 
   @Test
-  void a_rolling_update_moves_the_singleton_once_and_fails_no_request_to_an_entity()
+  void a_rolling_update_moves_the_singleton_once_and_loses_only_what_pekko_drops()
       throws Exception {
     start(Downing.RAFT);
     int before = cluster.history.hosts(ShardedNode.SINGLETON).size();
@@ -161,10 +161,14 @@ class ShardingTortureIT {
     }
     assertThat(cluster.restarts()).isEqualTo(NODES);
     assertThat(cluster.history.hosts(ShardedNode.SINGLETON)).hasSize(before + 1);
+    List<String> unexplained = new ArrayList<>(cluster.failedWrites);
     // Pekko's Cluster Singleton drops the messages that reach it during a handover.
-    assertThat(cluster.failedWrites)
-        .filteredOn(entity -> !entity.equals(ShardedNode.SINGLETON))
-        .isEmpty();
+    unexplained.removeIf(ShardedNode.SINGLETON::equals);
+    cluster.droppedBySharding().forEach(unexplained::remove);
+    assertThat(unexplained).isEmpty();
+    assertThat(cluster.logs().lines())
+        .as("a restarted process can read the probes that the others sent to its address")
+        .noneMatch(line -> line.contains("Error while resolving ActorRef"));
   }
 
   @Test
