@@ -82,7 +82,7 @@ final class StateRequests<A> {
   private GetObjectResult<A> convert(EntityState state) {
     SerializedValue value = state.value();
     return new GetObjectResult<>(
-        value == null ? Optional.empty() : Optional.of((A) payloads.deserialize(value)),
+        value == null ? Optional.empty() : Optional.ofNullable((A) payloads.deserialize(value)),
         state.revision());
   }
 

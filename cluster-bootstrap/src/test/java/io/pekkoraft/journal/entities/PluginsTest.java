@@ -204,6 +204,15 @@ class PluginsTest {
   }
 
   @Test
+  void a_state_of_null_is_read_as_empty_and_keeps_its_revision() {
+    ask(store -> store.upsertObject("s", 1, "one", ""));
+    ask(store -> store.upsertObject("s", 2, null, ""));
+
+    assertThat(this.<GetObjectResult<Object>>ask(store -> store.getObject("s")))
+        .isEqualTo(new GetObjectResult<>(Optional.empty(), 2));
+  }
+
+  @Test
   @SuppressWarnings("deprecation") // the deletion without a revision
   void the_java_interface_of_durable_state_checks_revisions() {
     assertThat(this.<GetObjectResult<Object>>ask(store -> store.getObject("s")))
