@@ -95,28 +95,23 @@ final class GatedSystems implements AutoCloseable {
   }
 
   void start(int node, int seed, String application) {
-    String members =
-        IntStream.range(0, 3)
-            .mapToObj(
-                i -> "{ id = n%d, host = \"127.0.0.1\", port = %d }".formatted(i, ports.get(i)))
-            .collect(Collectors.joining(", "));
     String own =
         """
         pekko.remote.artery.canonical.port = %d
         pekko.cluster.seed-nodes = ["pekko://gated@127.0.0.1:%d"]
-        pekko-raft.node { id = "%s", data-dir = "%s", members = [%s] }
+        pekko-raft.node { id = "%s", data-dir = "%s" }
         """
             .formatted(
                 ports.get(node),
                 ports.get(seed),
                 node < 3 ? "n" + node : "",
-                node < 3 ? directory.resolve("n" + node) : "",
-                members);
+                node < 3 ? data(node) : "");
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
             "gated",
-            ConfigFactory.load(ConfigFactory.parseString(SETTINGS + own + application)));
+            ConfigFactory.load(
+                ConfigFactory.parseString(SETTINGS + members(0, 1, 2) + own + application)));
     systems.put(node, system);
     var unused =
         ClusterSharding.get(system)
@@ -126,6 +121,17 @@ final class GatedSystems implements AutoCloseable {
         node,
         ClusterSingleton.get(system)
             .init(SingletonActor.of(recording(SINGLETON, node), SINGLETON)));
+  }
+
+  /** The setting that lists these nodes as the members. */
+  String members(int... nodes) {
+    return IntStream.of(nodes)
+        .mapToObj(i -> "{ id = n%d, host = \"127.0.0.1\", port = %d }".formatted(i, ports.get(i)))
+        .collect(Collectors.joining(", ", "pekko-raft.node.members = [", "]\n"));
+  }
+
+  Path data(int node) {
+    return directory.resolve("n" + node);
   }
 
   /** Its timer keeps it busy on a node that is cut off, where no other message would reach it. */
@@ -177,6 +183,12 @@ final class GatedSystems implements AutoCloseable {
   void leave(int node) {
     var unused = CoordinatedShutdown.get(get(node)).runAll(CoordinatedShutdown.unknownReason());
     untilEnded(node);
+  }
+
+  /** Ends the nodes without a handover. */
+  void kill(int... nodes) {
+    IntStream.of(nodes).forEach(node -> get(node).terminate());
+    IntStream.of(nodes).forEach(this::untilEnded);
   }
 
   void ask(int node, int question) {
