@@ -1,5 +1,7 @@
 package io.pekkoraft.compatibility;
 
+import io.pekkoraft.message.WakeUp;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.layout.SkippedEntry;
@@ -171,6 +173,8 @@ final class MessageExamples {
     examples.put("snapshot-part-wanted", new SnapshotWanted(8, 300, snapshot(), 4096, 4096));
     examples.put("snapshot-part", new SnapshotPart(8, snapshot(), 4096, new Bytes(ascii("part"))));
     examples.put("no-snapshot-yet", SnapshotPart.none(8));
+    examples.put("sleep", new Sleep(8, -5));
+    examples.put("wake-up", new WakeUp(8));
     return examples;
   }
 

@@ -1,5 +1,7 @@
 package io.pekkoraft.codec;
 
+import io.pekkoraft.message.WakeUp;
+import io.pekkoraft.message.Sleep;
 import com.esotericsoftware.kryo.kryo5.Kryo;
 import com.esotericsoftware.kryo.kryo5.Registration;
 import com.esotericsoftware.kryo.kryo5.Serializer;
@@ -70,6 +72,9 @@ final class WireTypes {
 
     register(kryo, 42, PeerMessage.ReadIndexRequest.class, new ReadSerializers.OfRequest());
     register(kryo, 43, PeerMessage.ReadIndexReply.class, new ReadSerializers.OfReply());
+
+    register(kryo, 44, Sleep.class, new SleepSerializers.OfSleep());
+    register(kryo, 45, WakeUp.class, new SleepSerializers.OfWakeUp());
 
     register(kryo, 48, Outcome.Committed.class, new OutcomeSerializers.OfCommitted());
     register(kryo, 49, Outcome.NotLeader.class, new OutcomeSerializers.OfNotLeader());

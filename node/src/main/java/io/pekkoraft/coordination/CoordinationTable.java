@@ -1,5 +1,6 @@
 package io.pekkoraft.coordination;
 
+import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.coordination.TableCommand.Assign;
 import io.pekkoraft.coordination.TableResult.Status;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #view} may be asked by any thread while commands are applied.
  */
 @InternalApi
-public final class CoordinationTable implements StateMachine {
+public final class CoordinationTable implements StateMachine, StaysAwake {
   private final Object lock = new Object();
   private NavigableMap<String, TableEntry> entries = new TreeMap<>();
   private long appliedIndex;

@@ -42,6 +42,7 @@ final class ActorPorts implements NodePorts {
   private final TimeAndChance time;
   private final RandomGenerator random;
   private final long features;
+  private final long sleepAfterNanos;
   private final boolean isReadAtFollowers;
   private final NodeObserver observer;
   private final RequestTracer tracer;
@@ -62,6 +63,7 @@ final class ActorPorts implements NodePorts {
       TimeAndChance time,
       RandomGenerator random,
       long features,
+      long sleepAfterNanos,
       boolean isReadAtFollowers,
       NodeObserver observer,
       RequestTracer tracer,
@@ -79,6 +81,7 @@ final class ActorPorts implements NodePorts {
     this.time = time;
     this.random = random;
     this.features = features;
+    this.sleepAfterNanos = sleepAfterNanos;
     this.isReadAtFollowers = isReadAtFollowers;
     this.observer = observer;
     this.tracer = tracer;
@@ -90,6 +93,16 @@ final class ActorPorts implements NodePorts {
   @Override
   public long features() {
     return features;
+  }
+
+  @Override
+  public long sleepAfterNanos() {
+    return sleepAfterNanos;
+  }
+
+  @Override
+  public boolean isWatched(NodeId peer) {
+    return peers.answers(peer);
   }
 
   @Override

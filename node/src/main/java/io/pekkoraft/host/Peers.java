@@ -45,6 +45,12 @@ final class Peers {
     return known.references().get(member);
   }
 
+  /** {@link Transport#answers}, for the process of a member. */
+  boolean answers(NodeId member) {
+    String address = book.address(member);
+    return address != null && transport.answers(address);
+  }
+
   private Resolved resolve(Map<NodeId, String> addresses) {
     Map<NodeId, Recipient> references = new HashMap<>();
     addresses.forEach(

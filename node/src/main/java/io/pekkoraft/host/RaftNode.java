@@ -1,5 +1,6 @@
 package io.pekkoraft.host;
 
+import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
@@ -187,7 +188,8 @@ public final class RaftNode {
                   kept::addresses,
                   process ->
                       book.membersAt(process)
-                          .forEach(peer -> node.tell(new NodeCommand.ConnectionClosed(peer))));
+                          .forEach(peer -> node.tell(new NodeCommand.ConnectionClosed(peer))),
+ () -> node.tell(new NodeCommand.ContactChanged()));
       cleanup.watch(node);
       var unused = cleanup.ended().thenRun(unwatch);
       requestQueue.open(() -> node.tell(new NodeCommand.Proposals(requestQueue::draw)));
@@ -216,6 +218,12 @@ public final class RaftNode {
       cleanup.startFailed();
       throw failed;
     }
+  }
+
+  private static long sleepAfterNanos(ActorSystem<?> system, RaftNodeSettings settings) {
+    return settings.stateMachine() instanceof StaysAwake
+        ? 0
+        : SettingsReader.sleepAfterNanos(system.settings().config(), settings.group().group());
   }
 
   private static RequestTracer tracer(ActorSystem<?> system, RaftNodeSettings settings) {
@@ -362,6 +370,7 @@ public final class RaftNode {
             time,
             new SplittableRandom(time.random().nextLong()),
             SettingsReader.features(context.getSystem().settings().config()),
+            sleepAfterNanos(context.getSystem(), settings),
             settings.stateMachine() instanceof ReadAtFollowers,
             NodeObservers.of(all, book),
             tracer(context.getSystem(), settings),

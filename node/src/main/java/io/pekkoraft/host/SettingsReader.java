@@ -1,5 +1,6 @@
 package io.pekkoraft.host;
 
+import java.time.Duration;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.log.NodeId;
@@ -23,6 +24,7 @@ public final class SettingsReader {
     Config full = config.atPath(ROOT); // so that mistakes are named by their whole path
     SnapshotBudget unusedBudget = SnapshotBudget.from(full, 0); // checks its settings
     LogMemory unusedMemory = LogMemory.from(full);
+    long unusedSleep = sleepAfterNanos(full, "");
     try {
       return new NodeSettings(
           full.getDuration(PREFIX + "heartbeat-interval"),
@@ -45,6 +47,21 @@ public final class SettingsReader {
   /** What a member understands, as {@link Feature} has it. */
   static long features(Config full) {
     return Feature.allBut(full.getStringList(PREFIX + "without-features"));
+  }
+
+  /**
+   * For how long a group must be idle before it sleeps; 0 if it never does.
+   *
+   * @throws ConfigException naming the key that is of another type or out of range
+   */
+  static long sleepAfterNanos(Config full, String group) {
+    String key = PREFIX + "sleep.after";
+    Duration after = OptionalSetting.or(Config::getDuration, full, key);
+    if (after != null && (after.isNegative() || after.isZero())) {
+      throw new ConfigException.BadValue(full.getValue(key).origin(), key, "must be positive, or off");
+    }
+    boolean isExcepted = full.getStringList(PREFIX + "sleep.except").contains(group);
+    return after == null || isExcepted ? 0 : after.toNanos();
   }
 
   private static SnapshotSettings snapshots(Config full) {

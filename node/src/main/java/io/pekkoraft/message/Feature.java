@@ -21,7 +21,10 @@ public enum Feature {
   EPOCHS(2),
 
   /** A snapshot that is a {@link io.pekkoraft.persistence.snapshot.FileList}. */
-  FILE_LISTS(3);
+  FILE_LISTS(3),
+
+  /** {@link PeerMessage.AboutSleep}. */
+  SLEEP(4);
 
   /** All that this version understands, as in {@link Header#features}. */
   public static final long ALL = bits(EnumSet.allOf(Feature.class));

@@ -31,6 +31,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
     R onConnectionClosed(ConnectionClosed closed);
 
+    R onContactChanged(ContactChanged changed);
+
     R onSaidElsewhere(SaidElsewhere said);
 
     R onRecovered(Recovered recovered);
@@ -110,6 +112,17 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.onConnectionClosed(this);
+    }
+  }
+
+  /**
+   * A peer's process has stopped answering on its connection, or has begun to. A sleeping member
+   * wakes, and other members ignore it.
+   */
+  record ContactChanged() implements NodeCommand {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.onContactChanged(this);
     }
   }
 

@@ -101,6 +101,8 @@ public sealed interface PeerMessage extends Carried {
     R onAcknowledged(Acknowledged reminder);
 
     R onNamesakes(AboutNamesakes message);
+
+    R onSleep(AboutSleep message);
   }
 
   // --- the Raft paper: Figures 2 and 13
@@ -778,6 +780,19 @@ public sealed interface PeerMessage extends Carried {
      * Returns false, because these messages are validated by their own rules. The requester may
      * know the other member only from what its leader said.
      */
+    @Override
+    default boolean answers() {
+      return false;
+    }
+  }
+
+  /** The messages with which an idle group goes to sleep and wakes. */
+  sealed interface AboutSleep extends PeerMessage permits Sleep, WakeUp {
+    @Override
+    default <R> R accept(Visitor<R> visitor) {
+      return visitor.onSleep(this);
+    }
+
     @Override
     default boolean answers() {
       return false;

@@ -287,6 +287,12 @@ public final class NodeObservers extends Setup {
     }
 
     @Override
+    public void sleeps(boolean asleep) {
+      one.sleeps(asleep);
+      other.sleeps(asleep);
+    }
+
+    @Override
     public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
       one.stoppedApplying(why, cause);
       other.stoppedApplying(why, cause);

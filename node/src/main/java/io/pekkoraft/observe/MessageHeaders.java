@@ -1,5 +1,7 @@
 package io.pekkoraft.observe;
 
+import io.pekkoraft.message.PeerMessage.AboutSleep;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
@@ -57,7 +59,9 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
     "ReadIndexReply",
     "FetchSnapshot",
     "SnapshotWanted",
-    "SnapshotPart"
+    "SnapshotPart",
+    "Sleep",
+    "WakeUp"
   };
 
   int kind;
@@ -173,6 +177,11 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
   public Boolean onNamesakes(AboutNamesakes m) {
     return is(
         m instanceof PeerMessage.LivesHeard ? ABOUT_DUPLICATES : ABOUT_DUPLICATES + 1, 0, 0, 0);
+  }
+
+  @Override
+  public Boolean onSleep(AboutSleep m) {
+    return m instanceof Sleep sleep ? is(24, 0, sleep.sentNanos(), 0) : is(25, 0, 0, 0);
   }
 
   @Override

@@ -33,6 +33,12 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
     return role;
   }
 
+  /** It has done its work by arriving: see {@link Sleeping}. */
+  @Override
+  public Role onContactChanged(NodeCommand.ContactChanged changed) {
+    return role;
+  }
+
   @Override
   public Role onSaidElsewhere(NodeCommand.SaidElsewhere said) {
     if (role.hearsPeers()) {

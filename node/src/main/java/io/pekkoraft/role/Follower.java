@@ -1,5 +1,7 @@
 package io.pekkoraft.role;
 
+import io.pekkoraft.message.WakeUp;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.LogEntry;
@@ -83,7 +85,8 @@ public final class Follower extends Role {
   public @Nullable NodeId leader() {
     NodeId heard = node.contact().leaderOf(state().term());
     boolean steppedDown = node.self().equals(heard);
-    return timer.isLeaderRecent() && !steppedDown && !subsystems.duplicates.isShared()
+    boolean isRecent = timer.isLeaderRecent() || subsystems.sleeping.isAsleep();
+    return isRecent && !steppedDown && !subsystems.duplicates.isShared()
         ? heard
         : null;
   }
@@ -231,11 +234,7 @@ public final class Follower extends Role {
     if (subsystems.staleDisk.isOlder()) {
       return giveUpDisk();
     }
-    subsystems.requests.forwards().forgetDone();
-    subsystems.reads.forgetDone();
-    subsystems.held.forgetDone();
-    subsystems.compaction.takeIfFull();
-    subsystems.stalls.look();
+    doPeriodicWork();
     long leftNanos = timer.leftNanos();
     if (leftNanos > 0) {
       node.arm(Timeout.ELECTION, leftNanos);
@@ -246,6 +245,14 @@ public final class Follower extends Role {
     }
     String reason = "no leader heard for " + timer.timeoutNanos() / 1_000_000 + " ms";
     return become(new PreCandidate(subsystems), reason);
+  }
+
+  private void doPeriodicWork() {
+    subsystems.requests.forwards().forgetDone();
+    subsystems.reads.forgetDone();
+    subsystems.held.forgetDone();
+    subsystems.compaction.takeIfFull();
+    subsystems.stalls.look();
   }
 
   /** There is no leader, and this member may not stand for election. */
@@ -297,6 +304,40 @@ public final class Follower extends Role {
             new Candidate(subsystems, now.transferId(), now.leasesNanos()),
             from + " hands its leadership over")
         : this;
+  }
+
+  // --- sleep
+
+  /**
+   * An order that a later message of the leader has overtaken is ignored. A follower that still
+   * needs heartbeats, or would not notice the leader's death, wakes the group again.
+   */
+  void onSleep(NodeId from, Sleep order) {
+    if (!from.equals(leader()) || order.sentNanos() - node.contact().sentNanos() < 0) {
+      return;
+    }
+    doPeriodicWork();
+    if (needsHeartbeats() || !node.isWatched(from)) {
+      node.send(from, new WakeUp(state().term()));
+      return;
+    }
+    subsystems.sleeping.fallAsleep();
+    node.arm(Timeout.ELECTION, Sleeping.FOLLOWER_TIMEOUTS * stickiness.nanos());
+  }
+
+  /** Heartbeats make a follower repeat the requests that were lost. */
+  private boolean needsHeartbeats() {
+    return !subsystems.requests.forwards().isEmpty()
+        || !reads.isEmpty()
+        || subsystems.held.isOpen()
+        || subsystems.fetch.isUnderWay();
+  }
+
+  /** The leader gets a whole election timeout to show that it is alive. */
+  @Override
+  void onWoken() {
+    node.contact().resume(node.monotonicNanos(), stickiness.nanos());
+    timer.resume();
   }
 
   // --- clients: commands go to the leader, and reads ask it what is committed

@@ -42,6 +42,7 @@ public final class Leader extends Role {
 
   final LeaderParts parts;
   private final LeaderDuties duties;
+  private final LeaderSleep sleep;
   private final Replication replication;
   private final QuorumWatch quorum;
   private final PublishedLeadership leadership;
@@ -59,6 +60,7 @@ public final class Leader extends Role {
         new LeaderParts(
             subsystems, byTransfer, earlierLeasesNanos, this::appendOwn, this::onRequests);
     this.duties = new LeaderDuties(subsystems, parts, this::onCommands);
+    this.sleep = new LeaderSleep(subsystems, parts, duties);
     this.replication = parts.replication;
     this.quorum = parts.quorum;
     this.leadership = parts.leadership;
@@ -285,9 +287,20 @@ public final class Leader extends Role {
     if (parts.membership.mustStepDown()) {
       return stepDown("this member votes no more");
     }
+    long sleepNanos = sleep.tryToSleep();
+    if (sleepNanos > 0) {
+      node.arm(Timeout.HEARTBEAT, sleepNanos);
+      return this;
+    }
     duties.beat();
     node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
     return this;
+  }
+
+  @Override
+  void onWoken() {
+    sleep.wake();
+    node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
   }
 
   private Role stepDown(String reason) {

@@ -68,6 +68,10 @@ final class LeaderDuties {
     parts.leadership.prove();
   }
 
+  boolean hasEffects() {
+    return effectIndex > 0;
+  }
+
   private void forgetExpiredRequests() {
     subsystems.requests.forwards().forgetDone();
     subsystems.reads.forgetDone();

@@ -105,6 +105,9 @@ public interface NodeObserver {
    */
   default void hindered(String trouble) {}
 
+  /** Called when the member of an idle group falls asleep, and when it wakes. */
+  default void sleeps(boolean asleep) {}
+
   /**
    * Called when the member stops applying commands. It still votes and replicates.
    *

@@ -1,5 +1,7 @@
 package io.pekkoraft.role;
 
+import io.pekkoraft.message.PeerMessage.AboutSleep;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
@@ -92,6 +94,15 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
   @Override
   public Role onHeartbeatReply(HeartbeatReply reply) {
     return role instanceof Leader leader ? leader.onHeartbeatReply(from(), reply) : role;
+  }
+
+  /** A {@code WakeUp} has done its work by arriving. */
+  @Override
+  public Role onSleep(AboutSleep message) {
+    if (message instanceof Sleep sleep && role instanceof Follower follower) {
+      follower.onSleep(from(), sleep);
+    }
+    return role;
   }
 
   // --- snapshots

@@ -77,6 +77,10 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     Role next;
     try {
       Configuration committed = state().committedConfiguration();
+      if (subsystems.sleeping.isWokenBy(command)) {
+        subsystems.sleeping.wake(command);
+        onWoken();
+      }
       next = command.accept(commands);
       next.proposeAgain(subsystems.requests.forwards().takeNotDone());
       if (!state().committedConfiguration().equals(committed)) {
@@ -94,6 +98,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   public final Behavior<NodeCommand> receiveSignal(
       TypedActorContext<NodeCommand> context, Signal signal) {
     if (signal == PostStop.instance()) {
+      if (subsystems.sleeping.isAsleep()) {
+        subsystems.sleeping.wake(null);
+      }
       leave();
       subsystems.stopped();
     }
@@ -276,6 +283,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   Role onTimeout(Timeout timeout) {
     return this;
   }
+
+  /** This member has slept, and its timers have to run again. */
+  void onWoken() {}
 
   /** More of what was recorded is on disk. */
   Role onDurable() {

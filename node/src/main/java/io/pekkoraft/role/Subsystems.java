@@ -60,6 +60,7 @@ public final class Subsystems {
   final LeaderStickiness stickiness;
   final Reads reads;
   final Autopilot autopilot;
+  final Sleeping sleeping;
 
   public Subsystems(NodeIdentity identity, NodeSettings settings, NodePorts ports) {
     this.ports = ports;
@@ -90,6 +91,7 @@ public final class Subsystems {
     stickiness = new LeaderStickiness(node, settings.electionTimeoutNanos());
     reads = new Reads(node, ports, applying);
     autopilot = new Autopilot(node);
+    sleeping = new Sleeping(node);
   }
 
   public NodeContext node() {
@@ -106,6 +108,10 @@ public final class Subsystems {
 
   public StallDetector stalls() {
     return stalls;
+  }
+
+  public boolean isAsleep() {
+    return sleeping.isAsleep();
   }
 
   /** Why this node is no member; empty if it is one. */

@@ -1,5 +1,6 @@
 package io.pekkoraft.rules;
 
+import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
@@ -62,6 +63,7 @@ public final class TermRule {
         || message instanceof PeerMessage.Removed
         || message instanceof PeerMessage.Introduction
         || message instanceof PeerMessage.AboutNamesakes
+        || message instanceof WakeUp
         || message instanceof PeerMessage.ForwardProposal
         || message instanceof PeerMessage.ForwardReply;
   }

@@ -29,6 +29,9 @@ final class PeerChannel {
   /** The one of {@link #connections} that messages are sent by. Read by any thread. */
   private volatile @Nullable MonitoredConnection current;
 
+  /** Whether the other process answers by {@link #current}. Read by any thread. */
+  private volatile boolean answers;
+
   private @Nullable Attempt attempt;
   private long nextAttempt;
 
@@ -44,6 +47,20 @@ final class PeerChannel {
   /** Whether it carries messages. On any thread. */
   boolean isOpen() {
     return current != null;
+  }
+
+  /** Whether it is open, and its connection has not been silent for too long. On any thread. */
+  boolean answers() {
+    return answers;
+  }
+
+  private void answers(boolean now) {
+    if (answers != now) {
+      answers = now;
+      if (traffic == Traffic.URGENT) {
+        transport.contactChanged(process);
+      }
+    }
   }
 
   /** Whether nothing hangs on it: neither a connection nor the attempt to open one. */
@@ -96,6 +113,7 @@ final class PeerChannel {
     removeIf(other -> other.bootId() != bootId); // of a process that is no more
     connections.add(monitored);
     current = monitored;
+    answers(true);
     transport.reached(process);
     return monitored;
   }
@@ -106,6 +124,7 @@ final class PeerChannel {
     if (current == monitored) {
       current = connections.isEmpty() ? null : connections.get(connections.size() - 1);
       if (current == null) {
+        answers(false);
         LOG.debug("no connection to {} for {} any more", process, traffic);
       }
     }
@@ -164,6 +183,7 @@ final class PeerChannel {
     MonitoredConnection monitored = current;
     if (monitored != null) {
       monitored.ask(now);
+      answers(!monitored.isSilent(now));
       if (monitored.isSilent(now)) {
         connect();
       }

@@ -53,6 +53,9 @@ public final class TcpTransport {
     /** A message is lost. */
     default void dropped(Transport.Drop why) {}
 
+    /** The result of {@link TcpTransport#answers} has changed. */
+    default void contactChanged(String process) {}
+
     /** There is a connection. */
     default void reached(String process) {}
 
@@ -154,6 +157,15 @@ public final class TcpTransport {
   boolean isOpen(String process) {
     Neighbour known = neighbours.get(process);
     return known != null && (known.urgent.isOpen() || known.bulk.isOpen());
+  }
+
+  /**
+   * Whether a process answers on its connection for urgent messages. A restart of that process
+   * always makes the result false for a moment. On any thread.
+   */
+  public boolean answers(String process) {
+    Neighbour known = neighbours.get(process);
+    return known != null && known.urgent.answers();
   }
 
   /** Sees to it that there will be a connection for such messages. */
@@ -265,6 +277,10 @@ public final class TcpTransport {
 
   void closedBy(String process) {
     surroundings.closedBy(process);
+  }
+
+  void contactChanged(String process) {
+    surroundings.contactChanged(process);
   }
 
   void reached(String process) {

@@ -88,7 +88,26 @@ public interface Transport {
    * @param closed called with the address; must not block
    * @return ends that
    */
-  Runnable watch(Supplier<? extends Collection<String>> processes, Consumer<String> closed);
+  default Runnable watch(Supplier<? extends Collection<String>> processes, Consumer<String> closed) {
+    return watch(processes, closed, () -> {});
+  }
+
+  /**
+   * As {@link #watch(Supplier, Consumer)}.
+   *
+   * @param contactChanged called when {@link #answers} has changed for one of the processes; must
+   *     not block
+   */
+  Runnable watch(
+      Supplier<? extends Collection<String>> processes,
+      Consumer<String> closed,
+      Runnable contactChanged);
+
+  /**
+   * Whether the process at this Artery address has a connection, and has not been silent on it for
+   * an election timeout. The transport asks it even if nobody else has anything to say.
+   */
+  boolean answers(String process);
 
   /** Whether there is a connection to the process at this Artery address: Artery is not needed. */
   boolean isConnected(String process);

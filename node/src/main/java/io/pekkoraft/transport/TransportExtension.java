@@ -73,7 +73,7 @@ final class TransportExtension implements Transport, Extension {
   private volatile @Nullable CertificateExpiry expiry;
 
   private record Watcher(
-      Supplier<? extends Collection<String>> processes, Consumer<String> closed) {}
+      Supplier<? extends Collection<String>> processes, Consumer<String> closed, Runnable contactChanged) {}
 
   /**
    * @param tcp null if Artery carries all
@@ -282,6 +282,15 @@ final class TransportExtension implements Transport, Extension {
     }
 
     @Override
+    public void contactChanged(String process) {
+      for (Watcher watcher : watchers) {
+        if (watcher.processes().get().contains(process)) {
+          watcher.contactChanged().run();
+        }
+      }
+    }
+
+    @Override
     public void forEachKept(Consumer<String> action) {
       for (Watcher watcher : watchers) {
         watcher.processes().get().stream()
@@ -329,10 +338,16 @@ final class TransportExtension implements Transport, Extension {
   }
 
   @Override
-  public Runnable watch(Supplier<? extends Collection<String>> processes, Consumer<String> closed) {
-    Watcher watcher = new Watcher(processes, closed);
+  public Runnable watch(Supplier<? extends Collection<String>> processes, Consumer<String> closed, Runnable contactChanged) {
+    Watcher watcher = new Watcher(processes, closed, contactChanged);
     watchers.add(watcher);
     return () -> watchers.remove(watcher);
+  }
+
+  @Override
+  public boolean answers(String process) {
+    TcpTransport present = tcp();
+    return present != null && present.answers(process);
   }
 
   @Override

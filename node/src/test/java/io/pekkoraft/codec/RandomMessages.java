@@ -1,5 +1,7 @@
 package io.pekkoraft.codec;
 
+import io.pekkoraft.message.WakeUp;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.Configuration;
@@ -102,6 +104,8 @@ final class RandomMessages {
             new PeerMessage.InstallSnapshotReply(
                 counter(), random.nextLong(), counter(), counter(), random.nextBoolean()));
     makers.add(() -> new FetchSnapshot(counter(), position(), List.of(new Source(node(), 7))));
+    makers.add(() -> new Sleep(counter(), random.nextLong()));
+    makers.add(() -> new WakeUp(counter()));
     makers.add(() -> new SnapshotWanted(counter(), counter(), null, counter(), random.nextInt(99)));
     makers.add(() -> new SnapshotPart(counter(), snapshot(), counter(), bytes(300)));
     makers.add(() -> new PeerMessage.ForwardProposal(counter(), counter(), bytes(100)));

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.machine;
 
+import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.FileBackedState;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * member, so it must stop the member and never become a result.
  */
 public final class JournalMachine
-    implements StateMachine, ReadAtFollowers, SlowQueries, ReplaceableStore, FileBackedState {
+    implements StateMachine, ReadAtFollowers, SlowQueries, ReplaceableStore, FileBackedState, StaysAwake {
 
   /**
    * The sizes that tests make small.

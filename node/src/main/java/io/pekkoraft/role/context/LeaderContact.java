@@ -54,6 +54,15 @@ public final class LeaderContact {
     noteTransfer(first, sentNanos, named);
   }
 
+  /**
+   * This member has slept, and sticks to its leader as if it had just heard it. The leader learns
+   * nothing of this, so no lease rests on it.
+   */
+  public void resume(long nowNanos, long stickyNanos) {
+    untilNanos = later(untilNanos, nowNanos + stickyNanos);
+    atNanos = nowNanos;
+  }
+
   private void sticksTo(NodeId from, long endNanos) {
     if (!from.equals(leader)) {
       othersUntilNanos = later(othersUntilNanos, untilNanos);

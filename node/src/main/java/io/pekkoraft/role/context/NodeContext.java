@@ -165,7 +165,12 @@ public final class NodeContext {
         journal.durableTicket());
   }
 
-  /** The same to all other members. */
+  /** Sends a message that promises nothing at once, even if the handler fails afterwards. */
+  public void sendNow(NodeId to, PeerMessage message) {
+    ports.transmit(new Envelope(headerTo(to, bootIds.of(to)), message));
+  }
+
+  /** The same as {@link #send}, to all other members. */
   public void sendToOthers(PeerMessage message) {
     for (NodeId other : state.configuration().others(self())) {
       send(other, message);
@@ -239,7 +244,17 @@ public final class NodeContext {
     return feature.isIn(own.features());
   }
 
+  /** {@link NodePorts#isWatched}. */
+  public boolean isWatched(NodeId peer) {
+    return ports.isWatched(peer);
+  }
+
   // --- time and chance
+
+  /** {@link NodePorts#sleepAfterNanos}. */
+  public long sleepAfterNanos() {
+    return ports.sleepAfterNanos();
+  }
 
   public void arm(Timeout timer, long afterNanos) {
     ports.arm(timer, afterNanos);

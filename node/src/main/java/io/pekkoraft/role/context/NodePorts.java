@@ -43,6 +43,19 @@ public interface NodePorts {
   default void heard(Envelope envelope, boolean isLetIn, long committedIndex) {}
 
   /**
+   * Whether a peer's process answers on a connection. If the result changes after this call, the
+   * node gets {@code ContactChanged}.
+   */
+  default boolean isWatched(NodeId peer) {
+    return false;
+  }
+
+  /** For how long a group must be idle before this node, as its leader, lets it sleep; 0: never. */
+  default long sleepAfterNanos() {
+    return 0;
+  }
+
+  /**
    * Starts to make a batch durable; answered by {@code Persisted} or {@code StorageFailed}. One at
    * a time.
    */

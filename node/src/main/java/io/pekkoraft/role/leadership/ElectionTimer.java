@@ -45,6 +45,12 @@ public final class ElectionTimer {
     node.arm(Timeout.ELECTION, timeoutNanos - waitedNanos);
   }
 
+  /** The member has slept, and begins a new wait. */
+  public void resume() {
+    reset();
+    node.arm(Timeout.ELECTION, timeoutNanos);
+  }
+
   /** The wait begins again, with a new random length. */
   public void reset() {
     waitingSinceNanos = node.monotonicNanos();

@@ -64,7 +64,7 @@ final class Successors {
     if (progress.isWitness()) {
       return id + " is a witness: it has no commands, and cannot lead";
     }
-    long quietNanos = node.monotonicNanos() - progress.ackedSentNanos();
+    long quietNanos = progress.quietNanos(node.monotonicNanos());
     if (quietNanos >= node.settings().electionTimeoutNanos()) {
       return id + " has not answered for an election timeout";
     }
@@ -90,7 +90,7 @@ final class Successors {
     Progress progress = replication.progress(voter);
     return progress != null
         && progress.mode() == Progress.Mode.REPLICATE
-        && now - progress.ackedSentNanos() < electionTimeout
+        && progress.quietNanos(now) < electionTimeout
         && progress.tookNanos() < electionTimeout
         && progress.waitingNanos(now) < electionTimeout;
   }

@@ -289,6 +289,11 @@ public final class MembershipChange {
    * A removed member gets no more of the log, so it is told. If it misses that, it is told when it
    * asks for a pre-vote.
    */
+  /** Whether a change was asked for, or is not finished. */
+  public boolean isUnderWay() {
+    return !asked.isEmpty() || !leaving.isEmpty() || MembershipRule.unfinished(node.state()) != null;
+  }
+
   private void tellLeaving() {
     if (!leaving.isEmpty() && node.state().isConfigurationCommitted()) {
       for (NodeId member : leaving) {

@@ -85,6 +85,10 @@ public final class FollowerReads {
     begin(from);
   }
 
+  public boolean isEmpty() {
+    return !rounds.hasAny(read -> true);
+  }
+
   public boolean has(ClientRequest read) {
     return rounds.hasAny(held -> RaftRequest.original(held) == read);
   }

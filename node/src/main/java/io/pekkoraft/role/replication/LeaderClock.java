@@ -25,7 +25,7 @@ public final class LeaderClock {
   }
 
   /** For a message that leaves now. */
-  long stamp() {
+  public long stamp() {
     newestNanos = later(newestNanos, node.monotonicNanos());
     if (transferId != PeerMessage.NO_TRANSFER) {
       namedNanos = newestNanos;

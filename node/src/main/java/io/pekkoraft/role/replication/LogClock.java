@@ -85,6 +85,11 @@ public final class LogClock {
         : request.command();
   }
 
+  /** How long it is until something ends by log time; 0 or less if that is now, or not known. */
+  public long nanosUntilDue() {
+    return known ? dueNanos - nowNanos() : 0;
+  }
+
   /**
    * Something ends by log time, and nothing in the log says yet that it is so late.
    *

@@ -48,6 +48,7 @@ public final class Progress {
   private boolean contradicted;
   private long appendSentNanos;
   private long ackedSentNanos;
+  private long wokeNanos;
   private long beatNanos;
 
   /** What the first heartbeat shows that the timer has sent since the newest append. */
@@ -72,6 +73,7 @@ public final class Progress {
     this.nextIndex = nextIndex;
     this.appendSentNanos = neverNanos;
     this.ackedSentNanos = neverNanos;
+    this.wokeNanos = neverNanos;
     this.beatNanos = neverNanos;
     this.lookNanos = neverNanos;
     this.movedNanos = neverNanos;
@@ -99,7 +101,7 @@ public final class Progress {
       movedNanos = nowNanos;
     }
     keepsUp |= hasCaughtUp(lastIndex);
-    keepsUp &= nowNanos - movedNanos < patienceNanos && nowNanos - ackedSentNanos < patienceNanos;
+    keepsUp &= nowNanos - movedNanos < patienceNanos && quietNanos(nowNanos) < patienceNanos;
     return keepsUp;
   }
 
@@ -127,6 +129,20 @@ public final class Progress {
   /** Send time of the latest message that this follower acknowledged. */
   public long ackedSentNanos() {
     return ackedSentNanos;
+  }
+
+  /**
+   * For how long this follower has acknowledged nothing, without the time that it slept. This
+   * proves nothing, so leases and reads use {@link #ackedSentNanos}.
+   */
+  public long quietNanos(long nowNanos) {
+    return nowNanos - LeaderClock.later(ackedSentNanos, wokeNanos);
+  }
+
+  /** The leader wakes, and this follower has slept since its last acknowledgement. */
+  public void wakes(long nowNanos) {
+    wokeNanos = nowNanos;
+    movedNanos = nowNanos;
   }
 
   void contact(long sentNanos) {
@@ -214,6 +230,11 @@ public final class Progress {
   void compared(long index, boolean same) {
     agreedIndex = same ? index : agreedIndex;
     differsBy = same ? 0 : index;
+  }
+
+  /** Whether its results differ from the leader's, and heartbeats have yet to find out where. */
+  public boolean isLookingForDifference() {
+    return differsBy != 0 && differsAt == 0;
   }
 
   long agreedIndex() {

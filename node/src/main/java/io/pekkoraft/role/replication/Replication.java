@@ -119,7 +119,7 @@ public final class Replication {
     }
     Progress progress = progress(voter);
     return progress == null
-            || node.monotonicNanos() - progress.ackedSentNanos()
+            || progress.quietNanos(node.monotonicNanos())
                 >= node.settings().electionTimeoutNanos()
         ? Long.MAX_VALUE
         : progress.snapshotIndex();

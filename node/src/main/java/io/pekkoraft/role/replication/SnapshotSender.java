@@ -88,7 +88,7 @@ final class SnapshotSender {
         shared = Math.min(shared, progress.matchIndex());
       }
       boolean answers =
-          nowNanos - progress.ackedSentNanos() < node.settings().electionTimeoutNanos();
+          progress.quietNanos(nowNanos) < node.settings().electionTimeoutNanos();
       double lagBytes =
           (log.retainedBytes() + log.unloadedBytes())
               / entries

@@ -368,6 +368,11 @@ public final class Forwards {
     }
   }
 
+  /** Whether no request waits for a leader's answer, or for its entry. */
+  public boolean isEmpty() {
+    return terms.stream().allMatch(forwarded -> forwarded.waiting.isEmpty());
+  }
+
   void failAll(Outcome outcome) {
     terms.forEach(
         forwarded ->

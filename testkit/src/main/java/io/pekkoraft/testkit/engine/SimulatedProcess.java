@@ -147,6 +147,16 @@ public final class SimulatedProcess implements NodePorts {
     return features;
   }
 
+  @Override
+  public boolean isWatched(NodeId peer) {
+    return transport != null && transport.answers(peer);
+  }
+
+  @Override
+  public long sleepAfterNanos() {
+    return simulation.options().sleepAfterNanos();
+  }
+
   // --- storage
 
   @Override

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.engine;
 
+import io.pekkoraft.message.NodeCommand.ContactChanged;
 import io.pekkoraft.layout.Pieces;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.ConnectionClosed;
@@ -83,6 +84,10 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     NodeId to = envelope.header().to();
     return simulation.member(to) != null
         && transport.send(to.value(), new OutgoingMessage("member", envelope, NO_BYTES, NOTHING));
+  }
+
+  boolean answers(NodeId peer) {
+    return transport.answers(peer.value());
   }
 
   /** The process ends. Of every second one the machine does too, so that nobody is told. */
@@ -179,6 +184,14 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
   public void closedBy(String name) {
     simulation.counters().add(Counters.Kind.CONNECTION_CLOSED);
     process.later(0, new ConnectionClosed(NodeId.of(name)));
+  }
+
+  /** A run without sleep gets no such event, so that its recorded seeds stay valid. */
+  @Override
+  public void contactChanged(String name) {
+    if (simulation.options().sleepAfterNanos() > 0) {
+      process.later(0, new ContactChanged());
+    }
   }
 
   @Override

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatorOptions {
   private final RandomGenerator random;
   private boolean ownTransport;
+  private long sleepAfterNanos;
   private boolean driftsBeyondBound;
   private Function<SimulatedMember, NodeSettings> settingsAtNextStart;
   private boolean membersDiffer;
@@ -35,6 +36,16 @@ public final class SimulatorOptions {
 
   public boolean usesTransport() {
     return ownTransport;
+  }
+
+  /** The group sleeps when it has been idle for this long. That needs {@link #useTransport}. */
+  public void sleepAfter(long nanos) {
+    sleepAfterNanos = nanos;
+  }
+
+  /** Returns 0 if the group never sleeps. */
+  public long sleepAfterNanos() {
+    return sleepAfterNanos;
   }
 
   /** Leases are not checked in this run, because it breaks their assumptions on purpose. */

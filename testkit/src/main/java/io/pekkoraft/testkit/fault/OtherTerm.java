@@ -1,5 +1,7 @@
 package io.pekkoraft.testkit.fault;
 
+import io.pekkoraft.message.WakeUp;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
@@ -140,6 +142,11 @@ record OtherTerm(long term) implements PeerMessage.Visitor<PeerMessage> {
     SnapshotWanted wanted = (SnapshotWanted) message;
     return new SnapshotWanted(
         term, wanted.index(), wanted.snapshot(), wanted.offset(), wanted.maxBytes());
+  }
+
+  @Override
+  public PeerMessage onSleep(PeerMessage.AboutSleep message) {
+    return message instanceof Sleep sleep ? new Sleep(term, sleep.sentNanos()) : new WakeUp(term);
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.pekkoraft.testkit.picture;
 import static io.pekkoraft.testkit.picture.MessageDescription.reply;
 import static io.pekkoraft.testkit.picture.MessageDescription.request;
 
+import io.pekkoraft.message.WakeUp;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
@@ -163,7 +165,9 @@ public final class MessageWords {
               .field("snapshot", m -> position(m.snapshot()), INDEX)
               .field("offset", SnapshotPart::offset)
               .field("bytes", m -> (long) m.bytes().length())
-              .field("of bytes", m -> length(m.snapshot())));
+              .field("of bytes", m -> length(m.snapshot())),
+ request(Sleep.class, "sleep", "other"),
+ request(WakeUp.class, "wake up", "other"));
 
   /** What a {@link Recording} is told of each kind of message. */
   public static final List<Kind> KINDS =

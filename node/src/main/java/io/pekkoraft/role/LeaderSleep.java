@@ -1,0 +1,118 @@
+package io.pekkoraft.role;
+
+import io.pekkoraft.rules.AutopilotSettings;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.Sleep;
+import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.replication.Progress;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides when a {@link Leader} puts its group to sleep, and for how long. It does so only when no
+ * member needs heartbeats for anything, and when the transport would report the loss of each one.
+ * See {@link Sleeping}.
+ */
+final class LeaderSleep {
+  private final NodeContext node;
+  private final Subsystems subsystems;
+  private final LeaderParts parts;
+  private final LeaderDuties duties;
+
+  /** The followers that were told to sleep. */
+  private final List<Progress> sleepers = new ArrayList<>();
+
+  private long idleSinceNanos;
+  private long awakeSinceNanos;
+
+  LeaderSleep(Subsystems subsystems, LeaderParts parts, LeaderDuties duties) {
+    this.node = subsystems.node;
+    this.subsystems = subsystems;
+    this.parts = parts;
+    this.duties = duties;
+    this.idleSinceNanos = node.monotonicNanos();
+    this.awakeSinceNanos = idleSinceNanos;
+  }
+
+  /**
+   * Called when a heartbeat is due, and puts the group to sleep instead if it may.
+   *
+   * @return for how long the leader sleeps; 0 if it stays awake
+   */
+  long tryToSleep() {
+    long afterNanos = node.sleepAfterNanos();
+    if (afterNanos == 0) {
+      return 0;
+    }
+    long now = node.monotonicNanos();
+    if (subsystems.sleeping.takeHadWork()) {
+      idleSinceNanos = now;
+    }
+    if (now - idleSinceNanos < afterNanos || !hasNothingToDo() || !areFollowersReady()) {
+      return 0;
+    }
+    Sleep sleep = new Sleep(node.state().term(), parts.clock.stamp());
+    for (Progress follower : parts.replication.followers()) {
+      if (!isAbsent(follower)) {
+        sleepers.add(follower);
+        node.send(follower.follower, sleep);
+      }
+    }
+    subsystems.sleeping.fallAsleep();
+    return Math.min(randomSleepNanos(), parts.logTime.nanosUntilDue());
+  }
+
+  /** The length is random, so that groups which fell asleep together do not wake together. */
+  private long randomSleepNanos() {
+    long longest = Sleeping.LEADER_TIMEOUTS * node.settings().electionTimeoutNanos();
+    return longest - node.random().nextLong(longest / 6);
+  }
+
+  /** The silence of the sleeping followers was no sign of a failure. */
+  void wake() {
+    awakeSinceNanos = node.monotonicNanos();
+    sleepers.forEach(follower -> follower.wakes(awakeSinceNanos));
+    sleepers.clear();
+  }
+
+  /** The autopilot counts how long members answer or are silent, so it needs heartbeats. */
+  private boolean hasNothingToDo() {
+    return subsystems.applying.appliedIndex() == node.state().log().lastIndex()
+        && node.durableIndex() == node.state().log().lastIndex()
+        && subsystems.stalls.trouble().isEmpty()
+        && !parts.transfer.isUnderWay()
+        && !parts.membership.isUnderWay()
+        && !duties.hasEffects()
+        && parts.logTime.nanosUntilDue() > node.settings().electionTimeoutNanos()
+        && node.settings().autopilot().equals(AutopilotSettings.OFF);
+  }
+
+  /** A majority must have confirmed this leader since it woke, and since its last work. */
+  private boolean areFollowersReady() {
+    return isRecent(parts.replication.ledUntilNanos())
+        && parts.replication.followers().stream()
+            .allMatch(follower -> isAbsent(follower) || hasEverything(follower));
+  }
+
+  private boolean isRecent(long sentNanos) {
+    return sentNanos - awakeSinceNanos >= 0 && sentNanos - idleSinceNanos >= 0;
+  }
+
+  /** Its process is away. The transport wakes this leader when that process is back. */
+  private boolean isAbsent(Progress follower) {
+    return !node.isWatched(follower.follower)
+        && !parts.quorum.hears(follower.follower)
+        && !subsystems.peers.doubts(follower.follower);
+  }
+
+  private boolean hasEverything(Progress follower) {
+    long lastIndex = node.state().log().lastIndex();
+    return node.isWatched(follower.follower)
+        && node.isUnderstoodBy(follower.follower, Feature.SLEEP)
+        && isRecent(follower.ackedSentNanos())
+        && parts.replication.durableMatch(follower.follower) == lastIndex
+        && follower.appliedIndex() == lastIndex
+        && follower.delivery() == null
+        && !follower.isLookingForDifference();
+  }
+}

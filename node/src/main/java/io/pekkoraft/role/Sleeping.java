@@ -1,0 +1,89 @@
+package io.pekkoraft.role;
+
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.WakeUp;
+import io.pekkoraft.role.context.NodeContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether this member sleeps. In a sleeping group the leader sends no heartbeats, and the followers
+ * do not wait for any. {@link LeaderSleep} decides when a group goes to sleep.
+ *
+ * <p>Every command wakes a member, except a question about its status. A member that wakes tells
+ * the others, and then goes on as if the last heartbeat had just been exchanged. The transport
+ * sends a command when it loses a peer's process, so a dead leader is noticed.
+ *
+ * <p>Safety does not depend on any of this: Raft is safe without heartbeats, and neither sleeping
+ * nor waking prolongs a lease.
+ */
+final class Sleeping {
+  /** A leader sleeps for at most this many election timeouts, so that a lost wake-up heals. */
+  static final int LEADER_TIMEOUTS = 60;
+
+  /** A follower sleeps longer than its leader, which normally wakes it. */
+  static final int FOLLOWER_TIMEOUTS = 70;
+
+  private final NodeContext node;
+  private boolean asleep;
+  private boolean hadWork;
+
+  Sleeping(NodeContext node) {
+    this.node = node;
+  }
+
+  boolean isAsleep() {
+    return asleep;
+  }
+
+  void fallAsleep() {
+    asleep = true;
+    node.observer().sleeps(true);
+  }
+
+  /** Called before each command is handled. Returns true if the command wakes this member. */
+  boolean isWokenBy(NodeCommand command) {
+    if (command instanceof NodeCommand.GetStatus || command instanceof NodeCommand.Explain) {
+      return false;
+    }
+    hadWork |= !isPartOfHeartbeat(command);
+    return asleep;
+  }
+
+  private static boolean isPartOfHeartbeat(NodeCommand command) {
+    return command == Timeout.HEARTBEAT
+        || (command instanceof Envelope envelope && envelope.message() instanceof HeartbeatReply);
+  }
+
+  /** Returns whether anything but heartbeats has happened since the last call. */
+  boolean takeHadWork() {
+    boolean before = hadWork;
+    hadWork = false;
+    return before;
+  }
+
+  /**
+   * Wakes this member, and tells the others unless the leader has woken it. The messages leave at
+   * once, because the cause may be that this member fails or stops.
+   *
+   * @param cause null if the member stops
+   */
+  void wake(@Nullable NodeCommand cause) {
+    asleep = false;
+    node.observer().sleeps(false);
+    long term = node.state().term();
+    if (cause instanceof Envelope envelope
+        && envelope.header().from().equals(node.contact().leaderOf(term))) {
+      return;
+    }
+    for (NodeId other : node.state().configuration().others(node.self())) {
+      if (node.isUnderstoodBy(other, Feature.SLEEP)) {
+        node.sendNow(other, new WakeUp(term));
+      }
+    }
+  }
+}
