@@ -72,6 +72,7 @@ final class GroupMeters implements NodeObserver {
   private final MultiGauge queues;
   private final MultiGauge limits;
   private volatile @Nullable RaftStatus status;
+  private volatile boolean asleep;
 
   /** Why it would stand, unless it is asked to. */
   private volatile Election next = Election.START;
@@ -132,6 +133,7 @@ final class GroupMeters implements NodeObserver {
     gauge("leads", "1 if the member leads", s -> s.role() == RaftStatus.Role.LEADER ? 1 : 0);
     gauge("has.leader", "1 if the member knows a leader", s -> s.leader() == null ? 0 : 1);
     gauge("well", "0 while the status gives a reason", s -> s.reason().isEmpty() ? 1 : 0);
+    gauge("asleep", "1 while the member of an idle group sleeps", s -> asleep ? 1 : 0);
     gauge("term", "Its term", RaftStatus::term);
     gauge("index.committed", "The last entry known to be committed", RaftStatus::commitIndex);
     gauge("index.applied", "The last entry applied", RaftStatus::appliedIndex);
@@ -228,6 +230,11 @@ final class GroupMeters implements NodeObserver {
     replicated.record(times.replicatedNanos(), TimeUnit.NANOSECONDS);
     committed.record(times.committedNanos(), TimeUnit.NANOSECONDS);
     applied.record(times.appliedNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public void sleeps(boolean now) {
+    asleep = now;
   }
 
   @Override

@@ -1,0 +1,470 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.message.PeerMessage.ForwardProposal;
+import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
+import io.pekkoraft.message.Sleep;
+import io.pekkoraft.message.WakeUp;
+import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.Flight;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.transport.MemberActors;
+import org.apache.pekko.actor.PoisonPill;
+import io.pekkoraft.time.TimeAndChance;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An idle group sleeps, and each event that needs it wakes it. */
+@ExtendWith(QuietLog.class)
+class SleepTest {
+  private static final String GROUP = "counts";
+  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration FAILOVER = Duration.ofSeconds(3);
+  private static final byte[] ADD = {0};
+
+  /** The processes whose member sleeps. */
+  private final Set<String> asleep = new HashSet<>();
+
+  private @Nullable ApplicationCluster started;
+  private long messages;
+  private int dueTimers;
+
+  /** Counts the commands. A command that is not 0 starts a timer of that many seconds. */
+  private final class Count implements StateMachine {
+    private int count;
+
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      return new byte[] {(byte) ++count};
+    }
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      if (command[0] != 0) {
+        context.startTimer("timer", Duration.ofSeconds(command[0]));
+      }
+      return apply(context.index(), command);
+    }
+
+    @Override
+    public boolean usesTime() {
+      return true;
+    }
+
+    @Override
+    public void timer(CommandContext context, String name) {
+      dueTimers++;
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return new byte[] {(byte) count};
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+      out.write(count);
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+      count = in.read();
+    }
+  }
+
+  private void main(ActorSystem<?> system) {
+    NodeObservers.add(
+        system,
+        (group, self) ->
+            new NodeObserver() {
+              @Override
+              public void sleeps(boolean now) {
+                if (now) {
+                  asleep.add(self.value());
+                } else {
+                  asleep.remove(self.value());
+                }
+              }
+            });
+    var unused = PekkoRaft.get(system).start(GROUP, new Count());
+  }
+
+  private ApplicationTestKit kit(String more) {
+    return ApplicationTestKit.of(this::main)
+        .config(
+            """
+            include classpath("pekko-raft-application.conf")
+            pekko-raft.sleep.after = 1 s
+            """
+                + more);
+  }
+
+  private ApplicationCluster start(ApplicationTestKit kit) {
+    ApplicationCluster cluster = kit.start();
+    started = cluster;
+    cluster.network().onSend(flight -> messages += flight.peerMessage() == null ? 0 : 1);
+    cluster.await("a leader", LIMIT, () -> leaderAmong(cluster.names()) != null);
+    return cluster;
+  }
+
+  private ApplicationCluster startAsleep() {
+    ApplicationCluster cluster = start(kit(""));
+    awaitSleepOf(cluster.names());
+    return cluster;
+  }
+
+  @AfterEach
+  void close() {
+    if (started != null) {
+      started.close();
+    }
+  }
+
+  private ApplicationCluster cluster() {
+    return Objects.requireNonNull(started);
+  }
+
+  private void awaitSleepOf(List<String> names) {
+    cluster().await(names + " sleep", LIMIT, () -> asleep.containsAll(names));
+  }
+
+  private RaftMember member(String name) {
+    return PekkoRaft.get(cluster().system(name)).group(GROUP).orElseThrow();
+  }
+
+  private @Nullable String leaderAmong(List<String> names) {
+    return names.stream().filter(name -> member(name).leadership() != null).findAny().orElse(null);
+  }
+
+  private String leader() {
+    return Objects.requireNonNull(leaderAmong(cluster().names()));
+  }
+
+  private String follower() {
+    return cluster().others(leader()).get(0);
+  }
+
+  private Leadership leadership() {
+    return Objects.requireNonNull(member(leader()).leadership());
+  }
+
+  private boolean holdsLease() {
+    return cluster()
+        .on(leader(), system -> leadership().holds(TimeAndChance.of(system).monotonicNanos()));
+  }
+
+  private <T> T call(String name, Function<RaftMember, CompletionStage<T>> request) {
+    return cluster()
+        .await("an answer", LIMIT, cluster().on(name, system -> request.apply(member(name))));
+  }
+
+  private void awaitSuccessorOf(String leader, Duration limit) {
+    cluster().await("another leader", limit, () -> leaderAmong(cluster().others(leader)) != null);
+  }
+
+  // --- falling asleep
+
+  @Test
+  void a_sleeping_group_sends_nothing_holds_no_lease_and_stays_ready() {
+    ApplicationCluster cluster = startAsleep();
+    long before = messages;
+
+    cluster.elapse(Duration.ofSeconds(10));
+    for (String name : cluster.names()) {
+      assertThat(call(name, RaftMember::status).leader()).hasToString(leader());
+      assertThat(call(name, RaftMember::why).status().reason()).isEmpty();
+      assertThat(call(name, member -> PekkoRaft.get(cluster.system(name)).health()).ready())
+          .isTrue();
+    }
+    cluster.elapse(Duration.ofSeconds(10));
+
+    assertThat(messages).isEqualTo(before);
+    assertThat(holdsLease()).isFalse();
+  }
+
+  @Test
+  void it_beats_about_twice_a_minute_and_keeps_its_leader() {
+    ApplicationCluster cluster = startAsleep();
+    long term = leadership().term();
+    long before = messages;
+
+    cluster.elapse(Duration.ofSeconds(65));
+
+    // Each beat has a wake-up, a heartbeat, its reply and the order to sleep, for two followers.
+    assertThat(messages - before).isEqualTo(2 * 4 * 2);
+    assertThat(leadership().term()).isEqualTo(term);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "pekko-raft.sleep.after = off",
+        "pekko-raft.sleep.except = [counts]",
+        "pekko-raft.lane.enabled = off",
+        "pekko-raft.autopilot.replace-after = 10 s"
+      })
+  void some_settings_keep_it_awake(String setting) {
+    ApplicationCluster cluster = start(kit(setting));
+    cluster.always("no member sleeps", asleep::isEmpty);
+    cluster.elapse(Duration.ofSeconds(5));
+    assertThat(holdsLease()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pekko-raft.without-features = [sleep]", "pekko-raft.lane.enabled = off"})
+  void one_member_that_cannot_sleep_keeps_all_awake(String setting) {
+    ApplicationCluster cluster = start(kit("").config("c", setting));
+    cluster.always("no member sleeps", asleep::isEmpty);
+    cluster.elapse(Duration.ofSeconds(5));
+    assertThat(holdsLease()).isTrue();
+  }
+
+  @Test
+  void the_coordination_group_stays_awake() {
+    ApplicationCluster cluster = start(kit("pekko-raft.sleep.except = [counts]"));
+    cluster.always("no member sleeps", asleep::isEmpty);
+    for (String name : cluster.names()) {
+      var unused = cluster.on(name, system -> PekkoRaft.get(system).session());
+    }
+    cluster.elapse(Duration.ofSeconds(10));
+    assertThat(asleep).isEmpty();
+  }
+
+  @Test
+  void a_time_that_is_not_positive_is_refused() {
+    assertThatThrownBy(() -> start(kit("pekko-raft.sleep.after = 0 s")))
+        .hasStackTraceContaining("pekko-raft.sleep.after")
+        .hasStackTraceContaining("must be positive, or off");
+  }
+
+  @Test
+  void it_stays_awake_until_a_follower_has_everything() {
+    ApplicationCluster cluster = startAsleep();
+    String slow = follower();
+    cluster.machine(slow).disk().setLatency(Duration.ofSeconds(4), Duration.ofSeconds(4));
+    assertThat(call(leader(), member -> member.propose(ADD, LIMIT)))
+        .isInstanceOf(Outcome.Committed.class);
+
+    awaitSleepOf(List.of(leader()));
+
+    assertThat(call(slow, RaftMember::status).durableIndex())
+        .isEqualTo(call(leader(), RaftMember::status).lastIndex());
+  }
+
+  // --- requests wake it
+
+  @Test
+  void each_member_serves_writes_and_reads_at_once() {
+    ApplicationCluster cluster = startAsleep();
+    long term = leadership().term();
+    byte count = 0;
+    for (String name : cluster.names()) {
+      cluster.elapse(Duration.ofSeconds(5));
+      assertThat(asleep).hasSize(3);
+      assertThat(call(name, member -> member.propose(ADD, Duration.ofMillis(100))))
+          .isInstanceOf(Outcome.Committed.class);
+      count++;
+      for (ReadConsistency consistency :
+          List.of(
+              ReadConsistency.linearizable(),
+              ReadConsistency.lease(),
+              ReadConsistency.atMost(Duration.ofSeconds(1)),
+              ReadConsistency.local())) {
+        cluster.elapse(Duration.ofSeconds(5));
+        assertThat(asleep).hasSize(3);
+        ReadOutcome read =
+            call(name, member -> member.read(ADD, consistency, Duration.ofMillis(100)));
+        assertThat(((ReadOutcome.Answered) read).answer()).containsExactly(count);
+      }
+    }
+    assertThat(leadership().term()).isEqualTo(term);
+  }
+
+  @Test
+  void a_sleeping_leader_can_hand_over() {
+    ApplicationCluster cluster = startAsleep();
+    cluster.elapse(Duration.ofSeconds(5));
+    assertThat(call(leader(), member -> member.transferLeadership(null, LIMIT)))
+        .isInstanceOf(TransferOutcome.Transferred.class);
+  }
+
+  @Test
+  void a_timer_of_the_state_machine_is_due_on_time() {
+    ApplicationCluster cluster = startAsleep();
+    var unused = call(leader(), member -> member.propose(new byte[] {10}, LIMIT));
+
+    cluster.elapse(Duration.ofMillis(9900));
+    assertThat(asleep).hasSize(3);
+    assertThat(dueTimers).isZero();
+    cluster.elapse(Duration.ofMillis(300));
+
+    assertThat(dueTimers).isEqualTo(3);
+  }
+
+  @Test
+  void a_follower_stays_awake_to_repeat_a_lost_request() {
+    ApplicationCluster cluster = startAsleep();
+    String follower = follower();
+    for (Class<?> lost : List.of(ForwardProposal.class, ReadIndexRequest.class)) {
+      cluster.hold(lost);
+      CompletionStage<?> answer =
+          cluster.on(
+              follower,
+              system ->
+                  lost == ForwardProposal.class
+                      ? member(follower).propose(ADD, LIMIT)
+                      : member(follower).read(ADD, ReadConsistency.linearizable(), LIMIT));
+      cluster.elapse(Duration.ofSeconds(3));
+      cluster.network().holdNothing();
+      cluster.network().dropHeld();
+
+      assertThat(cluster.await("an answer", Duration.ofSeconds(10), answer))
+          .isInstanceOfAny(Outcome.Committed.class, ReadOutcome.Answered.class);
+    }
+  }
+
+  // --- failures wake it
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kill", "power loss", "pause", "cut"})
+  void the_loss_of_the_leaders_process_starts_an_election(String how) {
+    ApplicationCluster cluster = startAsleep();
+    String leader = leader();
+    cluster.elapse(Duration.ofSeconds(2));
+    switch (how) {
+      case "kill" -> cluster.crash(leader);
+      case "power loss" -> cluster.losePower(leader);
+      case "pause" -> cluster.pause(leader);
+      default -> cluster.isolate(leader);
+    }
+    awaitSuccessorOf(leader, FAILOVER);
+  }
+
+  @Test
+  void a_leader_that_is_cut_off_steps_down() {
+    ApplicationCluster cluster = startAsleep();
+    String leader = leader();
+    cluster.isolate(leader);
+    cluster.await("it steps down", FAILOVER, () -> member(leader).leadership() == null);
+  }
+
+  /** No message of the new process arrives, so only the transport can tell the others. */
+  @Test
+  void a_quick_restart_of_the_leaders_process_starts_an_election() {
+    ApplicationCluster cluster = startAsleep();
+    String leader = leader();
+    cluster.hold(PeerMessage.class);
+    cluster.losePower(leader);
+    cluster.start(leader);
+    cluster.await("the followers wake", FAILOVER, () -> asleep.equals(Set.of(leader)));
+    cluster.calm();
+    cluster.await("a leader", FAILOVER, () -> leaderAmong(cluster.names()) != null);
+  }
+
+  @Test
+  void a_leader_that_is_stopped_without_a_handover_wakes_its_followers() {
+    ApplicationCluster cluster = startAsleep();
+    String leader = leader();
+    cluster.machine(leader).run(() -> stopActorOfMember(cluster.system(leader)));
+    awaitSuccessorOf(leader, FAILOVER);
+  }
+
+  private static void stopActorOfMember(ActorSystem<?> system) {
+    system
+        .classicSystem()
+        .actorSelection("/system/" + MemberActors.name(GROUP))
+        .tell(PoisonPill.getInstance(), system.classicSystem().deadLetters());
+  }
+
+  @Test
+  void a_lost_wake_up_heals_by_the_followers_own_timer() {
+    ApplicationCluster cluster = startAsleep();
+    String leader = leader();
+    cluster.hold(WakeUp.class);
+    cluster.machine(leader).run(() -> stopActorOfMember(cluster.system(leader)));
+    cluster.elapse(Duration.ofSeconds(30));
+    assertThat(leaderAmong(cluster.others(leader))).isNull();
+
+    awaitSuccessorOf(leader, Duration.ofSeconds(5).plus(FAILOVER));
+  }
+
+  @Test
+  void a_follower_that_misses_the_order_to_sleep_deposes_nobody() {
+    ApplicationCluster cluster = start(kit(""));
+    String follower = follower();
+    long term = leadership().term();
+    cluster.network().hold(flight -> flight.is(Sleep.class) && flight.to().name().equals(follower));
+
+    cluster.elapse(Duration.ofSeconds(10));
+
+    assertThat(cluster.network().held()).hasSizeGreaterThan(2);
+    assertThat(leadership().term()).isEqualTo(term);
+  }
+
+  @Test
+  void a_late_order_to_sleep_is_ignored() {
+    ApplicationCluster cluster = start(kit(""));
+    cluster.hold(Sleep.class);
+    awaitSleepOf(List.of(leader()));
+    var unused = call(leader(), member -> member.propose(ADD, LIMIT));
+    cluster.elapse(Duration.ofMillis(200));
+    List<Flight> late = cluster.network().held();
+    assertThat(late).hasSize(2);
+    cluster.always("no member sleeps", asleep::isEmpty);
+
+    late.forEach(cluster.network()::release);
+
+    cluster.elapse(Duration.ofMillis(200));
+  }
+
+  @Test
+  void it_sleeps_while_a_process_is_away_and_wakes_when_that_returns() {
+    ApplicationCluster cluster = startAsleep();
+    String leader = leader();
+    String away = follower();
+    cluster.pause(away);
+    cluster.elapse(FAILOVER);
+    var unused = call(leader, member -> member.propose(ADD, LIMIT));
+    awaitSleepOf(cluster.others(away));
+
+    // Nothing that the returning member says arrives, as if it were a learner that stays silent.
+    cluster.network().hold(flight -> flight.peerMessage() != null && flight.from().name().equals(away));
+    cluster.resume(away);
+    cluster.await("the leader wakes", FAILOVER, () -> !asleep.contains(leader));
+    cluster.calm();
+    cluster.elapse(FAILOVER);
+
+    assertThat(call(away, RaftMember::status).appliedIndex())
+        .isEqualTo(call(leader, RaftMember::status).lastIndex());
+  }
+}
