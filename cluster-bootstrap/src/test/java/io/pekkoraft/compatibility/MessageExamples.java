@@ -1,7 +1,5 @@
 package io.pekkoraft.compatibility;
 
-import io.pekkoraft.message.WakeUp;
-import io.pekkoraft.message.Sleep;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.layout.SkippedEntry;
@@ -23,9 +21,11 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.message.WakeUp;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;

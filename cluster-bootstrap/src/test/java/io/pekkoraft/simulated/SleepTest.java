@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
 import io.pekkoraft.message.Sleep;
@@ -22,10 +24,8 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.Flight;
 import io.pekkoraft.testkit.fullstack.QuietLog;
-import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.transport.MemberActors;
-import org.apache.pekko.actor.PoisonPill;
 import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.MemberActors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -184,8 +185,13 @@ class SleepTest {
   }
 
   private <T> T call(String name, Function<RaftMember, CompletionStage<T>> request) {
-    return cluster()
-        .await("an answer", LIMIT, cluster().on(name, system -> request.apply(member(name))));
+    CompletionStage<T> answer = cluster().on(name, system -> request.apply(member(name)));
+    return cluster().await("an answer", LIMIT, answer);
+  }
+
+  private void write(String name, byte[] command, Duration timeout) {
+    Outcome outcome = call(name, member -> member.propose(command, timeout));
+    assertThat(outcome).isInstanceOf(Outcome.Committed.class);
   }
 
   private void awaitSuccessorOf(String leader, Duration limit) {
@@ -272,8 +278,7 @@ class SleepTest {
     ApplicationCluster cluster = startAsleep();
     String slow = follower();
     cluster.machine(slow).disk().setLatency(Duration.ofSeconds(4), Duration.ofSeconds(4));
-    assertThat(call(leader(), member -> member.propose(ADD, LIMIT)))
-        .isInstanceOf(Outcome.Committed.class);
+    write(leader(), ADD, LIMIT);
 
     awaitSleepOf(List.of(leader()));
 
@@ -291,8 +296,7 @@ class SleepTest {
     for (String name : cluster.names()) {
       cluster.elapse(Duration.ofSeconds(5));
       assertThat(asleep).hasSize(3);
-      assertThat(call(name, member -> member.propose(ADD, Duration.ofMillis(100))))
-          .isInstanceOf(Outcome.Committed.class);
+      write(name, ADD, Duration.ofMillis(100));
       count++;
       for (ReadConsistency consistency :
           List.of(
@@ -311,20 +315,46 @@ class SleepTest {
   }
 
   @Test
+  void a_member_is_ready_in_the_moment_in_which_it_wakes() {
+    ApplicationCluster cluster = startAsleep();
+    String follower = follower();
+    cluster.await("the follower wakes", Duration.ofMinutes(1), () -> !asleep.contains(follower));
+    assertThat(RaftHealth.of(call(follower, RaftMember::status)).ready()).isTrue();
+  }
+
+  @Test
+  void a_bounded_read_counts_the_time_asleep() {
+    ApplicationCluster cluster = startAsleep();
+    String follower = follower();
+    cluster.elapse(Duration.ofSeconds(5));
+    cluster
+        .network()
+        .hold(flight -> flight.peerMessage() != null && flight.to().name().equals(follower));
+    write(leader(), ADD, LIMIT);
+
+    ReadConsistency recent = ReadConsistency.atMost(Duration.ofSeconds(1));
+    cluster.elapse(Duration.ofSeconds(2));
+    ReadOutcome read = call(follower, member -> member.read(ADD, recent, Duration.ofMillis(100)));
+
+    assertThat(read).isNotInstanceOf(ReadOutcome.Answered.class);
+  }
+
+  @Test
   void a_sleeping_leader_can_hand_over() {
     ApplicationCluster cluster = startAsleep();
     cluster.elapse(Duration.ofSeconds(5));
-    assertThat(call(leader(), member -> member.transferLeadership(null, LIMIT)))
-        .isInstanceOf(TransferOutcome.Transferred.class);
+    TransferOutcome outcome = call(leader(), member -> member.transferLeadership(null, LIMIT));
+    assertThat(outcome).isInstanceOf(TransferOutcome.Transferred.class);
   }
 
   @Test
   void a_timer_of_the_state_machine_is_due_on_time() {
     ApplicationCluster cluster = startAsleep();
-    var unused = call(leader(), member -> member.propose(new byte[] {10}, LIMIT));
+    write(leader(), new byte[] {60}, LIMIT);
 
-    cluster.elapse(Duration.ofMillis(9900));
+    cluster.elapse(Duration.ofSeconds(4));
     assertThat(asleep).hasSize(3);
+    cluster.elapse(Duration.ofMillis(55_900));
     assertThat(dueTimers).isZero();
     cluster.elapse(Duration.ofMillis(300));
 
@@ -431,12 +461,29 @@ class SleepTest {
     assertThat(leadership().term()).isEqualTo(term);
   }
 
+  /** The pre-vote of that follower is the first that the other one hears. */
+  @Test
+  void a_follower_whose_wake_up_is_lost_deposes_nobody() {
+    ApplicationCluster cluster = startAsleep();
+    String leader = leader();
+    String follower = follower();
+    long term = leadership().term();
+    cluster.elapse(Duration.ofSeconds(2));
+    cluster.network().hold(flight -> flight.is(WakeUp.class));
+    cluster.network().delay(flight -> flight.peerMessage() != null && flight.to().name().equals(leader), Duration.ofMillis(100));
+    var unused = cluster.on(follower, system -> member(follower).read(ADD, ReadConsistency.local(), LIMIT));
+
+    cluster.elapse(FAILOVER);
+
+    assertThat(leadership().term()).isEqualTo(term);
+  }
+
   @Test
   void a_late_order_to_sleep_is_ignored() {
     ApplicationCluster cluster = start(kit(""));
     cluster.hold(Sleep.class);
     awaitSleepOf(List.of(leader()));
-    var unused = call(leader(), member -> member.propose(ADD, LIMIT));
+    write(leader(), ADD, LIMIT);
     cluster.elapse(Duration.ofMillis(200));
     List<Flight> late = cluster.network().held();
     assertThat(late).hasSize(2);
@@ -454,11 +501,13 @@ class SleepTest {
     String away = follower();
     cluster.pause(away);
     cluster.elapse(FAILOVER);
-    var unused = call(leader, member -> member.propose(ADD, LIMIT));
+    write(leader, ADD, LIMIT);
     awaitSleepOf(cluster.others(away));
 
     // Nothing that the returning member says arrives, as if it were a learner that stays silent.
-    cluster.network().hold(flight -> flight.peerMessage() != null && flight.from().name().equals(away));
+    cluster
+        .network()
+        .hold(flight -> flight.peerMessage() != null && flight.from().name().equals(away));
     cluster.resume(away);
     cluster.await("the leader wakes", FAILOVER, () -> !asleep.contains(leader));
     cluster.calm();

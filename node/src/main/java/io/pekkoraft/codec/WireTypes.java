@@ -1,7 +1,5 @@
 package io.pekkoraft.codec;
 
-import io.pekkoraft.message.WakeUp;
-import io.pekkoraft.message.Sleep;
 import com.esotericsoftware.kryo.kryo5.Kryo;
 import com.esotericsoftware.kryo.kryo5.Registration;
 import com.esotericsoftware.kryo.kryo5.Serializer;
@@ -12,8 +10,10 @@ import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
+import io.pekkoraft.message.WakeUp;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,11 @@
 package io.pekkoraft.coordination;
 
-import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.coordination.TableCommand.Assign;
 import io.pekkoraft.coordination.TableResult.Status;
 import io.pekkoraft.layout.Limits;
 import io.pekkoraft.layout.MalformedBytesException;
+import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.rules.FencingTokens;
 import java.io.IOException;
 import java.io.InputStream;

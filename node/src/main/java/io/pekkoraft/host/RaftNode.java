@@ -1,6 +1,5 @@
 package io.pekkoraft.host;
 
-import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
@@ -17,6 +16,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.ReadAtFollowers;
+import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.node.NodeObservers;
@@ -189,7 +189,7 @@ public final class RaftNode {
                   process ->
                       book.membersAt(process)
                           .forEach(peer -> node.tell(new NodeCommand.ConnectionClosed(peer))),
- () -> node.tell(new NodeCommand.ContactChanged()));
+                  () -> node.tell(new NodeCommand.ContactChanged()));
       cleanup.watch(node);
       var unused = cleanup.ended().thenRun(unwatch);
       requestQueue.open(() -> node.tell(new NodeCommand.Proposals(requestQueue::draw)));

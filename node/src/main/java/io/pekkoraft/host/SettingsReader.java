@@ -1,6 +1,5 @@
 package io.pekkoraft.host;
 
-import java.time.Duration;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.log.NodeId;
@@ -8,6 +7,7 @@ import io.pekkoraft.message.Feature;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.SnapshotSettings;
 import io.pekkoraft.rules.AutopilotSettings;
+import java.time.Duration;
 
 /** Reads the settings of the protocol from configuration; {@code reference.conf} explains each. */
 public final class SettingsReader {
@@ -58,7 +58,8 @@ public final class SettingsReader {
     String key = PREFIX + "sleep.after";
     Duration after = OptionalSetting.or(Config::getDuration, full, key);
     if (after != null && (after.isNegative() || after.isZero())) {
-      throw new ConfigException.BadValue(full.getValue(key).origin(), key, "must be positive, or off");
+      throw new ConfigException.BadValue(
+          full.getValue(key).origin(), key, "must be positive, or off");
     }
     boolean isExcepted = full.getStringList(PREFIX + "sleep.except").contains(group);
     return after == null || isExcepted ? 0 : after.toNanos();

@@ -1,10 +1,9 @@
 package io.pekkoraft.observe;
 
-import io.pekkoraft.message.PeerMessage.AboutSleep;
-import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
+import io.pekkoraft.message.PeerMessage.AboutSleep;
 import io.pekkoraft.message.PeerMessage.AboutSnapshots;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
@@ -25,6 +24,7 @@ import io.pekkoraft.message.PeerMessage.Removed;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 

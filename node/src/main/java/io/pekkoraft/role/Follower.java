@@ -1,7 +1,5 @@
 package io.pekkoraft.role;
 
-import io.pekkoraft.message.WakeUp;
-import io.pekkoraft.message.Sleep;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.LogEntry;
@@ -17,6 +15,8 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.message.Sleep;
+import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.leadership.ElectionTimer;
@@ -86,9 +86,7 @@ public final class Follower extends Role {
     NodeId heard = node.contact().leaderOf(state().term());
     boolean steppedDown = node.self().equals(heard);
     boolean isRecent = timer.isLeaderRecent() || subsystems.sleeping.isAsleep();
-    return isRecent && !steppedDown && !subsystems.duplicates.isShared()
-        ? heard
-        : null;
+    return isRecent && !steppedDown && !subsystems.duplicates.isShared() ? heard : null;
   }
 
   @Override

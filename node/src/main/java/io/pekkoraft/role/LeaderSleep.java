@@ -1,10 +1,10 @@
 package io.pekkoraft.role;
 
-import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.replication.Progress;
+import io.pekkoraft.rules.AutopilotSettings;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,5 @@
 package io.pekkoraft.role;
 
-import io.pekkoraft.message.PeerMessage.AboutSleep;
-import io.pekkoraft.message.Sleep;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
@@ -9,6 +7,7 @@ import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
+import io.pekkoraft.message.PeerMessage.AboutSleep;
 import io.pekkoraft.message.PeerMessage.AboutSnapshots;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
@@ -29,6 +28,7 @@ import io.pekkoraft.message.PeerMessage.Removed;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.role.identity.DuplicateProcesses;

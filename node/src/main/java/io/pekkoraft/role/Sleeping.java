@@ -8,6 +8,7 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.read.Reads;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +30,13 @@ final class Sleeping {
   static final int FOLLOWER_TIMEOUTS = 70;
 
   private final NodeContext node;
+  private final Reads reads;
   private boolean asleep;
   private boolean hadWork;
 
-  Sleeping(NodeContext node) {
+  Sleeping(NodeContext node, Reads reads) {
     this.node = node;
+    this.reads = reads;
   }
 
   boolean isAsleep() {
@@ -41,8 +44,13 @@ final class Sleeping {
   }
 
   void fallAsleep() {
-    asleep = true;
-    node.observer().sleeps(true);
+    setAsleep(true);
+  }
+
+  private void setAsleep(boolean now) {
+    asleep = now;
+    reads.sleeps(now);
+    node.observer().sleeps(now);
   }
 
   /** Called before each command is handled. Returns true if the command wakes this member. */
@@ -73,8 +81,7 @@ final class Sleeping {
    * @param cause null if the member stops
    */
   void wake(@Nullable NodeCommand cause) {
-    asleep = false;
-    node.observer().sleeps(false);
+    setAsleep(false);
     long term = node.state().term();
     if (cause instanceof Envelope envelope
         && envelope.header().from().equals(node.contact().leaderOf(term))) {

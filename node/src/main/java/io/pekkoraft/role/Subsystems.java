@@ -91,7 +91,7 @@ public final class Subsystems {
     stickiness = new LeaderStickiness(node, settings.electionTimeoutNanos());
     reads = new Reads(node, ports, applying);
     autopilot = new Autopilot(node);
-    sleeping = new Sleeping(node);
+    sleeping = new Sleeping(node, reads);
   }
 
   public NodeContext node() {

@@ -1,10 +1,10 @@
 package io.pekkoraft.rules;
 
-import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
+import io.pekkoraft.message.WakeUp;
 import org.apache.pekko.annotation.InternalApi;
 
 /** Compares a message's term with the node's, once, before anything else (Raft 5.1). */

@@ -88,7 +88,8 @@ public interface Transport {
    * @param closed called with the address; must not block
    * @return ends that
    */
-  default Runnable watch(Supplier<? extends Collection<String>> processes, Consumer<String> closed) {
+  default Runnable watch(
+      Supplier<? extends Collection<String>> processes, Consumer<String> closed) {
     return watch(processes, closed, () -> {});
   }
 

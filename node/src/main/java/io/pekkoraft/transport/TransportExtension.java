@@ -73,7 +73,9 @@ final class TransportExtension implements Transport, Extension {
   private volatile @Nullable CertificateExpiry expiry;
 
   private record Watcher(
-      Supplier<? extends Collection<String>> processes, Consumer<String> closed, Runnable contactChanged) {}
+      Supplier<? extends Collection<String>> processes,
+      Consumer<String> closed,
+      Runnable contactChanged) {}
 
   /**
    * @param tcp null if Artery carries all
@@ -338,7 +340,10 @@ final class TransportExtension implements Transport, Extension {
   }
 
   @Override
-  public Runnable watch(Supplier<? extends Collection<String>> processes, Consumer<String> closed, Runnable contactChanged) {
+  public Runnable watch(
+      Supplier<? extends Collection<String>> processes,
+      Consumer<String> closed,
+      Runnable contactChanged) {
     Watcher watcher = new Watcher(processes, closed, contactChanged);
     watchers.add(watcher);
     return () -> watchers.remove(watcher);

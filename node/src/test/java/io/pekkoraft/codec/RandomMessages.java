@@ -1,7 +1,5 @@
 package io.pekkoraft.codec;
 
-import io.pekkoraft.message.WakeUp;
-import io.pekkoraft.message.Sleep;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.Configuration;
@@ -18,9 +16,11 @@ import io.pekkoraft.message.FetchSnapshot.Source;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.message.WakeUp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.pekkoraft.journal.machine;
 
-import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.FileBackedState;
@@ -16,6 +15,7 @@ import io.pekkoraft.journal.store.StoreView;
 import io.pekkoraft.machine.ReadAtFollowers;
 import io.pekkoraft.machine.ReplaceableStore;
 import io.pekkoraft.machine.SlowQueries;
+import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.persistence.file.StateFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +34,12 @@ import org.jspecify.annotations.Nullable;
  * member, so it must stop the member and never become a result.
  */
 public final class JournalMachine
-    implements StateMachine, ReadAtFollowers, SlowQueries, ReplaceableStore, FileBackedState, StaysAwake {
+    implements StateMachine,
+        ReadAtFollowers,
+        SlowQueries,
+        ReplaceableStore,
+        FileBackedState,
+        StaysAwake {
 
   /**
    * The sizes that tests make small.

@@ -291,7 +291,9 @@ public final class MembershipChange {
    */
   /** Whether a change was asked for, or is not finished. */
   public boolean isUnderWay() {
-    return !asked.isEmpty() || !leaving.isEmpty() || MembershipRule.unfinished(node.state()) != null;
+    return !asked.isEmpty()
+        || !leaving.isEmpty()
+        || MembershipRule.unfinished(node.state()) != null;
   }
 
   private void tellLeaving() {

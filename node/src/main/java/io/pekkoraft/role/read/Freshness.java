@@ -27,6 +27,8 @@ final class Freshness {
   /** Of an entry that is not here yet; until it is, no other one is looked at. */
   private @Nullable Proof coming;
 
+  private @Nullable Long pausedNanos;
+
   /**
    * @param reached the last entry that the state holds, or will hold before anything is read
    */
@@ -53,6 +55,20 @@ final class Freshness {
     }
   }
 
+  /** The age does not grow from now on. The result then proves nothing, so no read may use it. */
+  void pause() {
+    pausedNanos = node.monotonicNanos();
+  }
+
+  /** The age grows again, from where it was at {@link #pause}. */
+  void resume() {
+    Proof proof = newest;
+    if (proof != null && pausedNanos != null) {
+      newest = new Proof(proof.index(), proof.atNanos() + (node.monotonicNanos() - pausedNanos));
+    }
+    pausedNanos = null;
+  }
+
   /**
    * The entry whose state holds all that was answered until {@code age} ago, whatever the clocks
    * are within the drift bound; or {@link #UNKNOWN}.
@@ -72,7 +88,7 @@ final class Freshness {
     if (proof == null) {
       return null;
     }
-    long elapsed = node.monotonicNanos() - proof.atNanos();
+    long elapsed = (pausedNanos == null ? node.monotonicNanos() : pausedNanos) - proof.atNanos();
     return Duration.ofNanos(ClockDrift.atMostNanos(elapsed, node.settings().driftBound()));
   }
 }

@@ -68,7 +68,16 @@ public final class Reads {
     appliedFreshness.proven(index, atNanos);
   }
 
-  /** How old the applied state is at most; null if that is not known. */
+  /** The member falls asleep, or wakes. Reads count the time between, but the status does not. */
+  public void sleeps(boolean asleep) {
+    if (asleep) {
+      appliedFreshness.pause();
+    } else {
+      appliedFreshness.resume();
+    }
+  }
+
+  /** How old the applied state is at most, without the time asleep; null if that is not known. */
   public @Nullable Duration appliedAge() {
     return appliedFreshness.age();
   }

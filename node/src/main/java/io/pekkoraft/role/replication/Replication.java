@@ -119,8 +119,7 @@ public final class Replication {
     }
     Progress progress = progress(voter);
     return progress == null
-            || progress.quietNanos(node.monotonicNanos())
-                >= node.settings().electionTimeoutNanos()
+            || progress.quietNanos(node.monotonicNanos()) >= node.settings().electionTimeoutNanos()
         ? Long.MAX_VALUE
         : progress.snapshotIndex();
   }

@@ -87,8 +87,7 @@ final class SnapshotSender {
       if (!progress.isWitness()) {
         shared = Math.min(shared, progress.matchIndex());
       }
-      boolean answers =
-          progress.quietNanos(nowNanos) < node.settings().electionTimeoutNanos();
+      boolean answers = progress.quietNanos(nowNanos) < node.settings().electionTimeoutNanos();
       double lagBytes =
           (log.retainedBytes() + log.unloadedBytes())
               / entries

@@ -1,9 +1,9 @@
 package io.pekkoraft.testkit.engine;
 
-import io.pekkoraft.message.NodeCommand.ContactChanged;
 import io.pekkoraft.layout.Pieces;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.ConnectionClosed;
+import io.pekkoraft.message.NodeCommand.ContactChanged;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.transport.ListenAddress;

@@ -1,7 +1,5 @@
 package io.pekkoraft.testkit.fault;
 
-import io.pekkoraft.message.WakeUp;
-import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
@@ -27,8 +25,10 @@ import io.pekkoraft.message.PeerMessage.StillHere;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
+import io.pekkoraft.message.WakeUp;
 
 /** A message as it would be in another term. */
 record OtherTerm(long term) implements PeerMessage.Visitor<PeerMessage> {

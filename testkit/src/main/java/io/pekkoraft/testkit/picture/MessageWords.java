@@ -3,8 +3,6 @@ package io.pekkoraft.testkit.picture;
 import static io.pekkoraft.testkit.picture.MessageDescription.reply;
 import static io.pekkoraft.testkit.picture.MessageDescription.request;
 
-import io.pekkoraft.message.WakeUp;
-import io.pekkoraft.message.Sleep;
 import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
@@ -31,9 +29,11 @@ import io.pekkoraft.message.PeerMessage.StillHere;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.observe.FlightRecord;
 import io.pekkoraft.testkit.picture.MessageDescription.FromHeader;
 import io.pekkoraft.testkit.picture.Recording.Kind;
@@ -166,8 +166,8 @@ public final class MessageWords {
               .field("offset", SnapshotPart::offset)
               .field("bytes", m -> (long) m.bytes().length())
               .field("of bytes", m -> length(m.snapshot())),
- request(Sleep.class, "sleep", "other"),
- request(WakeUp.class, "wake up", "other"));
+          request(Sleep.class, "sleep", "other"),
+          request(WakeUp.class, "wake up", "other"));
 
   /** What a {@link Recording} is told of each kind of message. */
   public static final List<Kind> KINDS =
