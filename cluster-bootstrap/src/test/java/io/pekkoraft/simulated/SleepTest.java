@@ -247,7 +247,12 @@ class SleepTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"pekko-raft.without-features = [sleep]", "pekko-raft.lane.enabled = off"})
+  @ValueSource(
+      strings = {
+        "pekko-raft.without-features = [sleep]",
+        "pekko-raft.sleep.after = off",
+        "pekko-raft.lane.enabled = off"
+      })
   void one_member_that_cannot_sleep_keeps_all_awake(String setting) {
     ApplicationCluster cluster = start(kit("").config("c", setting));
     cluster.always("no member sleeps", asleep::isEmpty);
@@ -470,8 +475,13 @@ class SleepTest {
     long term = leadership().term();
     cluster.elapse(Duration.ofSeconds(2));
     cluster.network().hold(flight -> flight.is(WakeUp.class));
-    cluster.network().delay(flight -> flight.peerMessage() != null && flight.to().name().equals(leader), Duration.ofMillis(100));
-    var unused = cluster.on(follower, system -> member(follower).read(ADD, ReadConsistency.local(), LIMIT));
+    cluster
+        .network()
+        .delay(
+            flight -> flight.peerMessage() != null && flight.to().name().equals(leader),
+            Duration.ofMillis(100));
+    var unused =
+        cluster.on(follower, system -> member(follower).read(ADD, ReadConsistency.local(), LIMIT));
 
     cluster.elapse(FAILOVER);
 

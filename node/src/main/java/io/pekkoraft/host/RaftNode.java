@@ -17,6 +17,7 @@ import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.ReadAtFollowers;
 import io.pekkoraft.machine.StaysAwake;
+import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.node.NodeObservers;
@@ -189,7 +190,9 @@ public final class RaftNode {
                   process ->
                       book.membersAt(process)
                           .forEach(peer -> node.tell(new NodeCommand.ConnectionClosed(peer))),
-                  () -> node.tell(new NodeCommand.ContactChanged()));
+                  sleepAfterNanos(system, settings) == 0
+                      ? () -> {}
+                      : () -> node.tell(new NodeCommand.ContactChanged()));
       cleanup.watch(node);
       var unused = cleanup.ended().thenRun(unwatch);
       requestQueue.open(() -> node.tell(new NodeCommand.Proposals(requestQueue::draw)));
@@ -218,6 +221,12 @@ public final class RaftNode {
       cleanup.startFailed();
       throw failed;
     }
+  }
+
+  /** A member that must not sleep does not offer to, which keeps its whole group awake. */
+  private static long features(ActorSystem<?> system, RaftNodeSettings settings) {
+    long features = SettingsReader.features(system.settings().config());
+    return sleepAfterNanos(system, settings) == 0 ? Feature.SLEEP.removeFrom(features) : features;
   }
 
   private static long sleepAfterNanos(ActorSystem<?> system, RaftNodeSettings settings) {
@@ -369,7 +378,7 @@ public final class RaftNode {
             cleanup.logShare(),
             time,
             new SplittableRandom(time.random().nextLong()),
-            SettingsReader.features(context.getSystem().settings().config()),
+            features(context.getSystem(), settings),
             sleepAfterNanos(context.getSystem(), settings),
             settings.stateMachine() instanceof ReadAtFollowers,
             NodeObservers.of(all, book),

@@ -41,6 +41,10 @@ public enum Feature {
     return (features >>> number & 1) != 0;
   }
 
+  public long removeFrom(long features) {
+    return features & ~(1L << number);
+  }
+
   /** As configuration has it. */
   @Override
   public String toString() {
