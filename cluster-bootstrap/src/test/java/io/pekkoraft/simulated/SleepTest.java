@@ -355,11 +355,11 @@ class SleepTest {
   @Test
   void a_timer_of_the_state_machine_is_due_on_time() {
     ApplicationCluster cluster = startAsleep();
-    write(leader(), new byte[] {60}, LIMIT);
+    write(leader(), new byte[] {20}, LIMIT);
 
-    cluster.elapse(Duration.ofSeconds(4));
+    cluster.elapse(Duration.ofMillis(1500));
     assertThat(asleep).hasSize(3);
-    cluster.elapse(Duration.ofMillis(55_900));
+    cluster.elapse(Duration.ofMillis(18_400));
     assertThat(dueTimers).isZero();
     cluster.elapse(Duration.ofMillis(300));
 
