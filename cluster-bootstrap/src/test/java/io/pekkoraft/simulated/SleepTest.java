@@ -219,6 +219,23 @@ class SleepTest {
   }
 
   @Test
+  void a_follower_does_not_grow_stale_from_one_beat_to_the_next() {
+    ApplicationCluster cluster = startAsleep();
+    cluster.elapse(Duration.ofMinutes(4));
+    assertThat(call(follower(), RaftMember::status).age()).isLessThan(Duration.ofMillis(300));
+  }
+
+  @Test
+  void it_keeps_its_leader_with_the_longest_heartbeat_interval() {
+    ApplicationCluster cluster =
+        start(kit("pekko-raft { heartbeat-interval = 100 ms, election-timeout = 300 ms }"));
+    awaitSleepOf(cluster.names());
+    long term = leadership().term();
+    cluster.elapse(Duration.ofSeconds(25));
+    assertThat(leadership().term()).isEqualTo(term);
+  }
+
+  @Test
   void it_beats_about_twice_a_minute_and_keeps_its_leader() {
     ApplicationCluster cluster = startAsleep();
     long term = leadership().term();
@@ -226,8 +243,9 @@ class SleepTest {
 
     cluster.elapse(Duration.ofSeconds(65));
 
-    // Each beat has a wake-up, a heartbeat, its reply and the order to sleep, for two followers.
-    assertThat(messages - before).isEqualTo(2 * 4 * 2);
+    // Each beat has a wake-up, two heartbeats, their replies and the order to sleep, for two
+    // followers.
+    assertThat(messages - before).isEqualTo(2 * 6 * 2);
     assertThat(leadership().term()).isEqualTo(term);
   }
 

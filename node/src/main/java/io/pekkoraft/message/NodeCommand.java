@@ -31,7 +31,10 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
     R onConnectionClosed(ConnectionClosed closed);
 
-    R onContactChanged(ContactChanged changed);
+    /** Called only if {@code pekko-raft.sleep.after} is set. A visitor must override it then. */
+    default R onContactChanged(ContactChanged changed) {
+      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + changed);
+    }
 
     R onSaidElsewhere(SaidElsewhere said);
 

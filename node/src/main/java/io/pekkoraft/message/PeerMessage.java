@@ -102,7 +102,10 @@ public sealed interface PeerMessage extends Carried {
 
     R onNamesakes(AboutNamesakes message);
 
-    R onSleep(AboutSleep message);
+    /** Called only if {@code pekko-raft.sleep.after} is set. A visitor must override it then. */
+    default R onSleep(AboutSleep message) {
+      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + message);
+    }
   }
 
   // --- the Raft paper: Figures 2 and 13

@@ -23,7 +23,11 @@ final class LeaderSleep {
   private final List<Progress> sleepers = new ArrayList<>();
 
   private long idleSinceNanos;
-  private long awakeSinceNanos;
+
+  /** Only the answers to heartbeats from this time on count. */
+  private long askedSinceNanos;
+
+  private boolean hasSentLastHeartbeat;
 
   LeaderSleep(Subsystems subsystems, LeaderParts parts, LeaderDuties duties) {
     this.node = subsystems.node;
@@ -31,7 +35,7 @@ final class LeaderSleep {
     this.parts = parts;
     this.duties = duties;
     this.idleSinceNanos = node.monotonicNanos();
-    this.awakeSinceNanos = idleSinceNanos;
+    this.askedSinceNanos = idleSinceNanos;
   }
 
   /**
@@ -47,8 +51,15 @@ final class LeaderSleep {
     long now = node.monotonicNanos();
     if (subsystems.sleeping.takeHadWork()) {
       idleSinceNanos = now;
+      hasSentLastHeartbeat = false;
     }
     if (now - idleSinceNanos < afterNanos || !hasNothingToDo() || !areFollowersReady()) {
+      return 0;
+    }
+    if (!hasSentLastHeartbeat) {
+      // Only a heartbeat that follows their answers proves to the followers that they are fresh.
+      hasSentLastHeartbeat = true;
+      askedSinceNanos = now;
       return 0;
     }
     Sleep sleep = new Sleep(node.state().term(), parts.clock.stamp());
@@ -70,8 +81,10 @@ final class LeaderSleep {
 
   /** The silence of the sleeping followers was no sign of a failure. */
   void wake() {
-    awakeSinceNanos = node.monotonicNanos();
-    sleepers.forEach(follower -> follower.wakes(awakeSinceNanos));
+    askedSinceNanos = node.monotonicNanos();
+    hasSentLastHeartbeat = false;
+    parts.quorum.resume();
+    sleepers.forEach(follower -> follower.wakes(askedSinceNanos));
     sleepers.clear();
   }
 
@@ -95,7 +108,7 @@ final class LeaderSleep {
   }
 
   private boolean isRecent(long sentNanos) {
-    return sentNanos - awakeSinceNanos >= 0 && sentNanos - idleSinceNanos >= 0;
+    return sentNanos - askedSinceNanos >= 0 && sentNanos - idleSinceNanos >= 0;
   }
 
   /** Its process is away. The transport wakes this leader when that process is back. */

@@ -98,9 +98,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   public final Behavior<NodeCommand> receiveSignal(
       TypedActorContext<NodeCommand> context, Signal signal) {
     if (signal == PostStop.instance()) {
-      if (subsystems.sleeping.isAsleep()) {
-        subsystems.sleeping.wake(null);
-      }
+      subsystems.sleeping.end();
       leave();
       subsystems.stopped();
     }
@@ -123,6 +121,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   /** This node takes no part any more; only its status can be asked. */
   final Role fail(String reason, Throwable cause) {
+    subsystems.sleeping.end();
     return become(new Failed(subsystems, reason, cause), reason);
   }
 

@@ -74,6 +74,13 @@ final class Sleeping {
     return before;
   }
 
+  /** This member stops or fails, so the others must not sleep on. */
+  void end() {
+    if (asleep) {
+      wake(null);
+    }
+  }
+
   /**
    * Wakes this member, and tells the others unless the leader has woken it. The messages leave at
    * once, because the cause may be that this member fails or stops.

@@ -122,7 +122,8 @@ class HostileBytesTest {
     for (int type = 0; type < 128; type++) {
       heartbeat[typeAt] = (byte) type;
       seal(heartbeat);
-      if (type != 20 + 2) {
+      // Types 20 and 45 both consist of a term.
+      if (type != 20 + 2 && type != 45 + 2) {
         assertThatThrownBy(() -> serializer.fromBinary(heartbeat, EnvelopeSerializerTest.MANIFEST))
             .isInstanceOf(MalformedBytesException.class);
       }

@@ -39,6 +39,11 @@ public final class QuorumWatch {
     beatAtNanos = now;
   }
 
+  /** The leader has slept, and that time does not count at all. */
+  public void resume() {
+    beatAtNanos = node.monotonicNanos();
+  }
+
   /** The time up to the last heartbeat in which this leader could hear. */
   public long ranNanos() {
     return ranNanos;

@@ -285,10 +285,6 @@ public final class MembershipChange {
     beginRound();
   }
 
-  /**
-   * A removed member gets no more of the log, so it is told. If it misses that, it is told when it
-   * asks for a pre-vote.
-   */
   /** Whether a change was asked for, or is not finished. */
   public boolean isUnderWay() {
     return !asked.isEmpty()
@@ -296,6 +292,10 @@ public final class MembershipChange {
         || MembershipRule.unfinished(node.state()) != null;
   }
 
+  /**
+   * A removed member gets no more of the log, so it is told. If it misses that, it is told when it
+   * asks for a pre-vote.
+   */
   private void tellLeaving() {
     if (!leaving.isEmpty() && node.state().isConfigurationCommitted()) {
       for (NodeId member : leaving) {
