@@ -98,8 +98,8 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   public final Behavior<NodeCommand> receiveSignal(
       TypedActorContext<NodeCommand> context, Signal signal) {
     if (signal == PostStop.instance()) {
-      subsystems.sleeping.end();
       leave();
+      subsystems.sleeping.end();
       subsystems.stopped();
     }
     return Behaviors.same();
