@@ -12,11 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -130,6 +132,18 @@ class SkippedCommandTest {
     appendSkip(node, 3);
     node.deliver(new NodeCommand.SnapshotTaken(3, "snapshot-3", 10, "hash-3"));
     assertThat(node.state().snapshotIndex()).isZero();
+  }
+
+  @Test
+  void a_failure_of_the_members_own_disk_is_no_reason_to_skip_a_command() {
+    final class DiskFull extends RuntimeException implements LocalFailure {
+      private static final long serialVersionUID = 1;
+    }
+    RoleUnderTest node = applying();
+    node.deliver(new NodeCommand.StateMachineFailed(1, new DiskFull()));
+    List<String> reasons = new ArrayList<>();
+    node.deliver(new NodeCommand.GetStatus(status -> reasons.add(status.reason())));
+    assertThat(reasons.get(0)).contains("do not skip it").doesNotContain("RaftGroup.skip");
   }
 
   @Test

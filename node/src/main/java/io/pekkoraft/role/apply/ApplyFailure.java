@@ -3,6 +3,7 @@ package io.pekkoraft.role.apply;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.UnknownVersionException;
 import io.pekkoraft.machine.UnprovenStoreException;
@@ -23,6 +24,10 @@ final class ApplyFailure {
   private static final int PAUSE_ELECTION_TIMEOUTS = 10;
 
   private static final int MOST_DOUBLINGS = 10;
+
+  private static final String LOCAL_ADVICE =
+      "free or repair the disk of this member, and restart it. The command is not at fault, so do"
+          + " not skip it";
 
   private final NodeContext node;
 
@@ -110,7 +115,7 @@ final class ApplyFailure {
             index,
             node.state().log().hashAt(index),
             needsOperator ? String.valueOf(cause.getMessage()) : how + cause,
-            advice(isLost, index == base)),
+            cause instanceof LocalFailure ? LOCAL_ADVICE : advice(isLost, index == base)),
         cause);
   }
 
