@@ -71,6 +71,12 @@ public final class RocksStore implements OrderedStore {
   /** Another thread may be writing it. Call {@link #finishCommit} before using {@link #commits}. */
   private @Nullable RocksCommit prepared;
 
+  /**
+   * Whether RocksDB has refused the pending writes, as it does when the disk is full. Reads then
+   * fail, so writes must fail too: that stops the member, and its clients turn to the others.
+   */
+  private boolean isPendingRefused;
+
   private boolean closed;
 
   private RocksStore(Path directory, Storage lock, CommitDirectories commits, RocksOptions options)
@@ -160,7 +166,7 @@ public final class RocksStore implements OrderedStore {
     if (working.isClosed()) {
       throw StoreErrors.closed(directory);
     }
-    if (pending.isFull()) {
+    if (pending.isFull() || isPendingRefused) {
       withAllWrites();
     }
     changed = true;
@@ -170,7 +176,9 @@ public final class RocksStore implements OrderedStore {
   /** Hands the pending writes to the working database, and returns it. */
   private synchronized RocksDatabase withAllWrites() {
     if (!pending.isEmpty()) {
+      isPendingRefused = true;
       working.write(pending);
+      isPendingRefused = false;
       pending.clear();
     }
     return working;

@@ -110,6 +110,21 @@ class RocksStoreFileSystemIT {
     }
   }
 
+  @Test
+  void a_store_that_cannot_be_read_on_a_full_disk_refuses_the_next_write() throws Exception {
+    try (RocksStore store = RocksStore.open(mount.resolve("store"), SMALL)) {
+      putAll(store, entries(100, 1));
+      fill(mount.resolve("other"));
+      assertThatThrownBy(() -> store.commit(bytes("first"))).isInstanceOf(IOException.class);
+      store.put(bytes("key"), bytes("waits in the heap"));
+      assertThatThrownBy(store::capture).isInstanceOf(StoreException.class);
+
+      assertThatThrownBy(() -> store.put(bytes("key"), bytes("next")))
+          .isInstanceOf(StoreException.class)
+          .hasMessageContaining("its disk is full");
+    }
+  }
+
   private static Path fill(Path file) {
     assertThatThrownBy(
             () -> {
