@@ -204,6 +204,22 @@ class PluginsTest {
   }
 
   @Test
+  void a_failed_deletion_still_stops_its_entity_after_an_update_by_another_instance() {
+    Note outdated = entities.note("a", "1");
+    entities.await(outdated.append("one"));
+    Note current = entities.note("a", "1");
+    entities.await(current.append(" two"));
+
+    outdated.delete();
+    cluster.elapse(Duration.ofSeconds(1));
+    CompletableFuture<String> next = current.append(" three");
+    cluster.await("an end of the update", LIMIT, () -> current.isStopped() || next.isDone());
+    CompletableFuture<String> late = outdated.append("late");
+    cluster.await("an end of the late update", LIMIT, () -> outdated.isStopped() || late.isDone());
+    assertThat(entities.await(entities.note("a", "1").read())).startsWith("one two");
+  }
+
+  @Test
   void a_state_of_null_is_read_as_empty_and_keeps_its_revision() {
     ask(store -> store.upsertObject("s", 1, "one", ""));
     ask(store -> store.upsertObject("s", 2, null, ""));
