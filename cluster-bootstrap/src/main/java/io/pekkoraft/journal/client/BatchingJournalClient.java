@@ -62,7 +62,8 @@ public final class BatchingJournalClient implements JournalClient {
     this.link = new GroupLink(group, time, scheduler, settings.timeout());
     this.sender = new ChangeSender(link, settings, time.newBootId());
     this.reader = new PageReader(link);
-    this.news = new NewsWatch(link, reader);
+    // The reads of a quiet journal's watch time out, which must not count as failures.
+    this.news = new NewsWatch(link, new PageReader(link));
   }
 
   @Override
