@@ -2,8 +2,10 @@ package io.pekkoraft.product;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -32,6 +34,7 @@ final class StateHistory {
   private final Run run;
   private final List<Update> updates = new ArrayList<>();
   private final Map<String, Long> highestTried = new HashMap<>();
+  private final Set<Revision> triedTombstones = new HashSet<>();
 
   /** The revisions of each id that were confirmed, recovered or delivered in this era. */
   private final Map<String, TreeMap<Long, Revision>> stored = new HashMap<>();
@@ -61,8 +64,13 @@ final class StateHistory {
     return new Revision(base.id, base.revision + 1, updates.size() - 1);
   }
 
-  /** An entity tries to update or delete this state. */
-  void noteChange(Revision base) {
+  /** An entity tries to delete this state. */
+  void noteDeletion(Revision base) {
+    triedTombstones.add(new Revision(base.id, base.revision + 1, EMPTY));
+    noteChange(base);
+  }
+
+  private void noteChange(Revision base) {
     highestTried.merge(base.id, base.revision + 1, Math::max);
   }
 
@@ -88,6 +96,12 @@ final class StateHistory {
     Revision next = state;
     while (add(next) && next.value != EMPTY) {
       Update update = update(next);
+      if (update.base.revision + 1 < next.revision
+          && triedTombstones.contains(new Revision(next.id, next.revision - 1, EMPTY))) {
+        // After a failed deletion the journal stores a state again, which must not change it.
+        next = new Revision(next.id, next.revision - 1, next.value);
+        continue;
+      }
       run.require(
           update.base.id.equals(next.id) && update.base.revision + 1 == next.revision,
           Invariant.TRUE_ANSWERS,

@@ -145,7 +145,7 @@ final class StateInstance {
     /** Only the Scala API offers this effect. The entity does not wait for its result. */
     @SuppressWarnings("unchecked") // its class implements both APIs
     private Effect<Long> delete(Revision base) {
-      history.noteChange(base);
+      history.noteDeletion(base);
       step.complete(true);
       return (Effect<Long>) org.apache.pekko.persistence.typed.state.scaladsl.Effect.<Long>delete();
     }

@@ -30,6 +30,7 @@ final class StateWorkload implements Workload {
         () -> new StateInstance(run, process, CONTESTED, at -> served = Math.max(served, at));
     process.every(300, new Slot(own, 1)::act);
     process.every(200, new Slot(contested, 0.3)::act);
+    process.every(400, new Slot(contested, 0.2)::act); // a rival in the same process
   }
 
   private String ownId(AppProcess process) {

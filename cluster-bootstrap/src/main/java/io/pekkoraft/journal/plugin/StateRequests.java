@@ -34,24 +34,17 @@ final class StateRequests<A> {
   /** Instead of a revision: delete whatever is stored. */
   private static final long ANY_REVISION = 0;
 
-  /** Failed deletions beyond this number are forgotten. */
-  private static final int MOST_DELETIONS = 10_000;
-
-  /**
-   * @param failed completes with false when the tombstone is stored
-   */
-  private record Deletion(long revision, CompletionStage<Boolean> failed) {}
-
   private final ActorSystem<?> system;
   private final Payloads payloads;
   private final Completions completions;
 
   /**
-   * The deletions that are under way or have failed, by id. A {@code DurableStateBehavior} goes on
-   * as if its deletion had succeeded. It must not find its old state if it recovers meanwhile, and
-   * its next update must not overwrite what another writer has stored in place of the tombstone.
+   * The end of the latest deletion that is under way, by id. A {@code DurableStateBehavior} does
+   * not wait for its deletion, so its next change or recovery has to.
    */
-  private final Map<String, Deletion> deletions = new ConcurrentHashMap<>();
+  private final Map<String, CompletionStage<Void>> deletions = new ConcurrentHashMap<>();
+
+  private final FailedDeletions failedDeletions = new FailedDeletions();
 
   StateRequests(ExtendedActorSystem classic) {
     this.system = Adapter.toTyped(classic);
@@ -60,13 +53,7 @@ final class StateRequests<A> {
   }
 
   CompletionStage<GetObjectResult<A>> get(String id) {
-    return request(
-            client -> {
-              Deletion deletion = deletions.get(id);
-              return deletion == null
-                  ? client.getState(id)
-                  : deletion.failed().thenCompose(ended -> client.getState(id));
-            })
+    return request(client -> endOfDeletion(id).thenCompose(ended -> read(client, id)))
         .handleAsync(
             (found, failure) -> {
               if (failure != null) {
@@ -75,6 +62,39 @@ final class StateRequests<A> {
               return found.map(this::convert).orElse(new GetObjectResult<>(Optional.empty(), 0));
             },
             completions.executor());
+  }
+
+  private CompletionStage<Optional<EntityState>> read(JournalClient client, String id) {
+    return client
+        .getState(id)
+        .thenCompose(
+            found ->
+                found.isPresent() && failedDeletions.hasRefused(id, found.get().revision() + 1)
+                    ? skipRefusedRevision(client, found.get())
+                        .thenCompose(skipped -> read(client, id))
+                    : CompletableFuture.completedFuture(found));
+  }
+
+  /**
+   * Stores a state again with its next revision, which this node refuses to entities. An instance
+   * that reads the state can then change it, and the one whose deletion has failed cannot.
+   */
+  private CompletionStage<Void> skipRefusedRevision(JournalClient client, EntityState state) {
+    String id = state.persistenceId();
+    long revision = state.revision();
+    SerializedValue value = state.value();
+    CompletionStage<Void> stored =
+        value == null
+            ? CompletableFuture.completedFuture(null) // the state was deleted after all
+            : client.upsertState(id, revision + 1, value, state.tag());
+    return stored.handle(
+        (done, failure) -> {
+          if (failure != null && !isConflict(ScalaFutures.cause(failure))) {
+            throw new CompletionException(ScalaFutures.cause(failure));
+          }
+          failedDeletions.remove(id, revision);
+          return null;
+        });
   }
 
   /** A deleted state keeps its revision, from which the entity goes on. */
@@ -99,18 +119,10 @@ final class StateRequests<A> {
 
   /** Fails if the change with this revision builds on a deletion that has failed. */
   private CompletionStage<Void> afterDeletion(String id, long revision) {
-    Deletion deletion = deletions.get(id);
-    if (deletion == null) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return deletion
-        .failed()
-        .thenAccept(
-            failed -> {
-              deletions.remove(id, deletion);
-              if (failed
-                  && deletion.revision() != ANY_REVISION
-                  && revision == deletion.revision() + 1) {
+    return endOfDeletion(id)
+        .thenRun(
+            () -> {
+              if (failedDeletions.refuses(id, revision)) {
                 throw new JournalRequestException(
                     Reason.CONFLICT,
                     false,
@@ -118,6 +130,10 @@ final class StateRequests<A> {
                         .formatted(revision, id));
               }
             });
+  }
+
+  private CompletionStage<Void> endOfDeletion(String id) {
+    return deletions.getOrDefault(id, CompletableFuture.completedFuture(null));
   }
 
   CompletionStage<Done> deleteAnyRevision(String id) {
@@ -143,14 +159,16 @@ final class StateRequests<A> {
         request(
             client ->
                 afterDeletion(id, revision).thenCompose(ready -> client.deleteState(id, revision)));
-    Deletion deletion = new Deletion(revision, deleted.handle((done, failure) -> failure != null));
-    deletions.put(id, deletion);
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    deletions.put(id, ended);
     return completions.handOver(
         deleted.handle(
             (done, failure) -> {
-              if (failure == null || deletions.size() > MOST_DELETIONS) {
-                deletions.remove(id, deletion);
+              if (failure != null && revision != ANY_REVISION) {
+                failedDeletions.add(id, revision);
               }
+              deletions.remove(id, ended);
+              ended.complete(null);
               if (failure != null) {
                 throw deletionFailed(id, ScalaFutures.cause(failure));
               }
@@ -162,9 +180,11 @@ final class StateRequests<A> {
   private static CompletionException deletionFailed(String id, Throwable cause) {
     LOG.warn("The deletion of the durable state '{}' failed: {}", id, cause.toString());
     return new CompletionException(
-        cause instanceof JournalRequestException refused && refused.reason() == Reason.CONFLICT
-            ? new DeleteRevisionException(refused.getMessage())
-            : cause);
+        isConflict(cause) ? new DeleteRevisionException(cause.getMessage()) : cause);
+  }
+
+  private static boolean isConflict(Throwable cause) {
+    return cause instanceof JournalRequestException refused && refused.reason() == Reason.CONFLICT;
   }
 
   private <T> CompletionStage<T> request(Function<JournalClient, CompletionStage<T>> send) {

@@ -216,7 +216,25 @@ class PluginsTest {
     cluster.await("an end of the update", LIMIT, () -> current.isStopped() || next.isDone());
     CompletableFuture<String> late = outdated.append("late");
     cluster.await("an end of the late update", LIMIT, () -> outdated.isStopped() || late.isDone());
-    assertThat(entities.await(entities.note("a", "1").read())).startsWith("one two");
+    assertThat(entities.await(entities.note("a", "1").append(" four"))).isEqualTo("one two four");
+  }
+
+  @Test
+  void a_failed_deletion_still_stops_its_entity_after_another_instance_has_recovered() {
+    Note outdated = entities.note("a", "1");
+    entities.await(outdated.append("one"));
+    Note current = entities.note("a", "1");
+    entities.await(current.append(" two"));
+    outdated.delete();
+    cluster.elapse(Duration.ofSeconds(1));
+    var unused = current.append(" three");
+    cluster.await("the refusal", LIMIT, current::isStopped);
+    Note recovered = entities.note("a", "1");
+    entities.await(recovered.read());
+
+    var unusedToo = outdated.append("late");
+    cluster.await("the refusal of the late update", LIMIT, outdated::isStopped);
+    assertThat(entities.await(recovered.append(" four"))).isEqualTo("one two four");
   }
 
   @Test
