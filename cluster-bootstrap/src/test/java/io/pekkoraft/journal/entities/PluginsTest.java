@@ -238,6 +238,23 @@ class PluginsTest {
   }
 
   @Test
+  void a_recovered_entity_can_delete_its_state_after_a_failed_deletion() {
+    Note outdated = entities.note("a", "1");
+    entities.await(outdated.append("one"));
+    entities.await(entities.note("a", "1").append(" two"));
+    outdated.delete();
+    cluster.elapse(Duration.ofSeconds(1));
+
+    for (int attempt = 0; attempt < 5; attempt++) {
+      Note recovered = entities.note("a", "1");
+      entities.await(recovered.read());
+      recovered.delete();
+      cluster.elapse(Duration.ofSeconds(1));
+    }
+    assertThat(entities.await(entities.note("a", "1").read())).isEmpty();
+  }
+
+  @Test
   void a_state_of_null_is_read_as_empty_and_keeps_its_revision() {
     ask(store -> store.upsertObject("s", 1, "one", ""));
     ask(store -> store.upsertObject("s", 2, null, ""));
