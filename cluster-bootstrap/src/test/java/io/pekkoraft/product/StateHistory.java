@@ -75,7 +75,13 @@ final class StateHistory {
   }
 
   boolean mayBeReplaced(Revision state) {
-    return highestTried.getOrDefault(state.id, 0L) > state.revision;
+    return highestTried.getOrDefault(state.id, 0L) > state.revision
+        || mayBeStoredAgain(state.id, state.revision);
+  }
+
+  private boolean mayBeStoredAgain(String id, long revision) {
+    return triedTombstones.contains(new Revision(id, revision, EMPTY))
+        || triedTombstones.contains(new Revision(id, revision + 1, EMPTY));
   }
 
   /** When the update began, or -1 for a deletion. */
@@ -97,7 +103,7 @@ final class StateHistory {
     while (add(next) && next.value != EMPTY) {
       Update update = update(next);
       if (update.base.revision + 1 < next.revision
-          && triedTombstones.contains(new Revision(next.id, next.revision - 1, EMPTY))) {
+          && mayBeStoredAgain(next.id, next.revision - 1)) {
         // After a failed deletion the journal stores a state again, which must not change it.
         next = new Revision(next.id, next.revision - 1, next.value);
         continue;

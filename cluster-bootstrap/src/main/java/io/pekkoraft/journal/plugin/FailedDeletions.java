@@ -1,7 +1,7 @@
 package io.pekkoraft.journal.plugin;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * The deletions of durable states that have failed on this node. Thread-safe.
@@ -17,24 +17,26 @@ final class FailedDeletions {
 
   private record Deletion(String id, long revision) {}
 
-  /** The value tells whether a change has been refused because of the deletion. */
-  private final Map<Deletion, Boolean> deletions = new LinkedHashMap<>();
+  private final Set<Deletion> deletions = new LinkedHashSet<>();
 
   synchronized void add(String id, long revision) {
-    deletions.putIfAbsent(new Deletion(id, revision), false);
+    deletions.add(new Deletion(id, revision));
     if (deletions.size() > MOST) {
-      deletions.remove(deletions.keySet().iterator().next());
+      deletions.remove(deletions.iterator().next());
     }
   }
 
-  /** Returns whether a change with this revision has to be refused, and remembers the refusal. */
+  /** Returns whether a change with this revision has to be refused. */
   synchronized boolean refuses(String id, long revision) {
-    return deletions.replace(new Deletion(id, revision - 1), true) != null;
+    return deletions.contains(new Deletion(id, revision - 1));
   }
 
-  /** Returns whether a change with this revision has been refused. */
-  synchronized boolean hasRefused(String id, long revision) {
-    return deletions.getOrDefault(new Deletion(id, revision - 1), false);
+  /**
+   * Returns whether an instance that recovers this revision would run into a refusal. That is its
+   * first change if another writer came before the deletion, and its second if nobody did.
+   */
+  synchronized boolean obstructs(String id, long stored) {
+    return refuses(id, stored + 1) || refuses(id, stored + 2);
   }
 
   synchronized void remove(String id, long revision) {

@@ -9,6 +9,7 @@ import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -33,6 +34,8 @@ final class StateRequests<A> {
 
   /** Instead of a revision: delete whatever is stored. */
   private static final long ANY_REVISION = 0;
+
+  private static final CompletionStage<Void> NO_DELETION = CompletableFuture.completedFuture(null);
 
   private final ActorSystem<?> system;
   private final Payloads payloads;
@@ -69,23 +72,22 @@ final class StateRequests<A> {
         .getState(id)
         .thenCompose(
             found ->
-                found.isPresent() && failedDeletions.hasRefused(id, found.get().revision() + 1)
-                    ? skipRefusedRevision(client, found.get())
-                        .thenCompose(skipped -> read(client, id))
+                found.isPresent() && failedDeletions.obstructs(id, found.get().revision())
+                    ? storeAgain(client, found.get()).thenCompose(skipped -> read(client, id))
                     : CompletableFuture.completedFuture(found));
   }
 
   /**
-   * Stores a state again with its next revision, which this node refuses to entities. An instance
-   * that reads the state can then change it, and the one whose deletion has failed cannot.
+   * Stores a state again with its next revision. Once it has the revision that this node refuses,
+   * an instance that reads the state can change it, and the one whose deletion has failed cannot.
    */
-  private CompletionStage<Void> skipRefusedRevision(JournalClient client, EntityState state) {
+  private CompletionStage<Void> storeAgain(JournalClient client, EntityState state) {
     String id = state.persistenceId();
     long revision = state.revision();
     SerializedValue value = state.value();
     CompletionStage<Void> stored =
         value == null
-            ? CompletableFuture.completedFuture(null) // the state was deleted after all
+            ? client.deleteState(id, revision + 1)
             : client.upsertState(id, revision + 1, value, state.tag());
     return stored.handle(
         (done, failure) -> {
@@ -111,29 +113,28 @@ final class StateRequests<A> {
         request(
             client -> {
               SerializedValue bytes = payloads.serialize(value);
-              return afterDeletion(id, revision)
+              return after(endOfDeletion(id), id, revision)
                   .thenCompose(ready -> client.upsertState(id, revision, bytes, tag));
             });
     return completions.handOver(stored.thenApply(nothing -> Done.done()));
   }
 
   /** Fails if the change with this revision builds on a deletion that has failed. */
-  private CompletionStage<Void> afterDeletion(String id, long revision) {
-    return endOfDeletion(id)
-        .thenRun(
-            () -> {
-              if (failedDeletions.refuses(id, revision)) {
-                throw new JournalRequestException(
-                    Reason.CONFLICT,
-                    false,
-                    "The revision %d of '%s' follows a deletion that has failed. Read the state again."
-                        .formatted(revision, id));
-              }
-            });
+  private CompletionStage<Void> after(CompletionStage<Void> deletion, String id, long revision) {
+    return deletion.thenRun(
+        () -> {
+          if (failedDeletions.refuses(id, revision)) {
+            throw new JournalRequestException(
+                Reason.CONFLICT,
+                false,
+                "The revision %d of '%s' follows a deletion that has failed. Read the state again."
+                    .formatted(revision, id));
+          }
+        });
   }
 
   private CompletionStage<Void> endOfDeletion(String id) {
-    return deletions.getOrDefault(id, CompletableFuture.completedFuture(null));
+    return deletions.getOrDefault(id, NO_DELETION);
   }
 
   CompletionStage<Done> deleteAnyRevision(String id) {
@@ -155,16 +156,20 @@ final class StateRequests<A> {
   }
 
   private CompletionStage<Done> tombstone(String id, long revision) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    CompletionStage<Void> earlier =
+        Objects.requireNonNullElse(deletions.put(id, ended), NO_DELETION);
     CompletionStage<Void> deleted =
         request(
             client ->
-                afterDeletion(id, revision).thenCompose(ready -> client.deleteState(id, revision)));
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    deletions.put(id, ended);
+                after(earlier, id, revision)
+                    .thenCompose(ready -> client.deleteState(id, revision)));
     return completions.handOver(
         deleted.handle(
             (done, failure) -> {
-              if (failure != null && revision != ANY_REVISION) {
+              if (failure == null) {
+                failedDeletions.remove(id, revision);
+              } else if (revision != ANY_REVISION) {
                 failedDeletions.add(id, revision);
               }
               deletions.remove(id, ended);

@@ -46,6 +46,22 @@ class EntitiesUnderFaultsTest {
   }
 
   @Test
+  void a_deletion_that_has_timed_out_fails_no_update_of_the_next_instance() {
+    String cutOff = cluster.others(entities.leader()).get(0);
+    Note first = entities.note(cutOff, "1");
+    entities.await(first.append("one"));
+    cluster.isolate(cutOff);
+    cluster.elapse(Duration.ofSeconds(3));
+    first.delete();
+    cluster.elapse(Duration.ofSeconds(15));
+    cluster.heal();
+
+    Note next = entities.note(cutOff, "1");
+    entities.await(next.append(" two"));
+    assertThat(entities.await(next.append(" three"))).isEqualTo("one two three");
+  }
+
+  @Test
   void a_recovery_deposes_the_earlier_writer_before_the_new_one_has_written() {
     Diary first = entities.diary("a", "1");
     entities.await(first.append("one"));
