@@ -73,15 +73,17 @@ final class StateRequests<A> {
         .thenCompose(
             found ->
                 found.isPresent() && failedDeletions.obstructs(id, found.get().revision())
-                    ? storeAgain(client, found.get()).thenCompose(skipped -> read(client, id))
+                    ? storeAgain(client, found.get())
                     : CompletableFuture.completedFuture(found));
   }
 
   /**
-   * Stores a state again with its next revision. Once it has the revision that this node refuses,
-   * an instance that reads the state can change it, and the one whose deletion has failed cannot.
+   * Stores a state again with its next revision, and reads it. Once it has the revision that this
+   * node refuses, an instance that reads the state can change it, and the one whose deletion has
+   * failed cannot.
    */
-  private CompletionStage<Void> storeAgain(JournalClient client, EntityState state) {
+  private CompletionStage<Optional<EntityState>> storeAgain(
+      JournalClient client, EntityState state) {
     String id = state.persistenceId();
     long revision = state.revision();
     SerializedValue value = state.value();
@@ -89,14 +91,16 @@ final class StateRequests<A> {
         value == null
             ? client.deleteState(id, revision + 1)
             : client.upsertState(id, revision + 1, value, state.tag());
-    return stored.handle(
-        (done, failure) -> {
-          if (failure != null && !isConflict(ScalaFutures.cause(failure))) {
-            throw new CompletionException(ScalaFutures.cause(failure));
-          }
-          failedDeletions.remove(id, revision);
-          return null;
-        });
+    return stored
+        .handle((done, failure) -> failure == null || isConflict(ScalaFutures.cause(failure)))
+        .thenCompose(
+            isReplaced -> {
+              if (!isReplaced) {
+                return CompletableFuture.completedFuture(Optional.of(state)); // reads go on
+              }
+              failedDeletions.remove(id, revision);
+              return read(client, id);
+            });
   }
 
   /** A deleted state keeps its revision, from which the entity goes on. */

@@ -5,7 +5,10 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.protocol.MigrationLock;
+import io.pekkoraft.journal.protocol.MigrationOperation.ChangeLock;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.time.Duration;
 import java.util.Collections;
@@ -252,6 +255,18 @@ class PluginsTest {
       cluster.elapse(Duration.ofSeconds(1));
     }
     assertThat(entities.await(entities.note("a", "1").read())).isEmpty();
+  }
+
+  @Test
+  void a_state_can_be_read_after_a_failed_deletion_while_the_journal_takes_no_writes() {
+    ask(store -> store.upsertObject("s", 1, "one", ""));
+    ChangeLock lock = new ChangeLock(0, MigrationLock.Mode.EXPORT, "");
+    entities.await(cluster.on("a", system -> JournalGroup.of(system).client().migrate(lock)));
+    assertThatThrownBy(() -> ask(store -> store.deleteObject("s", 2)))
+        .hasMessageContaining("export");
+
+    assertThat(this.<GetObjectResult<Object>>ask(store -> store.getObject("s")))
+        .isEqualTo(new GetObjectResult<>(Optional.of("one"), 1));
   }
 
   @Test
