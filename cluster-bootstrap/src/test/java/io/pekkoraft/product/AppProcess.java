@@ -80,6 +80,7 @@ final class AppProcess {
     client = connect(Group.LEDGER, ledger);
     structures = run.mix.groups.contains(Group.STRUCTURES) ? startStructures() : null;
     replicated = run.mix.groups.contains(Group.REPLICATED) ? startReplicated() : null;
+    run.idle.startGroups(this);
     every(TICK_MILLIS, this::tick, false);
   }
 
@@ -108,7 +109,7 @@ final class AppProcess {
         () -> node + " is ready before its groups are started");
   }
 
-  private RaftClient connect(Group group, StateMachine stateMachine) {
+  RaftClient connect(Group group, StateMachine stateMachine) {
     if (node.kind == Node.Kind.CLIENT) {
       return DistantGroup.find(system, group.id);
     }

@@ -2,6 +2,10 @@ package io.pekkoraft.product;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** All that a seed can draw. */
@@ -56,6 +60,29 @@ final class Catalog {
           new Workload.Kind("durable states", 1, Group.JOURNAL, StateWorkload::new),
           new Workload.Kind("state changes", 0.7, Group.JOURNAL, StateQueryWorkload::new));
 
+  /** The first seed that has {@link #IDLE_WORKLOADS}. A seed with one of those has sleep on. */
+  static final long FIRST_SLEEP_SEED = 50_001;
+
+  static final List<Workload.Kind> IDLE_WORKLOADS =
+      List.of(
+          IdleWorkload.kind("an unused group", 1, Group.UNUSED, 0),
+          IdleWorkload.kind("a rarely used group", 1, Group.RARELY_USED, 8_000),
+          IdleWorkload.kind("a lightly used group", 0.7, Group.LIGHTLY_USED, 2_000));
+
+  /**
+   * The workloads of each range of seeds, by its first seed. A range ends where the next begins.
+   */
+  private static final NavigableMap<Long, List<Workload.Kind>> RANGES = new TreeMap<>();
+
+  static {
+    RANGES.put(Long.MIN_VALUE, WORKLOADS);
+    RANGES.put(FIRST_LATER_SEED, besideAll(LATER_WORKLOADS));
+    RANGES.put(FIRST_JOURNAL_SEED, besideAll(JOURNAL_WORKLOADS));
+    RANGES.put(FIRST_STATE_SEED, besideLedger(STATE_WORKLOADS));
+    RANGES.put(DowningWorkload.FIRST_SEED, besideAll(List.of(DowningWorkload.KIND)));
+    RANGES.put(FIRST_SLEEP_SEED, besideLedger(IDLE_WORKLOADS));
+  }
+
   static final String LARGE_LEDGER = "large ledger";
 
   /** Takes the place of one of the first three operations if the ledger is large. */
@@ -100,19 +127,34 @@ final class Catalog {
   private Catalog() {}
 
   static Stream<Workload.Kind> workloadsOf(long seed) {
-    if (seed >= DowningWorkload.FIRST_SEED) {
-      return Stream.concat(WORKLOADS.stream(), Stream.of(DowningWorkload.KIND));
+    return Objects.requireNonNull(RANGES.floorEntry(seed)).getValue().stream();
+  }
+
+  private static List<Workload.Kind> besideAll(List<Workload.Kind> further) {
+    return Stream.concat(WORKLOADS.stream(), further.stream()).toList();
+  }
+
+  private static List<Workload.Kind> besideLedger(List<Workload.Kind> further) {
+    return Stream.concat(
+            WORKLOADS.stream().filter(kind -> kind.group() == Group.LEDGER), further.stream())
+        .toList();
+  }
+
+  /** The first seed that can draw this workload, operation, fault, feature or group. */
+  static long firstSeedWith(String name) {
+    if (namesOfStateSeeds().contains(name)) {
+      return FIRST_STATE_SEED;
     }
-    if (seed < FIRST_LATER_SEED) {
-      return WORKLOADS.stream();
+    if (names().contains(name)) {
+      return 1;
     }
-    if (isStateSeed(seed)) {
-      return Stream.concat(
-          WORKLOADS.stream().filter(kind -> kind.group() == Group.LEDGER),
-          STATE_WORKLOADS.stream());
+    for (Map.Entry<Long, List<Workload.Kind>> range : RANGES.entrySet()) {
+      if (range.getValue().stream()
+          .anyMatch(kind -> kind.name().equals(name) || kind.group().name().equals(name))) {
+        return Math.max(1, range.getKey());
+      }
     }
-    List<Workload.Kind> further = seed < FIRST_JOURNAL_SEED ? LATER_WORKLOADS : JOURNAL_WORKLOADS;
-    return Stream.concat(WORKLOADS.stream(), further.stream());
+    throw new IllegalArgumentException("no seed can draw '" + name + "': see Catalog for names");
   }
 
   static boolean isStateSeed(long seed) {

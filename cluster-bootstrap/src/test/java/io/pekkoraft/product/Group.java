@@ -9,7 +9,11 @@ enum Group {
   /** Runs the definition of {@link ReplicatedWorkload}. */
   REPLICATED("replicated"),
   /** The replicated journal of Pekko Persistence. */
-  JOURNAL("journal");
+  JOURNAL("journal"),
+  /** This and the next two run an {@link IdleWorkload}. */
+  UNUSED("unused"),
+  RARELY_USED("rarely-used"),
+  LIGHTLY_USED("lightly-used");
 
   final String id;
 

@@ -34,6 +34,10 @@ enum Invariant {
   BACKUP_IS_COMPLETE("a backup has all confirmed writes"),
   BACKUPS_SURVIVE("backups of another group are left alone"),
   READY_IS_CURRENT("a ready process is up to date"),
+  LED_WITHOUT_REQUEST("an idle group gets a leader without a request"),
+  TIMERS_FIRE("a timer fires without a request"),
+  IDLE_GROUPS_SLEEP("an idle group falls asleep"),
+  WAKES_AT_ONCE("a sleeping group serves without an election"),
   NOBODY_STARVES("nobody starves"),
   MEMBERS_RETURN("the intended members return"),
   SERVICE_RETURNS("service returns");

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * with, and it reports each step to the {@link History}.
  */
 class Ledger implements StateMachine {
-  private static final Duration TIMER = Duration.ofSeconds(1);
-
   State state = State.EMPTY;
 
   /** Whether this object has got a state from a snapshot. */
@@ -28,7 +26,9 @@ class Ledger implements StateMachine {
 
   private final Run run;
   private final Node node;
+  private final History history;
   private final Era era;
+  private final Duration timer;
   private final int newestVersion;
   private int version = 1;
 
@@ -38,9 +38,15 @@ class Ledger implements StateMachine {
   private Duration previousTime = Duration.ZERO;
 
   Ledger(Run run, Node node) {
+    this(run, node, run.history, node.era, Duration.ofSeconds(1));
+  }
+
+  Ledger(Run run, Node node, History history, Era era, Duration timer) {
     this.run = run;
     this.node = node;
-    this.era = node.era;
+    this.history = history;
+    this.era = era;
+    this.timer = timer;
     this.newestVersion = node.newestVersion;
   }
 
@@ -55,13 +61,13 @@ class Ledger implements StateMachine {
     checkLogTime(command, context.time());
     switch (command.kind()) {
       case PLAIN -> {}
-      case TIMER -> context.startTimer(command.sentNanos() + "/" + command.id(), TIMER);
+      case TIMER -> context.startTimer(command.sentNanos() + "/" + command.id(), timer);
       case ENDLESS_TIMER ->
           context.startTimer(Long.MAX_VALUE + "/" + command.id(), ChronoUnit.FOREVER.getDuration());
       case EFFECT -> context.effect(bytes);
       case POISON -> run.throwNow();
     }
-    state = run.history.apply(state, command.id(), version);
+    state = history.apply(state, command.id(), version);
     era.add(state, node);
     return hash();
   }
@@ -106,9 +112,9 @@ class Ledger implements StateMachine {
     long passed = run.now() - Long.parseLong(name.substring(0, name.indexOf('/')));
     run.story.reached(Situation.TIMER_FIRED);
     run.require(
-        passed >= TIMER.toNanos() * 9 / 10,
+        passed >= timer.toNanos() * 9 / 10,
         Invariant.NOT_EARLY,
-        () -> "a timer of " + TIMER + " fired at " + node + " after " + Duration.ofNanos(passed));
+        () -> "a timer of " + timer + " fired at " + node + " after " + Duration.ofNanos(passed));
   }
 
   @Override
@@ -138,7 +144,7 @@ class Ledger implements StateMachine {
 
   @Override
   public void restore(InputStream in) throws IOException {
-    state = run.history.state(new DataInputStream(in).readLong());
+    state = history.state(new DataInputStream(in).readLong());
     wasRestored = true;
     reportState("a snapshot");
     if (state != State.EMPTY) {

@@ -65,7 +65,10 @@ final class Mix {
   Mix(long seed) {
     this.seed = seed;
     founders = Founders.values()[stream("founders").nextInt(Founders.values().length)];
-    fourth = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)];
+    workloads = Catalog.workloadsOf(seed).filter(one -> draws(one.name(), one.share())).toList();
+    Fourth drawn = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)];
+    // The autopilot, which comes with a standby, would keep all groups awake.
+    fourth = drawn == Fourth.STANDBY && hasSleep() ? Fourth.NO_FOURTH : drawn;
     slowness = stream("load").nextInt(5) == 0 ? 1 : 2;
     hasLargeLedger = Catalog.isStateSeed(seed) && draws(Catalog.LARGE_LEDGER, 0.6);
     features =
@@ -73,7 +76,6 @@ final class Mix {
             .filter(
                 one -> draws(one.name(), 0.5) || (hasLargeLedger && one == Feature.DURABLE_STATE))
             .toList();
-    workloads = Catalog.workloadsOf(seed).filter(one -> draws(one.name(), one.share())).toList();
     groups = workloads.stream().map(Workload.Kind::group).distinct().sorted().toList();
     faults = Catalog.FAULTS.stream().filter(one -> draws(one.name(), 0.6)).toList();
     for (int round = 0; round < ROUNDS; round++) {
@@ -111,6 +113,10 @@ final class Mix {
 
   boolean has(Feature feature) {
     return features.contains(feature);
+  }
+
+  boolean hasSleep() {
+    return workloads.stream().anyMatch(Catalog.IDLE_WORKLOADS::contains);
   }
 
   boolean hasAutopilot() {

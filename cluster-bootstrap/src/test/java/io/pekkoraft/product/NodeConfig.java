@@ -68,6 +68,9 @@ final class NodeConfig {
     if (mix.workloads.contains(DowningWorkload.KIND)) {
       text.append(DowningWorkload.CONFIG);
     }
+    if (mix.hasSleep()) {
+      text.append("sleep.after = %d ms\n".formatted(mix.stream("sleep").nextInt(1, 600)));
+    }
     if (mix.has(Mix.Feature.FREQUENT_SNAPSHOTS)) {
       text.append("snapshots.every-entries = 60\n");
     }

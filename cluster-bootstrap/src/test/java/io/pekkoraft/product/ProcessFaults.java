@@ -16,7 +16,7 @@ final class ProcessFaults {
 
   private ProcessFaults() {}
 
-  private static Runnable kill(Run run, Node victim) {
+  static Runnable kill(Run run, Node victim) {
     victim.machine.kill();
     return () -> run.deployment.start(victim);
   }
@@ -29,13 +29,13 @@ final class ProcessFaults {
     return () -> run.deployment.start(victim);
   }
 
-  private static Runnable terminate(Run run, Node victim) {
+  static Runnable terminate(Run run, Node victim) {
     victim.process().stopWorkloads();
     victim.machine.terminate();
     return () -> run.deployment.start(victim);
   }
 
-  private static Runnable pause(Run run, Node victim) {
+  static Runnable pause(Run run, Node victim) {
     victim.machine.pause();
     return victim.machine::resume;
   }

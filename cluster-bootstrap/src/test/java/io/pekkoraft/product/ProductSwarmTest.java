@@ -76,6 +76,14 @@ class ProductSwarmTest {
   }
 
   @Test
+  @Tag("sweep")
+  void sleeping_groups_keep_all_promises() throws Exception {
+    Sweep sweep = Sweep.of(Catalog.FIRST_SLEEP_SEED, 3, THREADS, false);
+    sweep.requirePassed();
+    assertThat(sweep.counts()).containsKeys(IdleGroups.FAULT_IN_SLEEP, IdleGroups.LEADER_LOST);
+  }
+
+  @Test
   @Tag("extended")
   @Timeout(value = 12, unit = TimeUnit.HOURS) // the number of seeds is an option
   void many_seeds_keep_all_promises_and_reach_every_situation() throws Exception {

@@ -32,15 +32,14 @@ public final class ProductTrial implements LongFunction<@Nullable String> {
 
   /**
    * Those of {@code count} seeds whose mix has all that is needed. They begin at 1, or at the first
-   * seed with durable states if only those can meet a need. Those with the fewest groups come
-   * first, because they are the quickest to run.
+   * seed of a later range if only that can meet a need. Those with the fewest groups come first,
+   * because they are the quickest to run.
    *
    * @param needs each is a name from the {@link Catalog} or of a {@link Group}, {@code A or B}, or
    *     {@code no A}
    */
   public static LongStream seedsWith(List<String> needs, long count) {
-    boolean isLate = needs.stream().anyMatch(Catalog.namesOfStateSeeds()::contains);
-    long first = isLate ? Catalog.FIRST_STATE_SEED : 1;
+    long first = needs.stream().mapToLong(ProductTrial::firstSeedWith).max().orElse(1);
     return LongStream.range(first, first + count)
         .mapToObj(Mix::new)
         .filter(mix -> needs.stream().allMatch(need -> isMet(need, drawn(mix))))
@@ -60,15 +59,13 @@ public final class ProductTrial implements LongFunction<@Nullable String> {
     if (need.startsWith(NO)) {
       return !isMet(need.substring(NO.length()), drawn);
     }
-    return Stream.of(need.split(" or ", -1)).map(ProductTrial::known).anyMatch(drawn::contains);
+    return Stream.of(need.split(" or ", -1)).anyMatch(drawn::contains);
   }
 
-  private static String known(String name) {
-    if (!Catalog.names().contains(name)
-        && !Catalog.namesOfStateSeeds().contains(name)
-        && Stream.of(Group.values()).noneMatch(group -> group.name().equals(name))) {
-      throw new IllegalArgumentException("no seed can draw '" + name + "': see Catalog for names");
-    }
-    return name;
+  private static long firstSeedWith(String need) {
+    boolean isNegated = need.startsWith(NO);
+    String[] names = need.substring(isNegated ? NO.length() : 0).split(" or ", -1);
+    long first = Stream.of(names).mapToLong(Catalog::firstSeedWith).min().orElseThrow();
+    return isNegated ? 1 : first;
   }
 }

@@ -58,6 +58,7 @@ final class RecoveryOperation implements Operation {
       lost.recoverInto(recovered, run.random::nextLong, run.timeOfDay());
       run.history.beginEra(admitsLoss(plan) ? State.EMPTY : run.history.era().confirmed);
       run.journal.beginEra(admitsLoss(plan) ? Map.of() : run.journal.stored());
+      run.idle.beginEra(admitsLoss(plan) ? Map.of() : run.idle.confirmed());
       run.states.beginEra(admitsLoss(plan) ? List.of() : run.states.newest());
     } catch (OperatorException refused) {
       run.story.tell("recover from " + survivors + " is refused: " + refused.getMessage());

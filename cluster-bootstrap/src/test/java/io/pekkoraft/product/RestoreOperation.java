@@ -29,6 +29,7 @@ final class RestoreOperation implements Operation {
     State kept = isScheduled ? State.EMPTY : run.history.era().confirmed;
     Map<String, JournalHistory.Written> keptEvents = isScheduled ? Map.of() : run.journal.stored();
     List<StateHistory.Revision> keptStates = isScheduled ? List.of() : run.states.newest();
+    Map<Group, State> keptIdle = isScheduled ? Map.of() : run.idle.confirmed();
     List<Path> paths = isScheduled ? List.of(run.files.schedule) : backUp(run);
     run.elapse(run.random.nextInt(2_000));
     run.deployment.stopAllMembers();
@@ -47,6 +48,7 @@ final class RestoreOperation implements Operation {
     }
     run.history.beginEra(kept);
     run.journal.beginEra(keptEvents);
+    run.idle.beginEra(keptIdle);
     run.states.beginEra(keptStates);
     NewGroup.begin(run, first, stray);
   }

@@ -25,6 +25,7 @@ final class Run {
   final History replicatedHistory;
   final JournalHistory journal;
   final StateHistory states;
+  final IdleGroups idle;
   final EffectReceiver effects;
   final RealFiles files;
   final Deployment deployment;
@@ -62,6 +63,7 @@ final class Run {
     replicatedHistory = new History(this);
     journal = new JournalHistory(this);
     states = new StateHistory(this);
+    idle = new IdleGroups(this);
     effects = new EffectReceiver(this);
     deployment = new Deployment(this);
     service = new Service(this);
@@ -93,12 +95,14 @@ final class Run {
     mix.workloads.forEach(kind -> workloads.add(kind.factory().apply(this)));
     deployment.nodes.forEach(deployment::start);
     service.await();
+    idle.check();
     for (Operation operation : mix.operations) {
       story.tell("--- " + operation.name());
       story.count(operation.name());
       operation.perform(this);
       Storm.blow(this);
       service.await();
+      idle.check();
     }
   }
 

@@ -19,6 +19,7 @@ final class SecondFormationOperation implements Operation {
     List<Path> backups = run.files.scheduledBackups();
     run.history.beginEra(State.EMPTY);
     run.journal.beginEra(Map.of());
+    run.idle.beginEra(Map.of());
     run.states.beginEra(List.of());
     run.deployment.members().forEach(node -> run.deployment.wipe(node, false));
     run.deployment.configureFirstStart();

@@ -35,6 +35,7 @@ final class Storm {
     int millis = duration();
     run.story.count(fault.name());
     run.story.tell(fault.name() + " at " + victim + " for " + millis + " ms");
+    run.idle.countFaultAt(victim);
     run.service.disturb();
     struck.add(victim);
     Runnable end = fault.strike().at(run, victim);

@@ -8,7 +8,8 @@
  * Invariant}. Some runs go on with two more rounds, which stop, restart and delete groups.
  *
  * <p>To add a workload, an operation or a fault, write it and list it in {@code Catalog}. To add an
- * invariant, name it in {@code Invariant} and call {@code Run.require} where the facts are known.
+ * invariant, name it in {@code Invariant} and call {@code Run.require} where the facts are known. A
+ * new workload needs a new range of seeds in {@code Catalog}, so that recorded seeds stay valid.
  */
 @NullMarked
 package io.pekkoraft.product;

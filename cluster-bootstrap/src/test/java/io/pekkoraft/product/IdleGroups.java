@@ -1,0 +1,182 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.role.NodeObserver;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Checks between the rounds what the groups of the {@link IdleWorkload}s do without requests. All
+ * limits are far below the 25 s after which a sleeping group wakes by itself.
+ */
+final class IdleGroups {
+  static final String FAULT_IN_SLEEP = "a fault at a sleeping member";
+  static final String LEADER_LOST = "a sleeping leader is lost";
+
+  private static final int LIMIT_MILLIS = 6_000;
+  private static final int STEP_MILLIS = 50;
+
+  private static final List<Fault> LOSSES =
+      List.of(
+          new Fault("kill", ProcessFaults::kill),
+          new Fault("orderly restart", ProcessFaults::terminate),
+          new Fault("pause", ProcessFaults::pause),
+          new Fault("isolation", NetworkFaults::isolate));
+
+  private final Run run;
+
+  /** The names of the groups that sleep in the newest process of each node. */
+  private final Map<Node, Set<String>> asleep = new HashMap<>();
+
+  private boolean isChecking;
+
+  IdleGroups(Run run) {
+    this.run = run;
+  }
+
+  private List<IdleWorkload> all() {
+    return run.workloads.stream()
+        .filter(IdleWorkload.class::isInstance)
+        .map(IdleWorkload.class::cast)
+        .toList();
+  }
+
+  void startGroups(AppProcess process) {
+    if (!run.mix.hasSleep()) {
+      return;
+    }
+    Set<String> names = new HashSet<>();
+    asleep.put(process.node, names);
+    NodeObservers.add(
+        process.system,
+        (group, self) ->
+            new NodeObserver() {
+              @Override
+              public void sleeps(boolean now) {
+                if (now) {
+                  names.add(group.group());
+                } else {
+                  names.remove(group.group());
+                }
+              }
+            });
+    all().forEach(one -> one.startGroup(process));
+  }
+
+  Map<Group, State> confirmed() {
+    return all().stream()
+        .collect(Collectors.toMap(one -> one.group, one -> one.history.era().confirmed));
+  }
+
+  void beginEra(Map<Group, State> kept) {
+    all().forEach(one -> one.beginEra(kept.getOrDefault(one.group, State.EMPTY)));
+  }
+
+  void countFaultAt(Node victim) {
+    if (all().stream().anyMatch(one -> sleeps(one, victim))) {
+      run.story.count(FAULT_IN_SLEEP);
+    }
+  }
+
+  /** The workloads send no requests of their own during a check. */
+  boolean isChecking() {
+    return isChecking;
+  }
+
+  /** Begins when all is served, and leaves the groups asleep for the next operation. */
+  void check() {
+    if (!run.mix.hasSleep()) {
+      return;
+    }
+    isChecking = true;
+    awaitSleep();
+    run.elapse(run.random.nextInt(1_000));
+    all().forEach(this::requireServiceWithoutElection);
+    if (run.chance(0.5)) {
+      awaitSleep();
+      loseLeader();
+    }
+    await(Invariant.TIMERS_FIRE, IdleWorkload::haveTimersFired);
+    awaitSleep();
+    isChecking = false;
+  }
+
+  private void requireServiceWithoutElection(IdleWorkload one) {
+    long term = term(one, leader(one));
+    AppProcess reader = run.any(run.deployment.select(Node::hasState)).process();
+    ReadOutcome read = reader.ask(() -> one.read(reader));
+    AppProcess writer = run.any(run.deployment.select(Node::hasState)).process();
+    Outcome written = writer.ask(() -> one.write(writer));
+    run.require(
+        (read instanceof ReadOutcome.Answered || run.mix.has(Mix.Feature.THROWING_CODE))
+            && written instanceof Outcome.Committed
+            && term(one, leader(one)) == term,
+        Invariant.WAKES_AT_ONCE,
+        () ->
+            "%s slept in term %d, and answered %s and %s"
+                .formatted(one.group.id, term, read, written));
+  }
+
+  private void loseLeader() {
+    Node victim = leader(run.any(all()));
+    Fault loss = run.any(LOSSES);
+    run.story.tell(loss.name() + " at the sleeping leader " + victim);
+    run.story.count(LEADER_LOST);
+    run.service.disturb();
+    Runnable end = loss.strike().at(run, victim);
+    List<Node> others = run.deployment.full().stream().filter(node -> node != victim).toList();
+    victim.isAway = true;
+    await(
+        Invariant.LED_WITHOUT_REQUEST,
+        one -> others.stream().anyMatch(node -> term(one, node) > 0));
+    if (run.chance(0.5)) {
+      awaitSleep();
+    }
+    victim.isAway = false;
+    end.run();
+    run.service.await();
+  }
+
+  private Node leader(IdleWorkload one) {
+    await(Invariant.LED_WITHOUT_REQUEST, each -> run.deployment.leader(each.group) != null);
+    return Objects.requireNonNull(run.deployment.leader(one.group));
+  }
+
+  /** Returns the term in which the node leads, or 0. Asking for it wakes nobody. */
+  private static long term(IdleWorkload one, Node node) {
+    Leadership own = node.process().member(one.group).leadership();
+    return own == null ? 0 : own.term();
+  }
+
+  private boolean sleeps(IdleWorkload one, Node node) {
+    return asleep.getOrDefault(node, Set.of()).contains(one.group.id);
+  }
+
+  private void awaitSleep() {
+    List<Node> members = run.deployment.members();
+    await(
+        Invariant.IDLE_GROUPS_SLEEP,
+        one -> members.stream().allMatch(node -> node.isAway || sleeps(one, node)));
+  }
+
+  /** Lets time pass until the condition holds for all groups at once. */
+  private void await(Invariant invariant, Predicate<IdleWorkload> condition) {
+    for (int waited = 0; !all().stream().allMatch(condition); waited += STEP_MILLIS) {
+      if (waited > LIMIT_MILLIS) {
+        List<String> late =
+            all().stream().filter(condition.negate()).map(one -> one.group.id).toList();
+        run.fail(invariant, "still waiting for " + late + Membership.describe(run));
+      }
+      run.elapse(STEP_MILLIS);
+    }
+  }
+}
