@@ -15,23 +15,22 @@ import java.util.TreeMap;
  */
 final class History {
   /**
-   * A thread can freeze after the gate has let a message pass, and before the handler reads the
-   * clock. That is rare, whereas a broken gate lets all entities of the node go on.
+   * @param takenNanos when the entity took the message from its mailbox. The commands that it had
+   *     stashed during a write share the time of the write's confirmation
    */
-  private static final int FROZEN_HANDLERS = 1;
+  record Handler(long takenNanos, long beganNanos) {}
 
   private static final class Instance {
     final String node;
     final long firstNanos;
     final long recovered;
-    long previousNanos;
-    long lastNanos;
+    Handler last;
     long confirmed;
 
-    Instance(String node, long nanos, long recovered) {
+    Instance(String node, Handler first, long recovered) {
       this.node = node;
-      this.firstNanos = nanos;
-      this.lastNanos = nanos;
+      this.firstNanos = first.beganNanos();
+      this.last = first;
       this.recovered = recovered;
     }
   }
@@ -40,11 +39,10 @@ final class History {
   private final List<Freeze> freezes = new ArrayList<>();
   private long confirmedEvents;
 
-  synchronized void began(String node, String entity, long id, long nanos, long events) {
+  synchronized void began(String node, String entity, long id, Handler handler, long events) {
     Instance instance =
-        instances(entity).computeIfAbsent(id, first -> new Instance(node, nanos, events));
-    instance.previousNanos = instance.lastNanos;
-    instance.lastNanos = nanos;
+        instances(entity).computeIfAbsent(id, first -> new Instance(node, handler, events));
+    instance.last = handler;
   }
 
   synchronized void confirmed(String entity, long id, long events) {
@@ -86,17 +84,16 @@ final class History {
 
   synchronized List<String> violations() {
     List<String> found = new ArrayList<>();
-    Map<Freeze, Integer> excused = new HashMap<>();
     for (String entity : entities.keySet()) {
       List<Instance> all = inOrder(entity);
       for (int i = 1; i < all.size(); i++) {
         Instance old = all.get(i - 1);
         Instance next = all.get(i);
-        if (old.lastNanos > next.firstNanos && !wasFrozenInside(old, excused)) {
+        long lateNanos = old.last.beganNanos() - next.firstNanos;
+        if (lateNanos > 0 && !(old.last.takenNanos() < next.firstNanos && wasFrozenInside(old))) {
           found.add(
               "%s began a handler at %s %d ms after its successor at %s"
-                  .formatted(
-                      entity, old.node, (old.lastNanos - next.firstNanos) / 1_000_000, next.node));
+                  .formatted(entity, old.node, lateNanos / 1_000_000, next.node));
         }
         long stored = Math.max(old.confirmed, old.recovered);
         if (next.recovered < stored) {
@@ -109,14 +106,21 @@ final class History {
     return found;
   }
 
-  private boolean wasFrozenInside(Instance instance, Map<Freeze, Integer> excused) {
-    for (Freeze freeze : freezes) {
-      if (freeze.node().equals(instance.node)
-          && instance.previousNanos <= freeze.stopped()
-          && instance.lastNanos >= freeze.resumed()) {
-        return excused.merge(freeze, 1, Integer::sum) <= FROZEN_HANDLERS;
-      }
-    }
-    return false;
+  /** How many instances froze between taking their last message and beginning a handler for it. */
+  synchronized long frozenInside() {
+    return entities.values().stream()
+        .flatMap(instances -> instances.values().stream())
+        .filter(this::wasFrozenInside)
+        .count();
+  }
+
+  /** No gate can hold back a thread that has frozen after it had passed. */
+  private boolean wasFrozenInside(Instance instance) {
+    return freezes.stream()
+        .anyMatch(
+            freeze ->
+                freeze.node().equals(instance.node)
+                    && instance.last.takenNanos() < freeze.resumed()
+                    && instance.last.beganNanos() >= freeze.resumed());
   }
 }

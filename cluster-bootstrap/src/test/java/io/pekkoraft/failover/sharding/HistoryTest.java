@@ -2,25 +2,24 @@ package io.pekkoraft.failover.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.failover.sharding.History.Handler;
 import io.pekkoraft.failover.torture.Freeze;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class HistoryTest {
   private final History history = new History();
 
   private void move(String entity, long recovered) {
-    history.began("a", entity, 1, 10, 0);
+    history.began("a", entity, 1, new Handler(9, 10), 0);
     history.confirmed(entity, 1, 1);
-    history.began("b", entity, 2, 30, recovered);
+    history.began("b", entity, 2, new Handler(29, 30), recovered);
   }
 
   @Test
   void a_handler_after_that_of_the_successor_is_found() {
     move("x", 1);
     assertThat(history.violations()).isEmpty();
-    history.began("a", "x", 1, 50, 1);
+    history.began("a", "x", 1, new Handler(19, 50), 1);
     assertThat(history.violations()).singleElement().asString().contains("after its successor");
   }
 
@@ -30,15 +29,22 @@ class HistoryTest {
     assertThat(history.violations()).containsExactly("x had 1 events at a, but recovered 0 at b");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"x", "y"})
-  void a_freeze_excuses_only_one_handler(String second) {
+  @Test
+  void a_freeze_excuses_only_the_handlers_of_a_message_that_was_taken_before_it() {
     move("x", 1);
-    move("y", 1);
     history.froze(new Freeze("a", 20, 40));
-    history.began("a", "x", 1, 50, 1);
+    history.began("a", "x", 1, new Handler(19, 50), 1);
+    history.began("a", "x", 1, new Handler(19, 51), 1);
     assertThat(history.violations()).isEmpty();
-    history.began("a", second, 1, 51, 1);
+    history.began("a", "x", 1, new Handler(52, 53), 1);
+    assertThat(history.violations()).hasSize(1);
+  }
+
+  @Test
+  void even_one_message_that_is_taken_after_a_freeze_is_found() {
+    move("x", 1);
+    history.froze(new Freeze("a", 20, 40));
+    history.began("a", "x", 1, new Handler(41, 42), 1);
     assertThat(history.violations()).hasSize(1);
   }
 }

@@ -133,6 +133,7 @@ final class ShardedCluster implements AutoCloseable {
         pekko.cluster.sharding.least-shard-allocation-strategy {
           rebalance-absolute-limit = 200, rebalance-relative-limit = 1.0
         }
+        pekko-raft.downing.mailbox.mailbox-type = "io.pekkoraft.failover.sharding.TimedMailbox"
         pekko-raft.node.members = %s
         pekko-raft.node { %s }
         """
@@ -170,7 +171,12 @@ final class ShardedCluster implements AutoCloseable {
   private void hear(String id, Report report) {
     switch (report.kind()) {
       case "began" ->
-          history.began(id, report.text(0), report.number(1), report.number(2), report.number(3));
+          history.began(
+              id,
+              report.text(0),
+              report.number(1),
+              new History.Handler(report.number(2), report.number(3)),
+              report.number(4));
       case "confirmed" -> history.confirmed(report.text(0), report.number(1), report.number(2));
       case "failed" -> failedWrites.add(report.text(0));
       case "view" ->

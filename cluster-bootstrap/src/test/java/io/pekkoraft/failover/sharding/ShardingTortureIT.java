@@ -69,8 +69,11 @@ class ShardingTortureIT {
   private void check(String after) throws Exception {
     cluster.balance();
     System.out.printf(
-        "%s: %d restarts and %d confirmed events so far%n",
-        after, cluster.restarts(), cluster.history.confirmedEvents());
+        "%s: %d restarts, %d confirmed events and %d freezes inside a message so far%n",
+        after,
+        cluster.restarts(),
+        cluster.history.confirmedEvents(),
+        cluster.history.frozenInside());
     assertThat(cluster.history.violations()).as(after).isEmpty();
   }
 

@@ -2,10 +2,12 @@ package io.pekkoraft.failover.sharding;
 
 import io.pekkoraft.failover.Report;
 import java.time.Duration;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
@@ -23,20 +25,22 @@ final class Tally extends EventSourcedBehavior<String, String, Long> {
   static final String TYPE = "Tally";
 
   private final String id;
+  private final ActorPath path;
   private final ActorRefResolver resolver;
   private long instance;
 
-  private Tally(String id, ActorRefResolver resolver) {
+  private Tally(String id, ActorContext<String> context) {
     // Pekko does not start a singleton again that has stopped because the journal was unavailable.
     super(
         PersistenceId.of(TYPE, id),
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(1), 0));
     this.id = id;
-    this.resolver = resolver;
+    this.path = context.getSelf().path();
+    this.resolver = ActorRefResolver.get(context.getSystem());
   }
 
   static Behavior<String> create(String id) {
-    return Behaviors.setup(context -> new Tally(id, ActorRefResolver.get(context.getSystem())));
+    return Behaviors.setup(context -> new Tally(id, context));
   }
 
   @Override
@@ -55,7 +59,8 @@ final class Tally extends EventSourcedBehavior<String, String, Long> {
   public CommandHandler<String, String, Long> commandHandler() {
     return (count, command) -> {
       long began = System.nanoTime();
-      Report.say("began", id, instance, began, count);
+      long taken = TimedMailbox.takenNanos(path).orElse(began);
+      Report.say("began", id, instance, taken, began, count);
       ActorRef<Long> replyTo =
           resolver.resolveActorRef(command.substring(command.indexOf(' ') + 1));
       return command.startsWith("get")
