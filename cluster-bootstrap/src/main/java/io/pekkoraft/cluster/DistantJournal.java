@@ -10,17 +10,22 @@ import io.pekkoraft.cluster.config.ContactPoints;
 import io.pekkoraft.cluster.config.OwnAddress;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.Partitioning;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 
-/** The health and the status of the journal's group, for a process that has no member of it. */
+/**
+ * The health and the status of a partition of the journal, for a process that has no member of it.
+ */
 @InternalApi
 public final class DistantJournal {
   /** Pekko Management gives a health check one second. */
@@ -44,7 +49,15 @@ public final class DistantJournal {
             outcome ->
                 outcome instanceof ReadOutcome.Answered
                     ? RaftHealth.GOOD
-                    : new RaftHealth(true, false, name + ": this process reaches no leader"));
+                    : new RaftHealth(true, false, noLeader()));
+  }
+
+  private String noLeader() {
+    return name
+        + ": this process reaches no leader"
+        + (group.epoch() != 0
+            ? ""
+            : ". If the members run, check that they have the same " + Partitioning.SETTING);
   }
 
   /** Returns the explanation of the most advanced member that answers, and fails if none does. */
@@ -59,6 +72,21 @@ public final class DistantJournal {
               }
               return best.thenApply(Optional::orElseThrow);
             });
+  }
+
+  /** Passes on the address and the groups of each process that answers. */
+  void askForGroups(BiConsumer<String, List<String>> answer) {
+    var unused =
+        addresses()
+            .thenAccept(
+                addresses -> {
+                  for (String address : new TreeSet<>(addresses)) {
+                    var ignored =
+                        DistantMember.at(here.system(), address)
+                            .groups(TIMEOUT)
+                            .thenAccept(groups -> answer.accept(address, groups));
+                  }
+                });
   }
 
   private CompletionStage<Optional<Explanation>> ask(String address) {

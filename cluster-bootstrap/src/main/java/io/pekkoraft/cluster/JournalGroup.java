@@ -1,29 +1,11 @@
 package io.pekkoraft.cluster;
 
 import io.pekkoraft.api.RaftClient;
-import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.client.ClientScheduler;
-import io.pekkoraft.client.WeakReads;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.cluster.config.JournalConfiguration;
-import io.pekkoraft.cluster.directory.DataDirectory;
-import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
-import io.pekkoraft.journal.client.BatchingJournalClient;
-import io.pekkoraft.journal.client.JournalClient;
-import io.pekkoraft.journal.client.MemberWithFallback;
-import io.pekkoraft.journal.machine.JournalMachine;
-import io.pekkoraft.journal.protocol.JournalBatch;
-import io.pekkoraft.journal.store.DamagedFiles;
-import io.pekkoraft.journal.store.MemoryStore;
-import io.pekkoraft.journal.store.OrderedStore;
-import io.pekkoraft.journal.store.RocksStore;
-import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.persistence.file.Storage;
-import io.pekkoraft.persistence.file.StorageProvider;
-import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.time.TimeAndChance;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,39 +16,33 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The system group behind the replicated journal, and this process's client of it. A member's
- * process uses its own member while that can serve. Any other process, and a witness, asks the
- * members of the others.
- */
+/** The replicated journal as a whole: its partitions, and this process's clients of them. */
 @InternalApi
-public final class JournalGroup implements SystemGroup {
-  private static final Duration LONGEST_TIMER = Duration.ofDays(30);
+public final class JournalGroup {
+  private final ProcessContext here;
+  private final JournalConfiguration settings;
+  private final List<JournalPartition> partitions;
+  private volatile @Nullable JournalClients clients;
 
   /**
-   * @param group what the client sends its requests to
-   * @param member null in a process without one
-   * @param store null in a process without a member, and on a witness
+   * @throws OperatorException if the data directory has another number of partitions
    */
-  private record Started(
-      JournalClient client,
-      RaftClient group,
-      @Nullable LocalMember member,
-      @Nullable MemberStore store) {}
-
-  private final ProcessContext here;
-  private final LocalGroups groups;
-  private final JournalConfiguration settings;
-  private volatile @Nullable Started started;
-
-  JournalGroup(ProcessContext here, LocalGroups groups, JournalConfiguration settings) {
+  JournalGroup(
+      ProcessContext here,
+      LocalGroups groups,
+      JournalConfiguration settings,
+      List<String> heldGroups) {
+    PartitionCountCheck.requireSame(settings.partitioning(), heldGroups);
     this.here = here;
-    this.groups = groups;
     this.settings = settings;
+    this.partitions =
+        settings.partitioning().groups().stream()
+            .map(name -> new JournalPartition(here, groups, settings, name))
+            .toList();
   }
 
   /**
-   * Returns the group of an actor system.
+   * Returns the journal of an actor system.
    *
    * @throws OperatorException if the journal is not enabled, or the configuration is wrong
    */
@@ -83,187 +59,85 @@ public final class JournalGroup implements SystemGroup {
     return journal;
   }
 
-  @Override
-  public String name() {
-    return settings.group();
-  }
-
-  @Override
-  public String description() {
-    return "the group of the replicated journal (pekko-raft.journal.group)";
-  }
-
-  /** Entities in processes without a member write to it. */
-  @Override
-  public boolean isWithheld() {
-    return false;
-  }
-
-  /** The other members need this one, whether or not this process ever runs an entity. */
-  @Override
-  public boolean startsAtOnce() {
-    return true;
-  }
-
-  @Override
-  public void start() {
-    started();
-  }
-
-  /** Entities go on writing until the members stop, since Sharding hands them over later. */
-  @Override
-  public CompletionStage<Done> leave(Duration timeout) {
-    return CompletableFuture.completedFuture(Done.done());
-  }
-
-  public JournalClient client() {
-    return started().client();
-  }
-
-  /** Returns a client with a boot id of its own, which the caller has to close. */
-  public JournalClient separateClient() {
-    return newClient(started().group());
-  }
-
   public static Optional<JournalGroup> ifEnabled(ActorSystem<?> system) {
     return system.settings().config().getBoolean(JournalConfiguration.ENABLED)
         ? Optional.of(of(system))
         : Optional.empty();
   }
 
-  /** Empty unless this process stores the journal in real files. */
-  public Optional<Path> storeDirectory() {
-    return Optional.ofNullable(groups.data())
-        .filter(data -> settings.usesRocksDb() && !data.owner().witness())
-        .map(data -> data.store(name()));
+  /** Returns the partitions in the order of their slices. */
+  public List<JournalPartition> partitions() {
+    return partitions;
   }
 
-  /** Returns how a process without a member sees the group. */
-  public DistantJournal fromOutside() {
-    return new DistantJournal(here, name(), started().group());
+  /** Returns the partition whose group has this name. */
+  public Optional<JournalPartition> partition(String group) {
+    return partitions.stream().filter(it -> it.name().equals(group)).findFirst();
   }
 
-  /** Empty in a process without a member. */
-  public Optional<RaftMember> member() {
-    return Optional.ofNullable(started().member());
+  /** Whether the journal would have a group of this name with another number of partitions. */
+  boolean reserves(String group) {
+    return settings.partitioning().otherCountIn(List.of(group)).isPresent();
   }
 
-  /** Completes when this process's member is ready or, without one, the leader is found. */
-  public CompletionStage<Done> whenReady(Duration timeout) {
-    return started().group().whenReady(timeout);
+  public JournalClients clients() {
+    JournalClients present = clients;
+    return present == null ? start() : present;
   }
 
-  /** Removes from this process's store and snapshots all that was deleted before this call. */
-  public CompletionStage<Done> purge(Duration timeout) {
-    Started present = started();
-    LocalMember member = present.member();
-    MemberStore store = present.store();
-    if (member == null || store == null) {
-      return CompletableFuture.completedFuture(Done.done());
-    }
-    JournalClient ofMember = newClient(member); // no other member may answer in its place
-    TimeAndChance time = TimeAndChance.of(here.system());
-    long beganNanos = time.monotonicNanos();
-    CompletableFuture<Done> purged =
-        ofMember
-            .persistenceIds(0, 0, 1, ReadConsistency.linearizable()) // the member catches up
-            .whenComplete((page, failure) -> ofMember.close())
-            .thenCompose(caughtUp -> member.snapshot(timeout))
-            .thenCompose(committed -> store.purge())
-            .thenApply(nothing -> Done.done())
-            .toCompletableFuture();
-    byte[] emptyBatch = new JournalBatch(1, 0, 0, 0, List.of()).encode();
-    return Deadlines.fail(here.system(), purged, timeout, "the purge has not finished yet")
-        .thenCompose(
-            rewritten ->
-                member.removeSnapshotFiles(
-                    emptyBatch, timeout.minusNanos(time.monotonicNanos() - beganNanos)));
-  }
-
-  private Started started() {
-    Started present = started;
-    return present == null ? startOnce() : present;
-  }
-
-  private synchronized Started startOnce() {
-    Started present = started;
+  /** Starts the partitions and the clients, unless they have started. */
+  synchronized JournalClients start() {
+    JournalClients present = clients;
     if (present == null) {
-      DataDirectory data = groups.data();
-      present = data == null ? connect(null) : host(data);
-      here.system().classicSystem().registerOnTermination(present.client()::close);
-      started = present;
+      present = separateClients();
+      here.system().classicSystem().registerOnTermination(present::close);
+      clients = present;
     }
     return present;
   }
 
-  private Started connect(@Nullable LocalMember witness) {
-    RaftClient remote = findMembers().withoutSession();
-    return new Started(newClient(remote), remote, witness, null);
+  /** Returns clients with boot ids of their own, which the caller has to close. */
+  public JournalClients separateClients() {
+    List<RaftClient> groups = partitions.stream().map(JournalPartition::group).toList();
+    return new JournalClients(here.system(), settings.partitioning(), groups, settings.client());
   }
 
-  private Started host(DataDirectory data) {
-    MemberStore store =
-        new MemberStore(() -> open(data.store(name())), () -> setAside(data.store(name())));
-    data.beforeReplacing(name(), store::release);
-    // These callbacks run in reverse order, so the store is closed before the directory is
-    // unlocked.
-    here.system().classicSystem().registerOnTermination(store::close);
-    NodeObservers.startsEarly(here.system(), name());
-    LocalMember member = groups.start(RaftGroupSetup.of(name(), new JournalMachine(store)));
-    if (data.owner().witness()) {
-      return connect(member);
+  /** Returns this process's members, in the order of their partitions. */
+  public List<RaftMember> members() {
+    return partitions.stream().flatMap(it -> it.member().stream()).toList();
+  }
+
+  /** Completes when all partitions are ready. */
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    JournalPartition first = partitions.get(0);
+    CompletionStage<Done> all = first.whenReady(timeout);
+    for (JournalPartition partition : partitions.subList(1, partitions.size())) {
+      all = all.thenCombine(partition.whenReady(timeout), (others, own) -> own);
     }
-    commitRegularly(member);
-    RaftClient group =
-        new MemberWithFallback(member, this::findOthers, ClientScheduler.of(here.system()));
-    return new Started(newClient(group), group, member, store);
+    return PartitionCountCheck.explain(here.system(), settings.partitioning(), first, all, timeout);
   }
 
-  /** A replay reads page after page, so one member that is behind would delay every long replay. */
-  private DistantGroup findMembers() {
-    return DistantGroup.find(here.system(), name(), WeakReads.AT_LEADER);
-  }
-
-  private MemberWithFallback.Remote findOthers() {
-    DistantGroup others = findMembers();
-    return new MemberWithFallback.Remote(others.withoutSession(), others::close);
-  }
-
-  private JournalClient newClient(RaftClient group) {
-    return new BatchingJournalClient(here.system(), group, settings.client());
-  }
-
-  private OrderedStore open(Path directory) throws IOException {
-    if (settings.usesRocksDb()) {
-      return RocksStore.open(directory, settings.store());
-    }
-    return MemoryStore.open(storage(directory));
-  }
-
-  private Storage storage(Path directory) throws IOException {
-    ClassLoader loader = here.system().dynamicAccess().classLoader();
-    return StorageProvider.named(settings.storageProvider(), loader).open(directory);
-  }
-
-  private void setAside(Path directory) throws IOException {
-    if (settings.usesRocksDb()) {
-      DamagedFiles.setAside(directory);
-    } else {
-      try (Storage files = storage(directory)) {
-        DamagedFiles.setAside(files, files.list());
+  /** Returns the health of the partitions of which this process has no member. */
+  CompletionStage<RaftHealth> healthFromOutside() {
+    CompletionStage<RaftHealth> all = CompletableFuture.completedFuture(RaftHealth.GOOD);
+    for (JournalPartition partition : partitions) {
+      if (partition.member().isEmpty()) {
+        all = all.thenCombine(partition.fromOutside().health(), RaftHealth::and);
       }
     }
+    return all;
   }
 
-  /** A quiet journal seldom fills its log, and files with deleted data go only at a commit. */
-  private void commitRegularly(LocalMember member) {
-    Duration wanted = settings.commitEvery();
-    Duration every = wanted.compareTo(LONGEST_TIMER) < 0 ? wanted : LONGEST_TIMER;
-    ActorSystem<?> system = here.system();
-    var unused =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(
-                every, every, () -> member.snapshot(every), system.executionContext());
+  /** Purges one partition after the other, because each needs room for copies of its store. */
+  public CompletionStage<Done> purge(Duration timeout) {
+    TimeAndChance time = TimeAndChance.of(here.system());
+    long beganNanos = time.monotonicNanos();
+    CompletionStage<Done> all = CompletableFuture.completedFuture(Done.done());
+    for (JournalPartition partition : partitions) {
+      all =
+          all.thenCompose(
+              before -> partition.purge(timeout.minusNanos(time.monotonicNanos() - beganNanos)));
+    }
+    return all;
   }
 }

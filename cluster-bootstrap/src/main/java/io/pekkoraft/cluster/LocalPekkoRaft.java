@@ -42,6 +42,7 @@ import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.AddressBook;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -106,8 +107,12 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             () -> isEnding);
     groups = new LocalGroups(here, data);
     coordination = new CoordinationGroup(here, groups);
-    journal = ofJournal == null ? null : new JournalGroup(here, groups, ofJournal);
-    systemGroups = journal == null ? List.of(coordination) : List.of(coordination, journal);
+    List<String> held = awaited == null ? List.of() : awaited.held();
+    journal = ofJournal == null ? null : new JournalGroup(here, groups, ofJournal, held);
+    systemGroups = new ArrayList<>(List.of(coordination));
+    if (journal != null) {
+      systemGroups.addAll(journal.partitions());
+    }
     if (configuration.addresses().from() != From.CONFIGURATION) {
       // Last, because its listener needs the groups.
       addresses.set(
@@ -149,6 +154,9 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     BackupSchedule.start(system, backups, raft.groups::byName, raft.groups::backupTroubled);
     raft.groups.resumeDeletions();
     raft.systemGroups.stream().filter(SystemGroup::startsAtOnce).forEach(SystemGroup::start);
+    if (raft.journal != null) {
+      raft.journal.start();
+    }
     return raft;
   }
 
@@ -326,6 +334,13 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     } catch (IllegalArgumentException wrong) {
       throw OperatorException.configuration("group '" + group + "': " + wrong.getMessage() + ".");
     }
+    if (journal != null && journal.reserves(group)) {
+      throw OperatorException.configuration(
+          "the name '"
+              + group
+              + "' is reserved for the replicated journal (pekko-raft.journal.group). Choose"
+              + " another name.");
+    }
     for (SystemGroup system : systemGroups) {
       if (system.name().equals(group)) {
         throw OperatorException.configuration(
@@ -351,7 +366,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   private CompletionStage<RaftHealth> healthOfClient() {
     return journal == null
         ? CompletableFuture.completedFuture(RaftHealth.GOOD)
-        : journal.fromOutside().health();
+        : journal.healthFromOutside();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.time.RequestTimeout;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -92,9 +93,22 @@ public final class RaftJournal implements Extension {
    * Returns this process's member of the journal's group, for its status, a backup or a transfer of
    * leadership. Do not propose commands to it, and do not stop it. The result is empty in a process
    * that is not listed in {@code pekko-raft.node.members}.
+   *
+   * @throws IllegalStateException if the journal has several partitions; use {@link #members}
    */
   public Optional<RaftMember> member() {
-    return group.member();
+    if (group.partitions().size() > 1) {
+      throw new IllegalStateException("the journal has several partitions, so call members()");
+    }
+    return members().stream().findFirst();
+  }
+
+  /**
+   * Returns this process's members of the journal's partitions, in the order of their slices. Do
+   * not propose commands to them, and do not stop them.
+   */
+  public List<RaftMember> members() {
+    return group.members();
   }
 
   /**
@@ -105,7 +119,8 @@ public final class RaftJournal implements Extension {
    *
    * @return a stage that completes when those files no longer contain that data. It waits for a
    *     backup or transfer that still uses older files. It fails with a {@link TimeoutException}
-   *     after {@code timeout}, and the rewrite then goes on
+   *     after {@code timeout}, and the rewrite then goes on. Partitions are purged one after the
+   *     other, so call it again if there are several
    */
   public CompletionStage<Done> purge(Duration timeout) {
     return Completions.of(system).handOver(group.purge(Objects.requireNonNull(timeout, "timeout")));

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.cluster.JournalPartition;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalRequestException;
 import java.io.IOException;
@@ -23,8 +24,14 @@ final class JournalMeters {
   private JournalMeters() {}
 
   static void bind(JournalGroup journal, MeterRegistry registry, String cluster) {
-    Tags tags = Tags.of(RaftMetrics.CLUSTER, cluster, "group", journal.name());
-    JournalClient client = journal.client();
+    for (int i = 0; i < journal.partitions().size(); i++) {
+      bind(journal.partitions().get(i), journal.clients().all().get(i), registry, cluster);
+    }
+  }
+
+  private static void bind(
+      JournalPartition partition, JournalClient client, MeterRegistry registry, String cluster) {
+    Tags tags = Tags.of(RaftMetrics.CLUSTER, cluster, "group", partition.name());
     Gauge.builder("pekko.raft.journal.waiting", client::waitingBytes)
         .description("Writes of this process's entities that wait for an answer")
         .baseUnit("bytes")
@@ -37,7 +44,7 @@ final class JournalMeters {
           .tag("reason", reason.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }
-    journal
+    partition
         .storeDirectory()
         .ifPresent(
             directory ->

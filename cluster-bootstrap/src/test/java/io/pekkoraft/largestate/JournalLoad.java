@@ -32,7 +32,7 @@ final class JournalLoad {
 
   JournalLoad(ActorSystem<?> system) {
     this.system = system;
-    this.client = JournalGroup.of(system).client();
+    this.client = JournalGroup.of(system).clients().all().get(0);
   }
 
   /** Writes the ids with {@code from <= number < to}. */

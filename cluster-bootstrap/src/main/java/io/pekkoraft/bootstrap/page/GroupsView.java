@@ -1,6 +1,7 @@
 package io.pekkoraft.bootstrap.page;
 
 import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.cluster.JournalPartition;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.server.health.HealthVerdict;
@@ -50,9 +51,10 @@ final class GroupsView {
   }
 
   private CompletionStage<Group> look(String name, Surveyor surveyor, @Nullable ServerFacts facts) {
-    Optional<JournalGroup> distant =
+    Optional<JournalPartition> distant =
         JournalGroup.ifEnabled(system)
-            .filter(it -> it.name().equals(name) && it.member().isEmpty());
+            .flatMap(journal -> journal.partition(name))
+            .filter(it -> it.member().isEmpty());
     if (distant.isPresent()) {
       return surveyor
           .surveyFrom(distant.get().fromOutside()::why)

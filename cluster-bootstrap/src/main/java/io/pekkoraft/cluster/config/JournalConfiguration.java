@@ -5,7 +5,9 @@ import com.typesafe.config.ConfigException;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.journal.client.JournalClientSettings;
+import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.store.RocksStore;
+import io.pekkoraft.journal.store.SharedCache;
 import io.pekkoraft.log.NameRules;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import java.time.Duration;
@@ -14,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The checked settings below {@code pekko-raft.journal}. {@code reference.conf} explains each.
  *
- * @param group the name of the journal's group
+ * @param client the settings of each partition's client
  * @param storageProvider the class that opens the data directory
  */
 public record JournalConfiguration(
-    String group,
+    Partitioning partitioning,
     JournalClientSettings client,
     RocksStore.Settings store,
     Duration commitEvery,
@@ -59,7 +61,12 @@ public record JournalConfiguration(
 
   private static JournalConfiguration read(Config all, NodeConfiguration node) {
     String group = NameRules.check(ROOT + "group", all.getString(ROOT + "group"));
-    if (group.equalsIgnoreCase(node.coordinationGroup())) {
+    int partitions = all.getInt(Partitioning.SETTING);
+    Partitioning partitioning = new Partitioning(group, partitions);
+    NameRules.check(
+        ROOT + "group with the suffix of a partition", partitioning.group(partitions - 1));
+    if (group.equalsIgnoreCase(node.coordinationGroup())
+        || group.equalsIgnoreCase(Partitioning.ofGroup(node.coordinationGroup()).journal())) {
       throw new IllegalArgumentException(
           ROOT + "group and pekko-raft.coordination.group must be different names");
     }
@@ -68,25 +75,30 @@ public record JournalConfiguration(
       throw new IllegalArgumentException(ROOT + "commands-in-flight must be at least 1");
     }
     return new JournalConfiguration(
-        group,
+        partitioning,
         new JournalClientSettings(
             all.getDuration("pekko-raft.request-timeout"),
             node.protocol().maxCommandBytes(),
-            bytes(all, "max-waiting-bytes"),
+            bytes(all, "max-waiting-bytes", partitions) / partitions,
             inFlight,
             all.getBoolean(ROOT + "fence-by-recovery")),
         new RocksStore.Settings(
-            bytes(all, "store.cache"),
-            bytes(all, "store.write-buffers"),
-            duration(all, "store.rewrite-after")),
+            new SharedCache(bytes(all, "store.cache", 1)),
+            bytes(all, "store.write-buffers", partitions),
+            duration(all, "store.rewrite-after"),
+            partitions),
         duration(all, "store.commit-every"),
         all.getString("pekko-raft.node.storage-provider"));
   }
 
-  private static long bytes(Config all, String key) {
+  private static long bytes(Config all, String key, int shares) {
     long bytes = all.getBytes(ROOT + key);
-    if (bytes < MIB) {
-      throw new IllegalArgumentException(ROOT + key + " must be at least 1 MiB");
+    if (bytes < shares * MIB) {
+      throw new IllegalArgumentException(
+          ROOT
+              + key
+              + " must be at least 1 MiB"
+              + (shares == 1 ? "" : " for each of the " + shares + " partitions"));
     }
     return bytes;
   }

@@ -52,6 +52,10 @@ public final class JournalMachine
   record Bounds(int cachedHeads, int emptyHeads, int deletionUnits, int scannedKeys) {
     /** All members need the same second and third value, so changing them takes a new version. */
     static final Bounds DEFAULT = new Bounds(1 << 15, 1 << 20, 4096, 8192);
+
+    Bounds dividedAmong(int partitions) {
+      return new Bounds(cachedHeads / partitions, emptyHeads, deletionUnits, scannedKeys);
+    }
   }
 
   private final OrderedStore store;
@@ -70,7 +74,12 @@ public final class JournalMachine
 
   /** The store is not used before {@link #rollback}, and the caller has to close it. */
   public JournalMachine(OrderedStore store) {
-    this(store, Bounds.DEFAULT);
+    this(store, 1);
+  }
+
+  /** For one of several partitions, which divide the cached heads among them. */
+  public JournalMachine(OrderedStore store, int partitions) {
+    this(store, Bounds.DEFAULT.dividedAmong(partitions));
   }
 
   JournalMachine(OrderedStore store, Bounds bounds) {

@@ -35,7 +35,7 @@ public final class MigrationRun implements AutoCloseable {
   private MigrationLock lock = MigrationLock.INITIAL;
 
   public MigrationRun(ActorSystem<?> system) {
-    this.client = JournalGroup.of(system).separateClient();
+    this.client = JournalGroup.of(system).separateClients().only();
     this.raft = new RaftReader(client);
   }
 

@@ -1,6 +1,7 @@
 package io.pekkoraft.journal.plugin;
 
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.EntityEvent;
@@ -16,12 +17,12 @@ import java.util.concurrent.CompletionStage;
 final class JoinedWrites {
   private record Write(String id, long follows, List<EntityEvent> events) {}
 
-  private final JournalClient client;
+  private final JournalClients clients;
   private final List<Write> writes = new ArrayList<>(1);
   private long bytesOfLast;
 
-  JoinedWrites(JournalClient client) {
-    this.client = client;
+  JoinedWrites(JournalClients clients) {
+    this.clients = clients;
   }
 
   /**
@@ -30,6 +31,7 @@ final class JoinedWrites {
    * @throws JournalRequestException if it is too large; it is then left out
    */
   void add(String id, long follows, List<EntityEvent> events) {
+    JournalClient client = clients.of(id);
     long bytes = 0;
     for (EntityEvent event : events) {
       bytes += event.sizeBound();
@@ -56,7 +58,9 @@ final class JoinedWrites {
   CompletionStage<Void> send() {
     CompletionStage<Void> all = CompletableFuture.completedFuture(null);
     for (Write write : writes) {
-      all = all.thenCompose(before -> client.write(write.id(), write.follows(), write.events()));
+      all =
+          all.thenCompose(
+              before -> clients.of(write.id()).write(write.id(), write.follows(), write.events()));
     }
     return all;
   }

@@ -49,8 +49,8 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   }
 
   /** Looked up for each request, so that a wrong configuration fails the entity with its reason. */
-  private JournalClient client() {
-    return JournalGroup.of(system).client();
+  private JournalClient client(String persistenceId) {
+    return JournalGroup.of(system).clients().of(persistenceId);
   }
 
   /** If an event adapter throws here, Pekko rejects all of these writes without telling us. */
@@ -71,7 +71,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
-    JoinedWrites writes = new JoinedWrites(client());
+    JoinedWrites writes = new JoinedWrites(JournalGroup.of(system).clients());
     List<Optional<Exception>> rejections = new ArrayList<>(1);
     for (AtomicWrite write : messages) {
       rejections.add(addOrReject(write, writes));
@@ -118,11 +118,11 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long ofSnapshot) {
     return ScalaFutures.of(
-        client()
+        client(persistenceId)
             .open(persistenceId)
             .thenApply(
                 highest -> {
-                  if (loaded.isOutdated(persistenceId, ofSnapshot, client().epoch())) {
+                  if (loaded.isOutdated(persistenceId, ofSnapshot, client(persistenceId).epoch())) {
                     throw PagedReplay.restoredDuringRecovery(persistenceId);
                   }
                   return highest;
@@ -145,12 +145,12 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
         event -> receiver.accept(conversion.toPersistent(persistenceId, event));
     SnapshotCriteria snapshots = loaded.take(persistenceId, from - 1);
     return ScalaFutures.of(
-        new PagedReplay(client(), replays, persistenceId, to, snapshots, converted)
+        new PagedReplay(client(persistenceId), replays, persistenceId, to, snapshots, converted)
             .start(from, max));
   }
 
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long to) {
-    return ScalaFutures.of(client().deleteTo(persistenceId, Math.max(0, to)));
+    return ScalaFutures.of(client(persistenceId).deleteTo(persistenceId, Math.max(0, to)));
   }
 }

@@ -36,8 +36,8 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
     this.loaded = LoadedSnapshots.of(system);
   }
 
-  private JournalClient client() {
-    return JournalGroup.of(system).client();
+  private JournalClient client(String persistenceId) {
+    return JournalGroup.of(system).clients().of(persistenceId);
   }
 
   /**
@@ -58,7 +58,7 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
       String persistenceId, SnapshotSelectionCriteria criteria) {
     SnapshotCriteria wanted = convert(criteria);
     return ScalaFutures.of(
-        client()
+        client(persistenceId)
             .loadSnapshot(persistenceId, wanted)
             .thenApplyAsync(found -> offer(persistenceId, wanted, found), loads));
   }
@@ -79,18 +79,20 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
             metadata.timestamp(),
             payloads.serialize(snapshot),
             payloads.serializeOptional(metadata.metadata()));
-    return ScalaFutures.of(client().saveSnapshot(metadata.persistenceId(), stored));
+    return ScalaFutures.of(
+        client(metadata.persistenceId()).saveSnapshot(metadata.persistenceId(), stored));
   }
 
   @Override
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
     SnapshotCriteria one = SnapshotCriteria.exactly(metadata.sequenceNr());
-    return ScalaFutures.of(client().deleteSnapshots(metadata.persistenceId(), one));
+    return ScalaFutures.of(
+        client(metadata.persistenceId()).deleteSnapshots(metadata.persistenceId(), one));
   }
 
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-    return ScalaFutures.of(client().deleteSnapshots(persistenceId, convert(criteria)));
+    return ScalaFutures.of(client(persistenceId).deleteSnapshots(persistenceId, convert(criteria)));
   }
 
   private static SnapshotCriteria convert(SnapshotSelectionCriteria criteria) {

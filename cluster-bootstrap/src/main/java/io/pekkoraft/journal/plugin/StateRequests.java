@@ -56,7 +56,7 @@ final class StateRequests<A> {
   }
 
   CompletionStage<GetObjectResult<A>> get(String id) {
-    return request(client -> endOfDeletion(id).thenCompose(ended -> read(client, id)))
+    return request(id, client -> endOfDeletion(id).thenCompose(ended -> read(client, id)))
         .handleAsync(
             (found, failure) -> {
               if (failure != null) {
@@ -115,6 +115,7 @@ final class StateRequests<A> {
   CompletionStage<Done> upsert(String id, long revision, A value, String tag) {
     CompletionStage<Void> stored =
         request(
+            id,
             client -> {
               SerializedValue bytes = payloads.serialize(value);
               return after(endOfDeletion(id), id, revision)
@@ -165,6 +166,7 @@ final class StateRequests<A> {
         Objects.requireNonNullElse(deletions.put(id, ended), NO_DELETION);
     CompletionStage<Void> deleted =
         request(
+            id,
             client ->
                 after(earlier, id, revision)
                     .thenCompose(ready -> client.deleteState(id, revision)));
@@ -196,8 +198,10 @@ final class StateRequests<A> {
     return cause instanceof JournalRequestException refused && refused.reason() == Reason.CONFLICT;
   }
 
-  private <T> CompletionStage<T> request(Function<JournalClient, CompletionStage<T>> send) {
+  private <T> CompletionStage<T> request(
+      String id, Function<JournalClient, CompletionStage<T>> send) {
     return UserCode.call(
-        () -> send.apply(JournalGroup.of(system).client()), CompletableFuture::failedFuture);
+        () -> send.apply(JournalGroup.of(system).clients().of(id)),
+        CompletableFuture::failedFuture);
   }
 }

@@ -31,7 +31,7 @@ public final class OffsetRecord<O> {
 
   @SuppressWarnings("unchecked") // The store holds objects of any type.
   public OffsetRecord(ActorSystem<?> system, ProjectionId id) {
-    this.client = JournalGroup.of(system).client();
+    this.client = JournalGroup.of(system).clients().only();
     this.store =
         DurableStateStoreRegistry.get(system)
             .getDurableStateStoreFor(DurableStateUpdateStore.class, RaftJournal.STATE_PLUGIN_ID);

@@ -17,7 +17,7 @@ public final class EventQueriesProvider implements ReadJournalProvider {
 
   public EventQueriesProvider(ExtendedActorSystem system, Config section) {
     QuerySettings settings = QuerySettings.of(section);
-    JournalClient client = JournalGroup.of(Adapter.toTyped(system)).client();
+    JournalClient client = JournalGroup.of(Adapter.toTyped(system)).clients().only();
     this.persistence = Persistence.get(system);
     this.queries =
         new EventQueries(

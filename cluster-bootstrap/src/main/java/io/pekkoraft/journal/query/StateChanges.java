@@ -26,7 +26,7 @@ final class StateChanges {
   StateChanges(ExtendedActorSystem system) {
     QuerySettings settings =
         QuerySettings.of(system.settings().config().getConfig(QuerySettings.PATH));
-    this.client = JournalGroup.of(Adapter.toTyped(system)).client();
+    this.client = JournalGroup.of(Adapter.toTyped(system)).clients().only();
     this.pages = new JournalPages(client, settings, system.dispatcher());
     this.payloads = new Payloads(system);
     this.offsets = settings.offsets();

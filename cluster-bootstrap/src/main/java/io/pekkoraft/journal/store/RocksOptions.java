@@ -1,21 +1,16 @@
 package io.pekkoraft.journal.store;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * How RocksDB is tuned, with the cache that all databases of one store share. Close it after those
- * databases.
- */
+/** How RocksDB is tuned for the databases of one store. Close it after those databases. */
 final class RocksOptions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RocksOptions.class);
 
@@ -28,19 +23,19 @@ final class RocksOptions implements AutoCloseable {
   /** Fixed, so that an upgrade of RocksDB does not write files that the older one cannot read. */
   private static final int TABLE_FORMAT = 6;
 
-  private final LRUCache cache;
+  private final SharedCache cache;
   private final BloomFilter filter = new BloomFilter(10);
   private final Slf4jLog log;
   private final Options options;
 
-  RocksOptions(Path directory, long cacheBytes, long writeBufferBytes, Duration rewriteAfter) {
-    cache = new LRUCache(cacheBytes, -1, false, 0.5);
+  RocksOptions(Path directory, RocksStore.Settings settings) {
+    cache = settings.cache();
     log = new Slf4jLog(directory);
     // Indexes and filters grow with the data, so they are split into blocks and kept in the cache.
     BlockBasedTableConfig tables =
         new BlockBasedTableConfig()
             .setFormatVersion(TABLE_FORMAT)
-            .setBlockCache(cache)
+            .setBlockCache(cache.acquire())
             .setBlockSize(16 << 10)
             .setFilterPolicy(filter)
             .setIndexType(IndexType.kTwoLevelIndexSearch)
@@ -52,21 +47,21 @@ final class RocksOptions implements AutoCloseable {
         new Options()
             .setTableFormatConfig(tables)
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
-            .setWriteBufferSize(writeBufferBytes / MEMTABLES)
+            .setWriteBufferSize(settings.writeBufferBytes() / settings.stores() / MEMTABLES)
             .setMaxWriteBufferNumber(MEMTABLES)
             .setMemtableWholeKeyFiltering(true)
             .setMemtablePrefixBloomSizeRatio(0.02)
             // After each range deletion, the next read sorts all those in the memtable again.
             .setMemtableMaxRangeDeletions(RANGE_DELETIONS)
-            .setTtl(rewriteAfter.toSeconds())
-            .setPeriodicCompactionSeconds(rewriteAfter.toSeconds())
+            .setTtl(settings.rewriteAfter().toSeconds())
+            .setPeriodicCompactionSeconds(settings.rewriteAfter().toSeconds())
             .setMaxBackgroundJobs(4)
             // Each commit adds a small file with keys from the whole range, so each compaction of
             // level 0 rewrites all of the next level. RocksDB's default would do so after 4 files.
             .setLevel0FileNumCompactionTrigger(12)
             .setLevel0SlowdownWritesTrigger(28)
             .setLevel0StopWritesTrigger(44)
-            .setMaxOpenFiles(512)
+            .setMaxOpenFiles(Math.max(64, 512 / settings.stores()))
             // Each commit copies the manifest.
             .setMaxManifestFileSize(256 << 10)
             // Large unflushed writes would delay the flushes of the Raft log on the same disk.
@@ -86,10 +81,13 @@ final class RocksOptions implements AutoCloseable {
 
   @Override
   public void close() {
+    if (!options.isOwningHandle()) {
+      return;
+    }
     options.close();
     log.close();
     filter.close();
-    cache.close();
+    cache.release();
   }
 
   /** Takes the place of RocksDB's log file. Details appear only if DEBUG is on at the start. */

@@ -29,19 +29,28 @@ public final class RocksStore implements OrderedStore {
   private static final String PURGE = "purge";
 
   /**
-   * The memory of a store, all of it outside the heap, and how long it keeps deleted values.
+   * The memory of the stores that are opened with these settings, all of it outside the heap, and
+   * how long they keep deleted values.
    *
-   * @param cacheBytes for data blocks, indexes and bloom filters
+   * @param cache for data blocks, indexes and bloom filters
    * @param writeBufferBytes for writes that are not in a file yet. A scan keeps the buffers that it
    *     began with, so a long one can hold this amount a second time
    * @param rewriteAfter the age at which a file is compacted, which drops its deleted values
+   * @param stores how many stores there are. Each gets an equal part of the write buffers, because
+   *     a commit relies on knowing when RocksDB may flush them
    */
-  public record Settings(long cacheBytes, long writeBufferBytes, Duration rewriteAfter) {
+  public record Settings(
+      SharedCache cache, long writeBufferBytes, Duration rewriteAfter, int stores) {
+    /** For a single store. */
+    public Settings(long cacheBytes, long writeBufferBytes, Duration rewriteAfter) {
+      this(new SharedCache(cacheBytes), writeBufferBytes, rewriteAfter, 1);
+    }
+
     public Settings {
-      if (cacheBytes < 1 << 20 || writeBufferBytes < 1 << 20) {
+      if (cache.bytes() < 1 << 20 || writeBufferBytes < 1 << 20) {
         throw new IllegalArgumentException(
             "The cache and the write buffers of the journal's store need at least 1 MiB each, but"
-                + " have %d and %d bytes.".formatted(cacheBytes, writeBufferBytes));
+                + " have %d and %d bytes.".formatted(cache.bytes(), writeBufferBytes));
       }
       if (rewriteAfter.toSeconds() < 1) {
         throw new IllegalArgumentException(
@@ -103,9 +112,7 @@ public final class RocksStore implements OrderedStore {
     RocksLibrary.load();
     Path root = directory.toAbsolutePath().normalize();
     Storage lock = DirectoryStorage.open(root);
-    RocksOptions options =
-        new RocksOptions(
-            root, settings.cacheBytes(), settings.writeBufferBytes(), settings.rewriteAfter());
+    RocksOptions options = new RocksOptions(root, settings);
     try {
       StoreFormat.require(lock, "rocksdb");
       CommitDirectories commits = new CommitDirectories(root, disk);

@@ -92,6 +92,32 @@ class JournalGroupTest {
   }
 
   @Test
+  void each_partition_is_a_group_that_counts_for_health_metrics_and_purges() {
+    try (SimulatedEntities entities =
+        SimulatedEntities.start(KIT.processes(1).config("pekko-raft.journal.partitions = 2"))) {
+      ApplicationCluster cluster = entities.cluster();
+      entities.awaitReady("a");
+      RaftJournal journal = RaftJournal.get(cluster.system("a"));
+      PekkoRaft raft = PekkoRaft.get(cluster.system("a"));
+      MeterRegistry registry = new SimpleMeterRegistry();
+      cluster.machine("a").run(() -> RaftMetrics.bind(cluster.system("a"), registry));
+      entities.await(entities.diary("a", "1").append("one"));
+      entities.await(cluster.on("a", system -> journal.purge(LIMIT)));
+
+      assertThat(entities.await(entities.diary("a", "1").read())).isEqualTo("one");
+      assertThat(registry.get("pekko.raft.journal.waiting").gauges())
+          .map(gauge -> gauge.getId().getTag("group"))
+          .containsExactlyInAnyOrder("journal-0-of-2", "journal-1-of-2");
+      assertThatThrownBy(journal::member).hasMessageContaining("members()");
+      assertThatThrownBy(() -> raft.delete("journal", LIMIT)).hasMessageContaining("reserved");
+      assertThat(entities.await(cluster.on("a", system -> raft.health())).ready()).isTrue();
+      entities.await(cluster.on("a", system -> journal.members().get(1).stop(LIMIT)));
+      assertThat(entities.await(cluster.on("a", system -> raft.health())).reason())
+          .startsWith("journal-1-of-2: ");
+    }
+  }
+
+  @Test
   void while_the_only_member_hangs_a_recovery_fails_by_its_deadline() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
       ApplicationCluster cluster = entities.cluster();

@@ -59,7 +59,7 @@ class MigrationMistakesTest {
 
     assertThatThrownBy(jdbc(system)::exportAll).hasMessageContaining("not empty");
     assertThat(database.sql("SELECT persistence_id FROM durable_state")).containsExactly("Note|1");
-    assertThatThrownBy(() -> await(JournalGroup.of(system).client().open("Diary|1")))
+    assertThatThrownBy(() -> await(JournalGroup.of(system).clients().all().get(0).open("Diary|1")))
         .hasMessageContaining("locked");
   }
 

@@ -132,7 +132,8 @@ class MigrationTest {
       assertThatThrownBy(jdbc(moved)::exportAll).hasMessageContaining("not empty");
 
       continueEntities(moved);
-      assertThat(await(JournalGroup.of(moved).client().open("Diary|emptied"))).isEqualTo(8);
+      assertThat(await(JournalGroup.of(moved).clients().all().get(0).open("Diary|emptied")))
+          .isEqualTo(8);
       project(moved, "a", "b", "c", "e", "f", "g", "h");
       systems.kill("a");
 
@@ -237,7 +238,8 @@ class MigrationTest {
       assertThatThrownBy(() -> jdbc(tool).onProgress(interruptAt(3000)).importAll())
           .hasMessage("interrupted");
       assertRefusesEntities(tool);
-      assertThatThrownBy(() -> await(JournalGroup.of(tool).client().getState("Note|1")))
+      assertThatThrownBy(
+              () -> await(JournalGroup.of(tool).clients().all().get(0).getState("Note|1")))
           .hasMessageContaining("an import has not finished");
       assertThatThrownBy(() -> JournalMigration.unlock(tool)).hasMessageContaining("incomplete");
       var early =
@@ -402,7 +404,7 @@ class MigrationTest {
       assertThat(report.notes().toString()).contains("new offsets", "may omit ids");
 
       await(new Note(moved, "1").append("note"));
-      await(JournalGroup.of(moved).client().deleteState("Note|1", 2));
+      await(JournalGroup.of(moved).clients().all().get(0).deleteState("Note|1", 2));
       assertThat(
               JournalMigration.of(moved, NONE, NONE, "jdbc-durable-state-store")
                   .exportAll()

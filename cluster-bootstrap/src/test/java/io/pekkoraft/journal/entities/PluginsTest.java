@@ -261,7 +261,8 @@ class PluginsTest {
   void a_state_can_be_read_after_a_failed_deletion_while_the_journal_takes_no_writes() {
     ask(store -> store.upsertObject("s", 1, "one", ""));
     ChangeLock lock = new ChangeLock(0, MigrationLock.Mode.EXPORT, "");
-    entities.await(cluster.on("a", system -> JournalGroup.of(system).client().migrate(lock)));
+    entities.await(
+        cluster.on("a", system -> JournalGroup.of(system).clients().all().get(0).migrate(lock)));
     assertThatThrownBy(() -> ask(store -> store.deleteObject("s", 2)))
         .hasMessageContaining("export");
 

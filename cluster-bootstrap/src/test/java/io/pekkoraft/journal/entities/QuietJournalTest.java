@@ -30,7 +30,7 @@ class QuietJournalTest {
       entities.cluster().elapse(Duration.ofSeconds(65));
 
       assertThat(events).containsExactly("x");
-      var client = JournalGroup.of(entities.cluster().system("a")).client();
+      var client = JournalGroup.of(entities.cluster().system("a")).clients().all().get(0);
       assertThat(client.failures(Reason.UNAVAILABLE)).isZero();
     }
   }

@@ -92,7 +92,7 @@ class RandomMigrationTest {
       history = new RandomJdbcHistory(database, random);
       String limit = "pekko-raft.max-command-bytes = " + COMMAND_BYTES + "\n";
       system = ready(systems.start("a", PATIENT + limit + database.config()));
-      application = JournalGroup.of(system).client();
+      application = JournalGroup.of(system).clients().all().get(0);
     }
 
     void run() throws Exception {

@@ -217,7 +217,8 @@ class UnavailableMemberTest {
     cluster.elapse(Duration.ofSeconds(3));
     Diary diary = entities.diary(node, "1");
     cluster.await("the recovery fails", LIMIT, diary::isStopped);
-    JournalClient client = cluster.on(node, system -> JournalGroup.of(system).client());
+    JournalClient client =
+        cluster.on(node, system -> JournalGroup.of(system).clients().all().get(0));
     assertThat(client.failures(JournalRequestException.Reason.UNAVAILABLE)).isEqualTo(1);
   }
 
@@ -273,7 +274,7 @@ class UnavailableMemberTest {
 
   private <T> CompletableFuture<T> ask(Function<JournalClient, CompletionStage<T>> request) {
     return cluster
-        .on(node, system -> request.apply(JournalGroup.of(system).client()))
+        .on(node, system -> request.apply(JournalGroup.of(system).clients().all().get(0)))
         .toCompletableFuture();
   }
 

@@ -28,7 +28,7 @@ class PagedReplayTest {
           .config("include classpath(\"pekko-raft-journal.conf\")")
           .processes(1)
           .start();
-  private final JournalClient client = JournalGroup.of(cluster.system("a")).client();
+  private final JournalClient client = JournalGroup.of(cluster.system("a")).clients().all().get(0);
   private final List<EntityEvent> replayed = new ArrayList<>();
 
   @AfterEach

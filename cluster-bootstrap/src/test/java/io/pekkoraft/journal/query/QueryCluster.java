@@ -92,7 +92,7 @@ final class QueryCluster implements AutoCloseable {
   }
 
   static JournalClient client(ActorSystem<?> system) {
-    return JournalGroup.of(system).client();
+    return JournalGroup.of(system).clients().all().get(0);
   }
 
   SerializedValue serialize(Object value) {
