@@ -42,8 +42,8 @@ final class LaterVersion {
           Map.of("if (epoch != 0) {", "if (true) {"),
           "transport/Frames.java",
           Map.of(
-              "static final int VERSION = 1;",
               "static final int VERSION = 2;",
+              "static final int VERSION = 3;",
               "write(output, hello.own());",
               "write(output, hello.own()); output.writeLong(7);"));
 

@@ -17,6 +17,11 @@ public interface Connection {
     send(outgoing.head(), outgoing.body().toArray());
   }
 
+  /**
+   * Both ends have agreed on this version of the frames. Until then, only the oldest may be sent.
+   */
+  default void useVersion(int version) {}
+
   /** How many bytes have not left this process yet. */
   long waitingBytes();
 

@@ -16,8 +16,11 @@ import java.nio.charset.StandardCharsets;
  * one; nothing else is read before both processes have agreed on a version.
  */
 final class Frames {
-  /** The only one at present. Both sides name the newest that they speak; the older one counts. */
-  static final int VERSION = 1;
+  /** Both sides name the newest version that they speak; the older one counts. */
+  static final int VERSION = 2;
+
+  /** The first version that has the frame {@link #BATCH}. */
+  static final int BATCHES_SINCE = 2;
 
   /** A process that speaks only older versions is refused. */
   static final int OLDEST_VERSION = 1;
@@ -31,6 +34,7 @@ final class Frames {
   static final byte QUESTION = 'Q';
   static final byte HEARD = 'A';
   static final byte MESSAGE = 'M';
+  static final byte BATCH = 'B';
 
   private static final int GREETING_LAYOUT = 1;
   private static final int MAX_HOST_BYTES = 255;

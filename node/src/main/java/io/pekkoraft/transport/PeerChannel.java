@@ -254,6 +254,7 @@ final class PeerChannel {
       } else if (connection != null) {
         attempt = null;
         tooSlow = 0;
+        connection.useVersion(welcome.version());
         // One that the other process opened meanwhile stays: it may speak by it.
         removeSilent();
         monitored = add(connection, welcome.bootId());

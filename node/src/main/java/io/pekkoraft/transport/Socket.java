@@ -13,8 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP connection. Each frame has its length before it, as four bytes. Used on its channel's event
- * loop alone.
+ * A TCP connection. Each frame has its length before it, as four bytes. Small messages that are
+ * sent in one turn of the event loop share a frame, so none waits for another. Used on its
+ * channel's event loop alone.
  */
 final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Connection {
   private final Channel channel;
@@ -22,6 +23,8 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
   private final FrameReader reader = new FrameReader(this::received);
   private final boolean isProtected;
   private Tls.@Nullable End protection;
+  private @Nullable MessageBatch batch;
+  private boolean sendsBatches;
   private boolean flushing;
   private boolean closed;
 
@@ -47,10 +50,38 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
 
   @Override
   public void send(OutgoingMessage outgoing) {
+    if (sendsBatches && outgoing.length() <= MessageBatch.MAX_MESSAGE_BYTES) {
+      addToBatch(outgoing);
+      return;
+    }
     ByteBuf buffer = begin(outgoing.length());
     buffer.writeBytes(outgoing.head());
     outgoing.body().forEach(buffer::writeBytes);
     send(buffer);
+  }
+
+  @Override
+  public void useVersion(int version) {
+    sendsBatches = version >= Frames.BATCHES_SINCE;
+  }
+
+  private void addToBatch(OutgoingMessage outgoing) {
+    if (batch == null) {
+      batch = new MessageBatch(channel.alloc());
+    }
+    batch.add(outgoing);
+    if (batch.isFull()) {
+      writeBatch();
+    }
+    flushSoon();
+  }
+
+  private void writeBatch() {
+    if (batch != null) {
+      ByteBuf frame = batch.finish();
+      batch = null;
+      ChannelFuture unused = channel.write(frame, channel.voidPromise());
+    }
   }
 
   private ByteBuf begin(int length) {
@@ -58,7 +89,12 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
   }
 
   private void send(ByteBuf buffer) {
+    writeBatch();
     ChannelFuture unused = channel.write(buffer, channel.voidPromise());
+    flushSoon();
+  }
+
+  private void flushSoon() {
     if (!flushing) {
       flushing = true;
       channel.eventLoop().execute(this::flush); // with all that is said meanwhile
@@ -67,6 +103,7 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
 
   private void flush() {
     flushing = false;
+    writeBatch();
     channel.flush();
   }
 
@@ -79,6 +116,7 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
   @Override
   public void close() {
     closed = true;
+    writeBatch();
     channel.flush();
     ChannelFuture unused = channel.close();
   }

@@ -299,6 +299,8 @@ public final class TcpTransport {
     try {
       if (type == Frames.MESSAGE) {
         surroundings.deliver(process, frame);
+      } else if (type == Frames.BATCH) {
+        MessageBatch.forEach(frame, message -> deliver(process, message));
       } else if (type != Frames.QUESTION) {
         throw new MalformedBytesException("no frame begins with " + type);
       }
@@ -368,8 +370,9 @@ public final class TcpTransport {
         return;
       }
       notAdmitted.remove(this);
-      connection.send(
-          Frames.write(new Frames.Welcome(Math.min(hello.version(), Frames.VERSION), bootId)));
+      int version = Math.min(hello.version(), Frames.VERSION);
+      connection.send(Frames.write(new Frames.Welcome(version, bootId)));
+      connection.useVersion(version);
       learn(hello.from(), hello.own());
       PeerChannel admitted = neighbour(hello.from()).channel(hello.traffic());
       channel = admitted;

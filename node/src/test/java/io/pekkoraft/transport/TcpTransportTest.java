@@ -328,7 +328,7 @@ class TcpTransportTest {
     assertThat(answers(hello(1, "c", right)))
         .containsExactly("this is pekko://shop@b:2551, not pekko://shop@c:2551", "closed");
     assertThat(answers(hello(0, "b", right)))
-        .containsExactly("versions 1 to 1 are spoken here, not 0", "closed");
+        .containsExactly("versions 1 to 2 are spoken here, not 0", "closed");
   }
 
   @Test
@@ -354,6 +354,18 @@ class TcpTransportTest {
     speaks.connection.send("Mgood".getBytes(UTF_8));
     network.elapse(ROUND_TRIP);
     assertThat(b.heard).containsExactly("a: good");
+  }
+
+  @Test
+  void a_batch_is_delivered_up_to_its_first_malformed_part() {
+    Stranger speaks = new Stranger(a, b, hello(2, "b", b.place.secret()));
+    network.elapse(ROUND_TRIP);
+    for (String rest : List.of("\0\0", "\0\0\0\0", "\0\0\0\7Mcut", "\0\0\0\7B\0\0\0\2Mn", "")) {
+      b.heard.clear();
+      speaks.connection.send(("B\0\0\0\4Mone\0\0\0\4Mtwo" + rest).getBytes(UTF_8));
+      network.elapse(ROUND_TRIP / 2);
+      assertThat(b.heard).containsExactly("a: one", "a: two");
+    }
   }
 
   // --- who is not answered

@@ -1,0 +1,90 @@
+package io.pekkoraft.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.pekkoraft.layout.Pieces;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Which frames a socket makes of the messages that it gets in one turn of the event loop. */
+class SocketTest {
+  private final List<List<String>> frames = new ArrayList<>();
+  private final FrameReader reader = new FrameReader(this::read);
+  private final EmbeddedChannel channel =
+      new EmbeddedChannel(
+          new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void write(ChannelHandlerContext context, Object bytes, ChannelPromise promise) {
+              reader.read((ByteBuf) bytes);
+              ((ByteBuf) bytes).release();
+            }
+          });
+  private final Socket socket = new Socket(channel, false, connection -> new Unheard());
+
+  private static final class Unheard implements Connection.Listener {
+    @Override
+    public void opened() {}
+
+    @Override
+    public void arriving() {}
+
+    @Override
+    public void received(ByteBuffer frame) {}
+
+    @Override
+    public void closed(String reason) {}
+  }
+
+  private void read(ByteBuffer frame) {
+    List<String> messages = new ArrayList<>();
+    Consumer<ByteBuffer> add =
+        message -> messages.add(UTF_8.decode(message).toString().substring(1));
+    if (frame.get(frame.position()) == Frames.BATCH) {
+      MessageBatch.forEach(frame, add);
+    } else {
+      add.accept(frame);
+    }
+    frames.add(messages);
+  }
+
+  private void send(int version, List<String> messages) {
+    socket.useVersion(version);
+    for (String text : messages) {
+      socket.send(
+          new OutgoingMessage(
+              "actor", text, new byte[] {Frames.MESSAGE}, Pieces.of(text.getBytes(UTF_8))));
+    }
+    channel.runPendingTasks();
+  }
+
+  @Test
+  void small_messages_share_a_frame_and_no_message_overtakes_another() {
+    String large = "x".repeat(MessageBatch.MAX_MESSAGE_BYTES);
+    send(2, List.of("a", "b", large, "c"));
+    assertThat(frames).containsExactly(List.of("a", "b"), List.of(large), List.of("c"));
+  }
+
+  @Test
+  void a_peer_of_the_first_version_gets_a_frame_for_each_message() {
+    send(1, List.of("a", "b"));
+    assertThat(frames).containsExactly(List.of("a"), List.of("b"));
+  }
+
+  @Test
+  void a_full_batch_is_followed_by_another() {
+    List<String> messages = IntStream.range(0, 200).mapToObj(i -> "%100d".formatted(i)).toList();
+    send(2, messages);
+    assertThat(frames).hasSize(2);
+    assertThat(frames.stream().flatMap(List::stream)).containsExactlyElementsOf(messages);
+  }
+}
