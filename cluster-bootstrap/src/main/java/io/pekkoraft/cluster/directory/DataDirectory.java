@@ -62,6 +62,9 @@ public final class DataDirectory implements AutoCloseable {
   /** By the name of a group: closes what is open in its directory while no member runs. */
   private final Map<String, Runnable> releases = new TreeMap<>();
 
+  /** The names of all set-aside directories, so that not each group lists them. Null if unknown. */
+  private @Nullable List<String> allSetAside;
+
   private boolean isClosed;
 
   private DataDirectory(
@@ -212,8 +215,16 @@ public final class DataDirectory implements AutoCloseable {
         provider,
         path.resolve(GROUP + name),
         identity(name),
-        new GroupDirectory.History(
-            isLater(name), setAside(name).isEmpty(), deletions.containsKey(name)));
+        new GroupDirectory.History(isLater(name), !hasSetAside(name), deletions.containsKey(name)));
+  }
+
+  private boolean hasSetAside(String name) throws IOException {
+    if (allSetAside == null) {
+      allSetAside =
+          provider.directories(path).stream().filter(each -> each.startsWith(SET_ASIDE)).toList();
+    }
+    return allSetAside.stream().anyMatch(each -> each.startsWith(SET_ASIDE + name + "-"))
+        && !setAside(name).isEmpty();
   }
 
   /** Whether the member replaces one that lost its data. One that follows a deletion does not. */
@@ -254,6 +265,7 @@ public final class DataDirectory implements AutoCloseable {
                   + String.join(", ", kept)
                   + " in it, and start this process again");
         }
+        allSetAside = null;
         provider.rename(
             path.resolve(GROUP + name), setAsideName(name, before.identity().incarnation()));
       }
