@@ -15,8 +15,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -60,7 +58,7 @@ final class TransportExtension implements Transport, Extension {
   private final TimeAndChance world;
   private final Drops drops = new Drops();
   private final MessageFrames messages;
-  private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+  private final Watchers watchers = new Watchers();
   private final Address own;
   private final Duration tolerated;
   private final ConnectionProblems obstacles;
@@ -71,11 +69,6 @@ final class TransportExtension implements Transport, Extension {
 
   private volatile @Nullable Opened opened;
   private volatile @Nullable CertificateExpiry expiry;
-
-  private record Watcher(
-      Supplier<? extends Collection<String>> processes,
-      Consumer<String> closed,
-      Runnable contactChanged) {}
 
   /**
    * @param tcp null if Artery carries all
@@ -276,30 +269,22 @@ final class TransportExtension implements Transport, Extension {
 
     @Override
     public void closedBy(String process) {
-      for (Watcher watcher : watchers) {
-        if (watcher.processes().get().contains(process)) {
-          watcher.closed().accept(process);
-        }
-      }
+      watchers.forEachOf(process, watcher -> watcher.closed().accept(process));
     }
 
     @Override
     public void contactChanged(String process) {
-      for (Watcher watcher : watchers) {
-        if (watcher.processes().get().contains(process)) {
-          watcher.contactChanged().run();
-        }
-      }
+      watchers.forEachOf(process, watcher -> watcher.contactChanged().run());
     }
 
     @Override
     public void forEachKept(Consumer<String> action) {
-      for (Watcher watcher : watchers) {
-        watcher.processes().get().stream()
-            .filter(process -> !process.equals(self))
-            .sorted() // the same in each run of a simulation
-            .forEach(action);
-      }
+      watchers.forEachProcess(
+          process -> {
+            if (!process.equals(self)) {
+              action.accept(process);
+            }
+          });
     }
 
     @Override
@@ -344,9 +329,7 @@ final class TransportExtension implements Transport, Extension {
       Supplier<? extends Collection<String>> processes,
       Consumer<String> closed,
       Runnable contactChanged) {
-    Watcher watcher = new Watcher(processes, closed, contactChanged);
-    watchers.add(watcher);
-    return () -> watchers.remove(watcher);
+    return watchers.add(new Watchers.Watcher(processes, closed, contactChanged));
   }
 
   @Override
@@ -398,19 +381,21 @@ final class TransportExtension implements Transport, Extension {
 
   @Override
   public Recipient recipient(String process, String actor) {
-    Recipient there = OverArtery.recipient(system, process + "/system/" + actor);
     if (process.equals(own.toString())) {
-      return there;
+      return OverArtery.recipient(system, process + "/system/" + actor);
     }
-    Recipient overArtery = byArtery(process, actor, there);
     TcpTransport present = tcp();
-    return present == null ? overArtery : new RemoteActor(present, process, actor, overArtery);
+    if (present == null) {
+      return byArtery(process, actor);
+    }
+    return new RemoteActor(
+        present, process, actor, present.isOpen(process) ? null : byArtery(process, actor));
   }
 
-  private Recipient byArtery(String process, String actor, Recipient there) {
+  private Recipient byArtery(String process, String actor) {
     Config config = system.settings().config();
     return new ArteryActor(
-        there,
+        OverArtery.recipient(system, process + "/system/" + actor),
         OverArtery.recipient(system, process + "/system/" + PartsActor.NAME),
         new ArteryActor.Frame(
             RemotingCheck.frameBytes(config, "/system/" + actor),
@@ -426,9 +411,11 @@ final class TransportExtension implements Transport, Extension {
     private final TcpTransport tcp;
     private final String process;
     private final String actor;
-    private final Recipient artery;
 
-    RemoteActor(TcpTransport tcp, String process, String actor, Recipient artery) {
+    /** Null until it is needed, because resolving it takes time and heap. */
+    private volatile @Nullable Recipient artery;
+
+    RemoteActor(TcpTransport tcp, String process, String actor, @Nullable Recipient artery) {
       this.tcp = tcp;
       this.process = process;
       this.actor = actor;
@@ -448,14 +435,23 @@ final class TransportExtension implements Transport, Extension {
           loop.execute(() -> send(outgoing));
         }
       } else {
-        artery.tell(message);
+        artery().tell(message);
         loop.execute(() -> tcp.open(process, Traffic.of(message)));
       }
     }
 
+    private Recipient artery() {
+      Recipient resolved = artery;
+      if (resolved == null) {
+        resolved = byArtery(process, actor);
+        artery = resolved;
+      }
+      return resolved;
+    }
+
     private void send(OutgoingMessage outgoing) {
       if (!tcp.send(process, outgoing)) {
-        artery.tell(outgoing.message());
+        artery().tell(outgoing.message());
       }
     }
   }
