@@ -31,7 +31,7 @@ abstract class QueuedRequest<R> implements ClientRequest {
   final Duration timeout;
 
   /** Set before any other thread sees the request; stays unset if the request is refused. */
-  int slot = RequestSlots.NONE;
+  long slot = RequestSlots.NONE;
 
   private final RequestQueue queue;
   private final long deadline;

@@ -59,6 +59,7 @@ public final class RequestQueue implements RequestChannel {
   private final Duration retryAfter;
   private final boolean isRemote;
   private volatile Runnable signal = () -> {};
+  private volatile Runnable onDeadline = () -> {};
   private volatile RequestTracer tracer = RequestTracer.NONE;
   private volatile boolean stampsCommands;
   private volatile long epoch;
@@ -87,7 +88,7 @@ public final class RequestQueue implements RequestChannel {
       LongSupplier monotonicNanos,
       Duration retryAfter,
       boolean isRemote) {
-    this.slots = new RequestSlots(maxRequests, credits.newAccount());
+    this.slots = new RequestSlots(maxRequests, credits.newAccount(), () -> onDeadline.run());
     this.monotonicNanos = monotonicNanos;
     this.createdNanos = monotonicNanos.getAsLong();
     this.retryAfter = retryAfter;
@@ -118,6 +119,11 @@ public final class RequestQueue implements RequestChannel {
   /** The listener is told, by any thread, the latency in nanoseconds of some committed commands. */
   public void tellTimes(LongConsumer listener) {
     statistics.reportLatenciesTo(listener);
+  }
+
+  /** The listener is run, by any thread, whenever {@link #hasDeadlines} may have become true. */
+  public void tellDeadlines(Runnable listener) {
+    onDeadline = listener;
   }
 
   /** To be called before {@link #open}. */
@@ -330,6 +336,11 @@ public final class RequestQueue implements RequestChannel {
     return monotonicNanos.getAsLong() - createdNanos;
   }
 
+  /** Whether {@link #needsExpiry} can become true without a further request. */
+  public boolean hasDeadlines() {
+    return slots.earliestDeadline() != Long.MAX_VALUE || draining != null;
+  }
+
   /** Whether {@link #expire} may have something to do. An idle queue does not read the clock. */
   public boolean needsExpiry() {
     long earliest = slots.earliestDeadline();
@@ -358,6 +369,7 @@ public final class RequestQueue implements RequestChannel {
    */
   public CompletableFuture<Done> drain(Outcome refusal) {
     draining = refusal;
+    onDeadline.run();
     return drained;
   }
 

@@ -1,102 +1,95 @@
 package io.pekkoraft.client;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReferenceArray;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The unanswered requests of a {@link RequestQueue}, and their deadlines. Each request occupies one
- * of a fixed number of slots, and holds one of the process's credits. Thread-safe, and without
- * locks.
+ * of a limited number of slots, and holds one of the process's credits. Only occupied slots take
+ * heap. Thread-safe.
  */
 final class RequestSlots {
   /** Returned by {@link #reserve} if all slots are occupied, or no credit is left. */
-  static final int NONE = -1;
+  static final long NONE = -1;
 
-  private final AtomicReferenceArray<@Nullable QueuedRequest<?>> slots;
+  private static final Comparator<QueuedRequest<?>> BY_SLOT =
+      Comparator.comparingLong(request -> request.slot);
 
+  /** Slots are numbered in the order in which they are reserved, and no number is used twice. */
+  private final Map<Long, QueuedRequest<?>> slots = new ConcurrentHashMap<>();
+
+  private final AtomicLong nextSlot = new AtomicLong();
+  private final AtomicInteger occupied = new AtomicInteger();
+  private final int capacity;
   private final RequestCredits.Account credits;
-
-  /** The slots from this one on were never used, and need no entry in {@link #released}. */
-  private final AtomicInteger firstUnused = new AtomicInteger();
-
-  private final Queue<Integer> released = new ConcurrentLinkedQueue<>();
+  private final Runnable onEarlierDeadline;
 
   /** No unanswered request has an earlier deadline. */
   private final AtomicLong earliestDeadline = new AtomicLong(Long.MAX_VALUE);
 
-  RequestSlots(int capacity, RequestCredits.Account credits) {
-    this.slots = new AtomicReferenceArray<>(capacity);
+  RequestSlots(int capacity, RequestCredits.Account credits, Runnable onEarlierDeadline) {
+    this.capacity = capacity;
+    this.onEarlierDeadline = onEarlierDeadline;
     this.credits = credits;
   }
 
   /** How many slots may be occupied at present. */
   int limit() {
-    return (int) Math.min(slots.length(), credits.allowance());
+    return (int) Math.min(capacity, credits.allowance());
   }
 
   /** Takes a free slot, to be filled by {@link #put}; or returns {@link #NONE}. */
-  int reserve() {
+  long reserve() {
     if (!credits.take()) {
       return NONE;
     }
-    int slot = freeSlot();
+    long slot = freeSlot();
     if (slot == NONE) {
       credits.giveBack();
     }
     return slot;
   }
 
-  private int freeSlot() {
-    for (int unused = firstUnused.get(); unused < slots.length(); unused = firstUnused.get()) {
-      if (firstUnused.compareAndSet(unused, unused + 1)) {
-        return unused;
+  private long freeSlot() {
+    for (int count = occupied.get(); count < capacity; count = occupied.get()) {
+      if (occupied.compareAndSet(count, count + 1)) {
+        return nextSlot.getAndIncrement();
       }
     }
-    Integer slot = released.poll();
-    return slot == null ? NONE : slot;
+    return NONE;
   }
 
-  void put(int slot, QueuedRequest<?> request) {
-    slots.set(slot, request);
+  void put(long slot, QueuedRequest<?> request) {
+    slots.put(slot, request);
     noteDeadline(request.deadline());
   }
 
-  void release(int slot) {
-    slots.set(slot, null);
-    released.add(slot);
+  void release(long slot) {
+    slots.remove(slot);
+    occupied.decrementAndGet();
     credits.giveBack();
   }
 
   private void noteDeadline(long deadline) {
     if (deadline < earliestDeadline.get()) {
       earliestDeadline.accumulateAndGet(deadline, Math::min);
+      onEarlierDeadline.run();
     }
   }
 
   boolean isEmpty() {
-    for (int slot = 0; slot < slots.length(); slot++) {
-      if (slots.get(slot) != null) {
-        return false;
-      }
-    }
-    return true;
+    return occupied.get() == 0;
   }
 
   /** The requests, in the order of their slots. */
   List<QueuedRequest<?>> all() {
-    List<QueuedRequest<?>> all = new ArrayList<>();
-    for (int slot = 0; slot < slots.length(); slot++) {
-      QueuedRequest<?> request = slots.get(slot);
-      if (request != null) {
-        all.add(request);
-      }
-    }
+    List<QueuedRequest<?>> all = new ArrayList<>(slots.values());
+    all.sort(BY_SLOT);
     return all;
   }
 
@@ -117,18 +110,16 @@ final class RequestSlots {
     }
     // A request that comes from here on notes its deadline again, or is seen in its slot.
     earliestDeadline.set(Long.MAX_VALUE);
-    boolean expired = false;
-    for (int slot = 0; slot < slots.length(); slot++) {
-      QueuedRequest<?> request = slots.get(slot);
-      if (request != null) {
-        if (now >= request.deadline()) {
-          request.expire();
-          expired = true;
-        } else {
-          noteDeadline(request.deadline());
-        }
+    List<QueuedRequest<?>> overdue = new ArrayList<>();
+    for (QueuedRequest<?> request : slots.values()) {
+      if (now >= request.deadline()) {
+        overdue.add(request);
+      } else {
+        noteDeadline(request.deadline());
       }
     }
-    return expired;
+    overdue.sort(BY_SLOT);
+    overdue.forEach(QueuedRequest::expire);
+    return !overdue.isEmpty();
   }
 }

@@ -2,6 +2,7 @@ package io.pekkoraft.host;
 
 import io.pekkoraft.client.RequestCredits;
 import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.observe.FlightBudget;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
@@ -23,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the members of all groups in one process share: the transport, the event loop that runs it
- * and them, the timer for the deadlines of requests, the credits for requests, the heap for logs,
- * and the bandwidth for snapshots. {@link RaftNode} builds a member from these parts. There is one
- * for each actor system, and it is safe to use from any thread.
+ * and them, the timer for the deadlines of requests, the credits for requests, the heap for logs
+ * and flight records, and the bandwidth for snapshots. {@link RaftNode} builds a member from these
+ * parts. There is one for each actor system, and it is safe to use from any thread.
  */
 public final class Host implements Extension {
   private static final Id ID = new Id();
@@ -45,6 +46,7 @@ public final class Host implements Extension {
   private final ActorSystem<?> system;
   private final TimeAndChance time;
   private final ExpiryTimer expiryTimer = new ExpiryTimer(this::scheduleExpiry);
+  private final FlightBudget flightBudget = new FlightBudget();
   private @Nullable SnapshotBudget snapshotBudget;
   private @Nullable LogMemory logMemory;
   private @Nullable RequestCredits requestCredits;
@@ -120,6 +122,10 @@ public final class Host implements Extension {
     return queue;
   }
 
+  FlightBudget flightBudget() {
+    return flightBudget;
+  }
+
   ExpiryTimer expiryTimer() {
     return expiryTimer;
   }
@@ -130,12 +136,16 @@ public final class Host implements Extension {
   }
 
   private Cancellable scheduleExpiry(Runnable tick) {
+    Runnable checkThreads = SpareThreads.checkOf(system, RaftNode.STATE_MACHINE_DISPATCHER);
     return system
         .scheduler()
         .scheduleAtFixedRate(
             EXPIRY_INTERVAL,
             EXPIRY_INTERVAL,
-            tick,
+            () -> {
+              tick.run();
+              checkThreads.run();
+            },
             system.dispatchers().lookup(deadlineDispatcher()));
   }
 

@@ -61,7 +61,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 /** Starts a member of a group in an actor system. */
 public final class RaftNode {
   public static final String DISPATCHER = MemberActors.DISPATCHER;
-  private static final String STATE_MACHINE_DISPATCHER = "pekko-raft.state-machine-dispatcher";
+  static final String STATE_MACHINE_DISPATCHER = "pekko-raft.state-machine-dispatcher";
   private static final String SNAPSHOT_DISPATCHER = "pekko-raft.snapshot-dispatcher";
   private static final String SNAPSHOT_STORAGE = "pekko-raft.snapshot-storage-provider";
 
@@ -157,7 +157,8 @@ public final class RaftNode {
     }
     SnapshotFiles files = open(system, settings.snapshotDirectory());
     DecisionHistory history = new DecisionHistory(time::monotonicNanos);
-    FlightRecorder recorder = new FlightRecorder(time, settings.group(), settings.self());
+    FlightRecorder recorder =
+        new FlightRecorder(time, settings.group(), settings.self(), host.flightBudget());
     KeptProcesses kept = new KeptProcesses(book);
     NodeObserver all =
         NodeObservers.both(
@@ -200,6 +201,7 @@ public final class RaftNode {
           Clients.of(system)
               .serve(settings.group().group(), new MemberForClients(requestQueue, node, book));
       var unusedToo = cleanup.ended().thenRun(unserve);
+      var unusedBudget = cleanup.ended().thenRun(host.flightBudget().add());
       var unusedEnd = cleanup.ended().thenRun(listeners::ended);
       return new LocalRaftGroup(
           system,
@@ -401,9 +403,8 @@ public final class RaftNode {
    * failure first is heard first.
    */
   private static void failWith(ActorContext<NodeCommand> context, ActorRef<?> helper) {
-    IllegalStateException cause =
-        new IllegalStateException("the actor " + helper.path().name() + " has stopped");
-    context.watchWith(helper, new NodeCommand.StorageFailed(cause));
+    context.watchWith(
+        helper, new NodeCommand.StorageFailed(new ActorStoppedException(helper.path().name())));
   }
 
   private static RaftStatus notYetAsked(RaftNodeSettings settings) {

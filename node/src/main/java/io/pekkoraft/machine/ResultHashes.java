@@ -3,6 +3,7 @@ package io.pekkoraft.machine;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,8 @@ public final class ResultHashes {
   private static final int KEPT = 4 * BLOCK;
   private static final int FACTOR = 0x9E3779B1;
 
-  private int @Nullable [] hashes;
+  /** Grows up to {@link #KEPT}, so that a group with few entries needs little heap. */
+  private int[] hashes = new int[0];
 
   /** Nothing is known of the entries up to here. */
   private long base;
@@ -40,8 +42,9 @@ public final class ResultHashes {
       differsAt = 0;
       return;
     }
-    int[] kept = hashes == null ? new int[KEPT] : hashes;
-    hashes = kept;
+    if (hashes.length < KEPT && applied.index() >= hashes.length) {
+      hashes = Arrays.copyOf(hashes, 2 * (int) Math.min(KEPT / 2, applied.index()));
+    }
     for (int result : results) {
       if (newest % BLOCK == 0) {
         sinceBlockBefore = sinceBlock;
@@ -50,17 +53,19 @@ public final class ResultHashes {
       newest++;
       sinceBlockBefore = (sinceBlockBefore ^ result) * FACTOR + 1;
       sinceBlock = (sinceBlock ^ result) * FACTOR + 1;
-      kept[(int) (newest % KEPT)] = sinceBlockBefore == 0 ? 1 : sinceBlockBefore;
+      hashes[(int) (newest % KEPT)] = sinceBlockBefore == 0 ? 1 : sinceBlockBefore;
     }
   }
 
   /** 0 if it is not known. */
   public int hashAt(long index) {
     long blockBefore = Math.max(0, (index - 1) / BLOCK - 1) * BLOCK;
-    int[] kept = hashes;
-    return kept == null || index > newest || index <= newest - KEPT || blockBefore < base
+    return index % KEPT >= hashes.length
+            || index > newest
+            || index <= newest - KEPT
+            || blockBefore < base
         ? 0
-        : kept[(int) (index % KEPT)];
+        : hashes[(int) (index % KEPT)];
   }
 
   /** Those of a run of entries, for a member whose results differ at its end. */

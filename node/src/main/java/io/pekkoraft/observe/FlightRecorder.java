@@ -12,7 +12,6 @@ import io.pekkoraft.observe.FlightRecord.Way;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -36,39 +35,50 @@ public final class FlightRecorder {
    */
   private record Kept(int number, Line line) {}
 
-  /** The newest messages, as numbers. Grows as it is filled. */
+  /** The newest messages, as numbers. It grows as it is filled, and shrinks with its budget. */
   private static final class Ring {
     private static final int FIELDS = 7;
-    private static final int FIRST = 256;
+    private static final int FIRST = 16;
 
-    private final int most;
     private long[] numbers = new long[FIRST * FIELDS];
-    private long count;
+    private int room = FIRST;
+    private int size;
+    private int next;
 
-    Ring(int most) {
-      this.most = most;
+    /** Where the next message is put, if the ring may hold {@code most}. */
+    int next(int most) {
+      if (room > most || (size == room && room < most)) {
+        resize(Math.min(most, 2 * room));
+      }
+      int at = next;
+      next = at + 1 == room ? 0 : at + 1;
+      size = Math.min(size + 1, room);
+      return at * FIELDS;
     }
 
-    /** Where the next message is put. */
-    int next() {
-      int room = numbers.length / FIELDS;
-      if (count == room && room < most) {
-        numbers = Arrays.copyOf(numbers, 2 * numbers.length);
-        room *= 2;
+    private void resize(int newRoom) {
+      long[] resized = new long[newRoom * FIELDS];
+      size = Math.min(size, newRoom);
+      for (int i = 0; i < size; i++) {
+        int from = Math.floorMod(next - size + i, room);
+        System.arraycopy(numbers, from * FIELDS, resized, i * FIELDS, FIELDS);
       }
-      return (int) (count++ % room) * FIELDS;
+      numbers = resized;
+      room = newRoom;
+      next = size % room;
     }
 
     int size() {
-      return (int) Math.min(count, numbers.length / FIELDS);
+      return size;
     }
   }
 
+  private final FlightBudget budget;
   private final TimeAndChance time;
   private final GroupIdentity group;
   private final NodeId self;
-  private final Ring often = new Ring(OFTEN);
-  private final Ring seldom = new Ring(SELDOM);
+  private final Ring often = new Ring();
+  private final Ring seldom = new Ring();
   private final Deque<Kept> decisions = new ArrayDeque<>();
   private final MessageHeaders headers = new MessageHeaders();
   private final List<NodeId> peers = new ArrayList<>();
@@ -79,6 +89,12 @@ public final class FlightRecorder {
   private int sequence;
 
   public FlightRecorder(TimeAndChance time, GroupIdentity group, NodeId self) {
+    this(time, group, self, new FlightBudget());
+  }
+
+  /** Creates a recorder that shares a budget with those of other members. */
+  public FlightRecorder(TimeAndChance time, GroupIdentity group, NodeId self, FlightBudget budget) {
+    this.budget = budget;
     this.time = time;
     this.group = group;
     this.self = self;
@@ -99,7 +115,7 @@ public final class FlightRecorder {
 
   private void add(Way way, NodeId peer, PeerMessage message) {
     Ring ring = headers.read(message) ? often : seldom;
-    int at = ring.next();
+    int at = ring.next(budget.lines(ring == often ? OFTEN : SELDOM));
     long[] numbers = ring.numbers;
     numbers[at] = time.monotonicNanos();
     numbers[at + 1] = (long) sequence++ << 32 | number(peer) << 16 | headers.kind << 8 | code(way);
@@ -135,7 +151,7 @@ public final class FlightRecorder {
 
   synchronized void decided(String what) {
     decisions.add(new Kept(sequence++, new Decision(time.monotonicNanos(), role, term, what)));
-    if (decisions.size() > DECISIONS) {
+    while (decisions.size() > budget.lines(DECISIONS)) {
       decisions.remove();
     }
   }

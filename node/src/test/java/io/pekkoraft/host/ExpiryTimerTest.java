@@ -90,4 +90,19 @@ class ExpiryTimerTest {
     assertThat(drained).isDone();
     assertThat(told).containsExactly("stopping");
   }
+
+  @Test
+  void a_member_that_was_idle_is_watched_again_for_a_request_and_for_its_stop() {
+    RequestQueue queue = queue();
+    add("idle", queue);
+    tickAt(10);
+    CompletionStage<Outcome> answer = queue.submit(new byte[1], Duration.ofMillis(10));
+    tickAt(20);
+    assertThat(answer).isCompletedWithValue(new Outcome.TimedOut(Duration.ofMillis(10)));
+
+    tickAt(30);
+    CompletableFuture<Done> drained = queue.drain(new Outcome.NoLeader("stopping"));
+    tickAt(40);
+    assertThat(drained).isDone();
+  }
 }
