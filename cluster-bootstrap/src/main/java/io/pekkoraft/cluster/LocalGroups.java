@@ -8,6 +8,7 @@ import io.pekkoraft.cluster.config.RemotingRequirements;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.GroupDeletions;
 import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.cluster.member.Participation;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.log.NodeId;
 import java.util.Collections;
@@ -71,11 +72,35 @@ final class LocalGroups {
       throw OperatorException.configuration(duplicateProcess + ".");
     }
     requireFresh(group, setup.stateMachine());
+    requireAmongFounders(setup, directory.owner().id());
     RemotingRequirements.checkFrames(here.system(), here.configuration(), group);
     LocalMember member =
-        LocalMember.start(here, directory, group, setup.stateMachine(), setup.failureListener());
+        LocalMember.start(
+            here,
+            directory,
+            group,
+            setup.participation(),
+            setup.stateMachine(),
+            setup.failureListener());
     members.put(group, member);
     return member;
+  }
+
+  private static void requireAmongFounders(RaftGroupSetup setup, NodeId self) {
+    if (setup.participation() instanceof Participation.Forms forms
+        && !forms.founders().contains(self)) {
+      throw OperatorException.configuration(
+          "the group '%s' is to be formed on %s, but pekko-raft.node.id is '%s'. Use RaftGroupSetup.joining() to add this process to the group, or connect to it as a client."
+              .formatted(setup.name(), forms.founders(), self));
+    }
+  }
+
+  /** Returns where a remote client should look for a group, unless that runs here. */
+  List<String> otherPlacesFor(String group) {
+    LocalMember member = members.get(group);
+    return member != null && !member.isStopped()
+        ? List.of()
+        : List.copyOf(here.book().addresses().values());
   }
 
   /** The log is replayed into the state machine. Only a durable one knows what it has applied. */

@@ -53,6 +53,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -150,6 +151,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
         raft.systemGroups.stream().filter(SystemGroup::isWithheld).map(SystemGroup::name).toList();
     withheld.forEach(Clients.of(system)::withhold);
     RemoteAdmin.of(system).answerFor(raft.groups::byName, withheld);
+    Clients.of(system).referTo(raft.groups::otherPlacesFor);
     ShutdownOrder.register(system, raft);
     BackupSchedule.start(system, backups, raft.groups::byName, raft.groups::backupTroubled);
     raft.groups.resumeDeletions();
@@ -304,8 +306,15 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
   @Override
   public <S> ReplicatedRef<S> start(Replicated<S> definition) {
+    return start(definition, UnaryOperator.identity());
+  }
+
+  @Override
+  public <S> ReplicatedRef<S> start(
+      Replicated<S> definition, UnaryOperator<RaftGroupSetup> options) {
     ActorSystem<?> system = here.system();
-    return definition.ref(system, start(definition.name(), definition.stateMachine(system)));
+    RaftGroupSetup setup = RaftGroupSetup.of(definition.name(), definition.stateMachine(system));
+    return definition.ref(system, start(options.apply(setup)));
   }
 
   @Override
@@ -352,6 +361,21 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   @Override
   public Optional<RaftMember> group(String name) {
     return Optional.ofNullable(groups.byName().get(name));
+  }
+
+  @Override
+  public List<String> groupNames() {
+    return listing().local(awaited == null ? List.of() : awaited.held());
+  }
+
+  @Override
+  public CompletionStage<Map<String, List<String>>> groupNamesByProcess(Duration timeout) {
+    return listing().byProcess(timeout);
+  }
+
+  private GroupListing listing() {
+    return new GroupListing(
+        here, groups, name -> systemGroups.stream().anyMatch(group -> group.name().equals(name)));
   }
 
   @Override

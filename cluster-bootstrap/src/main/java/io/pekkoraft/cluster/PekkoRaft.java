@@ -11,10 +11,13 @@ import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.RequestTimeout;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -151,6 +154,27 @@ public abstract class PekkoRaft implements Extension {
   public abstract Optional<RaftMember> group(String name);
 
   /**
+   * Returns the sorted names of the application's groups in this process: those that it has
+   * started, and those in its data directory. After a restart, use it to start the groups that were
+   * created at run time. A group is listed until it is deleted. The library's own groups are left
+   * out.
+   */
+  public List<String> groupNames() {
+    throw new UnsupportedOperationException(getClass().getName() + " lists no groups");
+  }
+
+  /**
+   * Asks each member process whose address this process knows which of the application's groups it
+   * has started and not deleted.
+   *
+   * @return a stage with the sorted names of the groups by {@code pekko-raft.node.id}. A process
+   *     that has not answered within the timeout has no entry
+   */
+  public CompletionStage<Map<String, List<String>>> groupNamesByProcess(Duration timeout) {
+    throw new UnsupportedOperationException(getClass().getName() + " lists no groups");
+  }
+
+  /**
    * Returns the combined health of all members in this process. A process that is listed as a
    * member is not ready until it has started all of these:
    *
@@ -188,7 +212,8 @@ public abstract class PekkoRaft implements Extension {
    * Adds a learner to every group of this process. A learner receives the data, but does not vote
    * until it is {@linkplain #promoteMember(String) promoted}. Call this before its process joins,
    * or that process becomes a voter by itself. A group that already has a member of this id, voting
-   * or not, is left as it is.
+   * or not, is left as it is. So is a group that was started with {@link RaftGroupSetup#formedOn}
+   * or {@link RaftGroupSetup#joining}.
    *
    * @return as for {@link #promoteMember(String)}
    */
@@ -204,7 +229,9 @@ public abstract class PekkoRaft implements Extension {
   /**
    * Makes a member a voter in every group of this process, as {@code raft add} does for one group.
    * It waits until the member's process has joined ({@code pekko-raft.node.join}) and caught up.
-   * This process need not lead the groups.
+   * This process need not lead the groups. A group that was started with {@link
+   * RaftGroupSetup#formedOn} or {@link RaftGroupSetup#joining} is changed only if it has that
+   * member already.
    *
    * <pre>{@code
    * PekkoRaft.get(system)
@@ -260,6 +287,26 @@ public abstract class PekkoRaft implements Extension {
    */
   public <S> ReplicatedRef<S> start(Replicated<S> definition) {
     throw new UnsupportedOperationException(getClass().getName() + " starts no replicated state");
+  }
+
+  /**
+   * Like {@link #start(Replicated)}, with options.
+   *
+   * <pre>{@code
+   * raft.start(new Bank(), setup -> setup.formedOn("a", "d", "e"));
+   * }</pre>
+   *
+   * @param options adds options to the setup that it is given
+   */
+  public <S> ReplicatedRef<S> start(
+      Replicated<S> definition, UnaryOperator<RaftGroupSetup> options) {
+    throw new UnsupportedOperationException(getClass().getName() + " starts no replicated state");
+  }
+
+  /** Like {@link #start(ReplicatedValue)}, with options. */
+  public final <C, S> ReplicatedValueRef<C, S> start(
+      ReplicatedValue<C, S> definition, UnaryOperator<RaftGroupSetup> options) {
+    return ReplicatedInternals.valueRef(start((Replicated<S>) definition, options));
   }
 
   /** Like {@link #start(Replicated)}, for a state that {@link Replicated#of} has defined. */

@@ -8,6 +8,7 @@ import io.pekkoraft.callback.Completions;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.cluster.MembershipReport.GroupResult;
 import io.pekkoraft.cluster.MembershipReport.Status;
+import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.cluster.membership.MemberChange;
 import io.pekkoraft.cluster.membership.MembersResponse;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /** Makes one change of the members in all groups of this process at the same time. */
@@ -70,23 +72,33 @@ final class ProcessMembership {
 
   CompletionStage<MembershipReport> addLearner(NodeId id, Duration timeout) {
     return inAllGroups(
-        present -> present.member(id) == null ? present.withLearner(Member.toLearn(id)) : present,
+        (own, present) ->
+            own.isOnAllProcesses() && present.member(id) == null
+                ? present.withLearner(Member.toLearn(id))
+                : present,
         false,
         timeout);
   }
 
   CompletionStage<MembershipReport> promote(NodeId id, Duration timeout) {
     return inAllGroups(
-        present -> present.withVoter(MemberChange.joined(present, id, NOT_JOINED)), false, timeout);
+        (own, present) ->
+            own.isOnAllProcesses() || present.member(id) != null
+                ? present.withVoter(MemberChange.joined(present, id, NOT_JOINED))
+                : present,
+        false,
+        timeout);
   }
 
   CompletionStage<MembershipReport> remove(NodeId id, Duration timeout) {
     return inAllGroups(
-        present -> present.without(id), id.equals(here.configuration().id()), timeout);
+        (own, present) -> present.without(id), id.equals(here.configuration().id()), timeout);
   }
 
   private CompletionStage<MembershipReport> inAllGroups(
-      UnaryOperator<Configuration> edit, boolean removesSelf, Duration timeout) {
+      BiFunction<LocalMember, Configuration, Configuration> edit,
+      boolean removesSelf,
+      Duration timeout) {
     long deadlineNanos =
         time.monotonicNanos()
             + RequestQueue.bounded(Objects.requireNonNull(timeout, "timeout")).toNanos();
@@ -95,8 +107,10 @@ final class ProcessMembership {
     held.forEach(name -> results.put(name, CompletableFuture.completedFuture(notStarted)));
     new TreeMap<>(groups.byName())
         .forEach(
-            (name, member) ->
-                results.put(name, new InGroup(member, edit, removesSelf, deadlineNanos).begin()));
+            (name, member) -> {
+              UnaryOperator<Configuration> ofGroup = present -> edit.apply(member, present);
+              results.put(name, new InGroup(member, ofGroup, removesSelf, deadlineNanos).begin());
+            });
     CompletionStage<MembershipReport> report =
         CompletableFuture.allOf(results.values().toArray(CompletableFuture<?>[]::new))
             .thenApply(

@@ -1,6 +1,10 @@
 package io.pekkoraft.cluster;
 
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.cluster.member.Participation;
+import io.pekkoraft.log.NodeId;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -21,9 +25,14 @@ public final class RaftGroupSetup {
   private final String name;
   private final StateMachine stateMachine;
   private final Consumer<OperatorException> failureListener;
+  private final Participation participation;
 
   private RaftGroupSetup(
-      String name, StateMachine stateMachine, Consumer<OperatorException> failureListener) {
+      String name,
+      StateMachine stateMachine,
+      Consumer<OperatorException> failureListener,
+      Participation participation) {
+    this.participation = participation;
     this.name = name;
     this.stateMachine = Objects.requireNonNull(stateMachine, "stateMachine");
     this.failureListener = Objects.requireNonNull(failureListener, "onFailure");
@@ -36,7 +45,7 @@ public final class RaftGroupSetup {
    * @param stateMachine a new, empty state machine. The member owns it once it has started
    */
   public static RaftGroupSetup of(String name, StateMachine stateMachine) {
-    return new RaftGroupSetup(name, stateMachine, failure -> {});
+    return new RaftGroupSetup(name, stateMachine, failure -> {}, new Participation.Configured());
   }
 
   /**
@@ -46,7 +55,53 @@ public final class RaftGroupSetup {
    *     take part. The member's status reports the problem too
    */
   public RaftGroupSetup onFailure(Consumer<OperatorException> listener) {
-    return new RaftGroupSetup(name, stateMachine, listener);
+    return new RaftGroupSetup(name, stateMachine, listener, participation);
+  }
+
+  /**
+   * Returns a copy that forms the group on the given processes only. Start the group with the same
+   * ids in each of them. They may have joined the cluster later: {@code pekko-raft.node.join} does
+   * not apply to this group. Once the group exists, its log decides who the members are. This
+   * option replaces {@link #joining}.
+   *
+   * @param ids the {@code pekko-raft.node.id} of each process, in any order, including this one
+   * @throws IllegalArgumentException if there is no id, or if one is not valid or is given twice
+   */
+  public RaftGroupSetup formedOn(Collection<String> ids) {
+    List<NodeId> founders = ids.stream().map(NodeId::of).distinct().sorted().toList();
+    if (founders.isEmpty() || founders.size() != ids.size()) {
+      throw new IllegalArgumentException(
+          "the group '%s' cannot be formed on %s: name at least one process, and each only once"
+              .formatted(name, ids));
+    }
+    return with(new Participation.Forms(founders));
+  }
+
+  /** Calls {@link #formedOn(Collection)}. */
+  public RaftGroupSetup formedOn(String... ids) {
+    return formedOn(List.of(ids));
+  }
+
+  /**
+   * Returns a copy that joins a group which runs on other processes, as {@code
+   * pekko-raft.node.join} does for all groups. The member waits until it finds the group, and never
+   * forms it. It votes once it has caught up. This option replaces {@link #formedOn}.
+   */
+  public RaftGroupSetup joining() {
+    return with(new Participation.Joins(false));
+  }
+
+  /** Like {@link #joining}, but the member does not vote until it is promoted. */
+  public RaftGroupSetup joiningAsLearner() {
+    return with(new Participation.Joins(true));
+  }
+
+  private RaftGroupSetup with(Participation other) {
+    return new RaftGroupSetup(name, stateMachine, failureListener, other);
+  }
+
+  Participation participation() {
+    return participation;
   }
 
   public String name() {

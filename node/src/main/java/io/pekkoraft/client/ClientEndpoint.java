@@ -159,7 +159,8 @@ final class ClientEndpoint {
       withheld.look(
           view -> say(caller, new View(0, 0, "", nobody(look.group()), addresses(view), unknown)));
     } else if (member == null) {
-      say(caller, new View(0, 0, "", nobody(look.group()), List.of(), unknown));
+      List<String> others = clients.otherPlacesFor(look.group());
+      say(caller, new View(0, 0, "", nobody(look.group()), others, unknown));
     } else {
       member.look(
           view ->

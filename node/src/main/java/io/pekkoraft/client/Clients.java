@@ -4,9 +4,11 @@ import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.MemberActors;
 import io.pekkoraft.transport.Transport;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -39,6 +41,8 @@ public final class Clients implements Extension {
   private final Map<Long, ActorRef<? super ClientEnvelope>> clients = new ConcurrentHashMap<>();
   private final Map<String, ServedMember> members = new ConcurrentHashMap<>();
   private final Set<String> withheld = ConcurrentHashMap.newKeySet();
+
+  private volatile Function<String, List<String>> otherPlaces = group -> List.of();
 
   private Clients(ActorSystem<?> system) {
     this.system = system;
@@ -99,6 +103,15 @@ public final class Clients implements Extension {
   public Runnable serve(String group, ServedMember member) {
     members.put(group, member);
     return () -> members.remove(group, member);
+  }
+
+  /** Sets which addresses a client is given when it asks for a group that has no member here. */
+  public void referTo(Function<String, List<String>> addressesByGroup) {
+    otherPlaces = addressesByGroup;
+  }
+
+  List<String> otherPlacesFor(String group) {
+    return withheld.contains(group) ? List.of() : otherPlaces.apply(group);
   }
 
   /** A group that is not the application's, and has no clients in other processes. */

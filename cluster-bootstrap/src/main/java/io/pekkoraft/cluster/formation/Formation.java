@@ -97,6 +97,8 @@ public final class Formation {
    *     of this name has used the journal
    * @param mayForm true if the group may not exist, although the node is to come back to it: what
    *     it lost was no member yet
+   * @param hasNamedFounders true if the list comes from the application, so that the book may lack
+   *     the address of a founder
    * @param former those that were removed, as far as this process has seen
    */
   public record Settings(
@@ -113,6 +115,7 @@ public final class Formation {
       boolean returns,
       boolean hasOwnIds,
       boolean mayForm,
+      boolean hasNamedFounders,
       FormerMembers former) {
 
     /** Whether the node has yet to find the group that it is to join, or to come back to. */

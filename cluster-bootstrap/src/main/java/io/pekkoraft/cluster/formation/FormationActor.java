@@ -264,6 +264,12 @@ public final class FormationActor
     NodeId from = statement.sender().node();
     boolean listed = settings.list().address(from) != null;
     if (listed
+        && settings.hasNamedFounders()
+        && settings.book().address(from) == null
+        && statement.sender().sameGroup(settings.identity())) {
+      settings.book().put(from, statement.address());
+    }
+    if (listed
         || heard.containsKey(from)
         || heard.size() < settings.list().entries().size() + MAX_UNLISTED) {
       heard.put(from, statement);

@@ -109,7 +109,9 @@ final class FormationHandler implements FormationListener {
                 ? "this member is trying to rejoin the group '" + group() + "'"
                 : "this process is trying to join the group '"
                     + group()
-                    + (here.joins() ? "' (pekko-raft.node.join)" : "'"))
+                    + (here.joins() && membership.isAsConfigured()
+                        ? "' (pekko-raft.node.join)"
+                        : "'"))
             + ", and has not found it: "
             + String.join("; ", obstacles)
             + here.unknownAddresses()

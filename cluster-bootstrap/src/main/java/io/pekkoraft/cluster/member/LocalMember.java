@@ -64,11 +64,12 @@ public final class LocalMember extends MemberRequests {
       ProcessContext here,
       DataDirectory data,
       String group,
+      Participation participation,
       StateMachine stateMachine,
       Consumer<OperatorException> onFailure) {
     this.here = here;
     this.stateMachine = stateMachine;
-    this.membership = new LocalMembership(here, data, group);
+    this.membership = new LocalMembership(here, data, group, participation);
     this.listeners = Listeners.in(here.system());
     this.lifecycle = new MemberLifecycle(here, group, formation, listeners, onFailure);
     this.rejoin = new Rejoin(here, data, lifecycle, membership, stateMachine);
@@ -87,9 +88,12 @@ public final class LocalMember extends MemberRequests {
       ProcessContext here,
       DataDirectory data,
       String group,
+      Participation participation,
       StateMachine stateMachine,
       Consumer<OperatorException> onFailure) {
-    LocalMember member = new LocalMember(here, data, group, stateMachine, onFailure);
+    LocalMember member =
+        new LocalMember(
+            here.with(participation), data, group, participation, stateMachine, onFailure);
     member.form();
     return member;
   }
@@ -145,6 +149,11 @@ public final class LocalMember extends MemberRequests {
   /** Whether the log has a member that is known to be at this address. */
   public boolean hasMemberAt(String address) {
     return membership.hasMemberAt(address);
+  }
+
+  /** Whether the group is meant to have a member in every process. */
+  public boolean isOnAllProcesses() {
+    return membership.isAsConfigured();
   }
 
   /** Whether this member was given this very state machine. */

@@ -30,6 +30,7 @@ final class LocalMembership {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
 
   private final ProcessContext here;
+  private final Participation participation;
   private final GrowthMark growth;
   private final FormerMembers former = new FormerMembers();
 
@@ -44,7 +45,9 @@ final class LocalMembership {
   private volatile @Nullable String whyNotVoting;
 
   /** Blocks. */
-  LocalMembership(ProcessContext here, DataDirectory data, String group) {
+  LocalMembership(
+      ProcessContext here, DataDirectory data, String group, Participation participation) {
+    this.participation = participation;
     this.here = here;
     this.directory = data.group(group);
     this.growth = new GrowthMark(data.files(), group);
@@ -66,6 +69,10 @@ final class LocalMembership {
 
   FormerMembers former() {
     return former;
+  }
+
+  boolean isAsConfigured() {
+    return participation instanceof Participation.Configured;
   }
 
   boolean listsOnlyItself() {
@@ -137,10 +144,12 @@ final class LocalMembership {
         here.configuration().askAgainAfter(),
         // A member that has lost its disk returns only to a place that it still has.
         here.joins() && (directory.mayBeFirst() || !directory.isLater()),
-        here.configuration().learner(),
+        here.configuration().learner()
+            || (participation instanceof Participation.Joins joins && joins.asLearner()),
         directory.isLater(),
         directory.isLater() || directory.followsDeleted(),
         directory.mayBeFirst() && !here.joins() && !listsOnlyItself(),
+        participation instanceof Participation.Forms,
         former);
   }
 

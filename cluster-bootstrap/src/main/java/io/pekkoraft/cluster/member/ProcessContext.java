@@ -33,6 +33,31 @@ public record ProcessContext(
     Consumer<Configuration> admitted,
     BooleanSupplier isEnding) {
 
+  /**
+   * Returns the context of one member, whose group may have other founders than the listed ones.
+   */
+  ProcessContext with(Participation participation) {
+    if (participation instanceof Participation.Configured) {
+      return this;
+    }
+    MemberList founders = list;
+    if (participation instanceof Participation.Forms forms) {
+      // The founders compare their lists, and not all of them have each address in their settings.
+      founders =
+          new MemberList(
+              forms.founders().stream().map(id -> new Entry(id, "", isWitness(id))).toList());
+    }
+    return new ProcessContext(
+        system,
+        configuration,
+        address,
+        founders,
+        book,
+        participation instanceof Participation.Joins,
+        admitted,
+        isEnding);
+  }
+
   /** For work on files, and calls of a state machine. */
   Executor mayBlock() {
     return system
