@@ -63,6 +63,7 @@ public final class Arbiter {
   private final Supplier<Majorities> majorities;
   private final Attendance attendance;
   private final BrokenLinks cuts;
+  private final StoppedNodes stopped;
   private final Map<ClusterNode, Cause> barred = new LinkedHashMap<>();
   private final Map<String, Proposed> pending = new LinkedHashMap<>();
   private final Map<ClusterNode, Long> foreignSinceNanos = new HashMap<>();
@@ -95,6 +96,7 @@ public final class Arbiter {
     this.majorities = majorities;
     attendance = new Attendance(times);
     cuts = new BrokenLinks(times.healWithinNanos());
+    stopped = new StoppedNodes(times.healWithinNanos());
     roster = new Roster(table.get());
   }
 
@@ -109,7 +111,7 @@ public final class Arbiter {
       return null;
     }
     ClusterNode node = report.node();
-    attendance.hear(report, roster.isAdmitted(node), nowNanos);
+    attendance.hear(report, roster, nowNanos);
     if (isOfOtherEpoch(report)) {
       onOtherEpoch(node, nowNanos);
     }
@@ -228,6 +230,7 @@ public final class Arbiter {
     if (before != present || nowNanos - provenNanos > times.electionNanos()) {
       attendance.restart(nowNanos);
       cuts.clear();
+      stopped.clear();
       foreignSinceNanos.clear();
     }
     leadership = present;
@@ -325,7 +328,13 @@ public final class Arbiter {
       cuts.decide(holders, isStranger, () -> remaining(recent), nowNanos)
           .forEach(node -> bar(node, Cause.CUT));
       barForeign(holders, recent, nowNanos);
+      for (ClusterNode node : stopped.overdue(holders, roster, nowNanos)) {
+        if (remaining(recent).canSpare(List.of(node))) {
+          bar(node, Cause.SILENT);
+        }
+      }
     } else {
+      stopped.clear();
       foreignSinceNanos.clear();
     }
   }

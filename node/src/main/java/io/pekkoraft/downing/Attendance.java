@@ -25,6 +25,13 @@ final class Attendance {
    */
   private boolean hadOutage;
 
+  private long lastReportNanos;
+
+  /** When the arbiter last stopped being isolated, and the nodes that were admitted then. */
+  private long isolationEndNanos;
+
+  private Set<ClusterNode> isolatedFrom = Set.of();
+
   Attendance(DowningTimes times) {
     this.times = times;
   }
@@ -33,14 +40,21 @@ final class Attendance {
   void restart(long nowNanos) {
     heard.clear();
     sinceNanos = nowNanos;
+    lastReportNanos = nowNanos;
     hasHeardAdmitted = false;
     hadOutage = false;
   }
 
-  void hear(Report report, boolean isAdmitted, long nowNanos) {
+  void hear(Report report, Roster roster, long nowNanos) {
+    if (isIsolated(nowNanos)) {
+      isolationEndNanos = nowNanos;
+      isolatedFrom = Set.copyOf(roster.admitted());
+    }
+    lastReportNanos = nowNanos;
+    boolean isAdmitted = roster.isAdmitted(report.node());
     Heard before = heard.get(report.node());
     hasHeardAdmitted |= isAdmitted;
-    hadOutage |= isAdmitted && report.pausedNanos() > 2 * times.windDownNanos();
+    hadOutage |= isAdmitted && report.hadOutage();
     if (before == null || report.sentNanos() - before.report().sentNanos() >= 0) {
       heard.put(report.node(), new Heard(report, nowNanos));
     }
@@ -64,17 +78,27 @@ final class Attendance {
     return isLate && !mayReconnect(node, nowNanos);
   }
 
+  /**
+   * Whether no node at all reports. A leader outside the Cluster cannot tell that from a failure of
+   * its own network, and no node is waiting to take work over.
+   */
+  private boolean isIsolated(long nowNanos) {
+    return nowNanos - lastReportNanos >= times.windDownNanos();
+  }
+
   /** Connections take time to come back after an outage, but not to a process that was replaced. */
   private boolean mayReconnect(ClusterNode node, long nowNanos) {
-    return (hadOutage || !hasHeardAdmitted)
-        && !isComplete(nowNanos)
+    boolean followsOutage = (hadOutage || !hasHeardAdmitted) && !isComplete(nowNanos);
+    boolean followsIsolation =
+        isolatedFrom.contains(node) && nowNanos - isolationEndNanos < times.reconnectNanos();
+    return (isIsolated(nowNanos) || followsIsolation || followsOutage)
         && heard.keySet().stream()
             .noneMatch(other -> !other.equals(node) && other.address().equals(node.address()));
   }
 
   /** Whether every node has had the time to report, even after an outage. */
   boolean isComplete(long nowNanos) {
-    return nowNanos - sinceNanos >= times.windDownNanos() + times.healWithinNanos();
+    return nowNanos - sinceNanos >= times.reconnectNanos();
   }
 
   /** The UIDs of the nodes that any report mentions. */

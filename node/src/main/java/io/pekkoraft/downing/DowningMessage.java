@@ -18,7 +18,9 @@ public sealed interface DowningMessage {
    *
    * @param epoch the epoch of the coordination group that the node is bound to; 0 if it has none
    * @param sentNanos the send time on the node's clock
-   * @param pausedNanos how long ago its lease lapsed; 0 if it is valid or the node never had one
+   * @param isStopped true if it has stopped its work for lack of a lease, or has never had one
+   * @param hadOutage true during a pause for which a leader would have expelled it, and for the
+   *     time to reconnect after it
    * @param logDecides false while the node still has another downing provider
    * @param hasFailedMember true if its process has a member of some group that does not take part
    * @param resigned null unless the node has stopped its work for good
@@ -30,7 +32,8 @@ public sealed interface DowningMessage {
       ClusterNode node,
       long epoch,
       long sentNanos,
-      long pausedNanos,
+      boolean isStopped,
+      boolean hadOutage,
       boolean logDecides,
       boolean hasFailedMember,
       Expulsion.@Nullable Cause resigned,

@@ -29,6 +29,11 @@ public record DowningTimes(
     return stopAfterNanos + graceNanos();
   }
 
+  /** How long nodes have to report after an outage. */
+  long reconnectNanos() {
+    return windDownNanos() + healWithinNanos;
+  }
+
   /** How long after the grant of a lease its holder has certainly stopped, without a renewal. */
   long leaseAndWindDownNanos() {
     return electionNanos + windDownNanos();

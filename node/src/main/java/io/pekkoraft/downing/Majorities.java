@@ -7,36 +7,55 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The processes that the groups need, by address. An expelled node ends, and its members with it.
  *
- * @param groups the members of each group, with their present addresses
  * @param running the processes that are known to run
  */
-public record Majorities(List<Configuration> groups, Set<String> running) {
+public record Majorities(List<Group> groups, Set<String> running) {
 
-  boolean isVoter(ClusterNode node) {
-    return groups.stream().anyMatch(group -> !votersAt(group, node.address()::equals).isEmpty());
+  /**
+   * What the arbiter's process knows of one group.
+   *
+   * @param configuration the members, with their present addresses
+   * @param leader null if it is unknown
+   */
+  public record Group(Configuration configuration, @Nullable NodeId leader) {
+
+    /**
+     * A witness votes for no member that lacks one of its entries, and only the leader is sure to
+     * have them all. So witnesses count only if the leader stays.
+     */
+    private boolean worksWith(List<NodeId> voters) {
+      boolean keepsLeader = leader != null && voters.contains(leader);
+      return configuration.isMajority(
+          id -> voters.contains(id) && (keepsLeader || !configuration.isWitness(id)));
+    }
+
+    private List<NodeId> votersAt(Predicate<String> address) {
+      return configuration.members().stream()
+          .filter(one -> address.test(one.address()))
+          .map(one -> one.id())
+          .filter(configuration::isVoter)
+          .toList();
+    }
   }
 
-  /** Whether each group that has a voter among these nodes has a majority without them. */
+  boolean isVoter(ClusterNode node) {
+    return groups.stream().anyMatch(group -> !group.votersAt(node.address()::equals).isEmpty());
+  }
+
+  /** Whether each group that has a voter among these nodes can have a leader without them. */
   boolean canSpare(Collection<ClusterNode> nodes) {
     Set<String> lost = nodes.stream().map(ClusterNode::address).collect(Collectors.toSet());
-    for (Configuration group : groups) {
-      List<NodeId> left = votersAt(group, one -> running.contains(one) && !lost.contains(one));
-      if (!votersAt(group, lost::contains).isEmpty() && !group.isMajority(left::contains)) {
+    for (Group group : groups) {
+      List<NodeId> left = group.votersAt(one -> running.contains(one) && !lost.contains(one));
+      if (!group.votersAt(lost::contains).isEmpty() && !group.worksWith(left)) {
         return false;
       }
     }
     return true;
-  }
-
-  private static List<NodeId> votersAt(Configuration group, Predicate<String> address) {
-    return group.members().stream()
-        .filter(one -> address.test(one.address()))
-        .map(one -> one.id())
-        .filter(group::isVoter)
-        .toList();
   }
 }

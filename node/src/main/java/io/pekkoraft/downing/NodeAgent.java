@@ -56,6 +56,9 @@ public final class NodeAgent {
   /** When the node's own epoch last answered. */
   private long answeredNanos;
 
+  /** Until then the node reports its latest outage, so that a further leader learns of it too. */
+  private long reconnectedByNanos;
+
   /**
    * @param logDecides false if the node has another downing provider
    * @param memberEpoch the epoch of this process's member; 0 if it is unknown or there is no member
@@ -73,6 +76,7 @@ public final class NodeAgent {
     this.cluster = cluster;
     this.memberEpoch = memberEpoch;
     untilNanos = nowNanos;
+    reconnectedByNanos = nowNanos;
     answeredNanos = nowNanos;
   }
 
@@ -180,13 +184,18 @@ public final class NodeAgent {
         self,
         epoch(),
         nowNanos,
-        state == State.WAITING ? 0 : Math.max(0, nowNanos - untilNanos),
+        state == State.STOPPED || state == State.WAITING,
+        isInOutage(nowNanos) || nowNanos - reconnectedByNanos < 0,
         logDecides,
         cluster.hasFailedMember(),
         resigned,
         members.stream().map(ClusterNode::uid).toList(),
         List.copyOf(departed),
         members.stream().filter(one -> !one.equals(self) && !cluster.reaches(one)).toList());
+  }
+
+  private boolean isInOutage(long nowNanos) {
+    return state != State.WAITING && nowNanos - untilNanos > 2 * times.windDownNanos();
   }
 
   public void onVerdict(Verdict verdict, long nowNanos) {
@@ -208,6 +217,9 @@ public final class NodeAgent {
     }
     long endNanos = verdict.echoNanos() + verdict.leaseNanos();
     if (endNanos - nowNanos > 0 && endNanos - untilNanos > 0 && resigned == null) {
+      if (isInOutage(nowNanos)) {
+        reconnectedByNanos = nowNanos + times.healWithinNanos();
+      }
       untilNanos = endNanos;
       state = State.RUNNING;
     }

@@ -3,10 +3,14 @@ package io.pekkoraft.downing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.downing.CutRule.Link;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class CutRuleTest {
@@ -66,6 +70,24 @@ class CutRuleTest {
       assertThat(isSolution(chosen, broken)).isTrue();
       assertThat(chosen).hasSizeLessThanOrEqualTo(24);
     }
+  }
+
+  @Test
+  void a_witness_counts_only_if_the_leader_stays() {
+    assertThat(besideWitness(link(1, 2), NodeId.of("n2"))).containsExactly(NODES.get(1));
+    assertThat(besideWitness(link(1, 2), NodeId.of("n1"))).containsExactly(NODES.get(2));
+    assertThat(besideWitness(link(1, 2), null)).isEmpty();
+    assertThat(besideWitness(link(1, 3), null)).containsExactly(NODES.get(3));
+  }
+
+  /** The choice if n3 is a witness. */
+  private static List<ClusterNode> besideWitness(Link broken, @Nullable NodeId leader) {
+    List<Member> members =
+        IntStream.of(1, 2, 3)
+            .mapToObj(i -> new Member(NodeId.of("n" + i), 1, "n" + i, i == 3))
+            .toList();
+    Majorities.Group group = new Majorities.Group(new Configuration(members), leader);
+    return CutRule.fewest(NODES, List.of(broken), new Majorities(List.of(group), VOTERS.running()));
   }
 
   private static boolean isSolution(List<ClusterNode> gone, List<Link> broken) {

@@ -29,6 +29,7 @@ final class DowningWorld {
     final Set<ClusterNode> cutFrom = new HashSet<>();
     final List<ClusterNode> downed = new ArrayList<>();
     boolean silent;
+    boolean losesVerdicts;
     boolean hasFailedMember;
     int stops;
     long memberEpoch;
@@ -93,10 +94,10 @@ final class DowningWorld {
     return started;
   }
 
-  static List<Configuration> group(String... voters) {
-    return List.of(
-        new Configuration(
-            Stream.of(voters).map(one -> new Member(NodeId.of(one), 1, one)).toList()));
+  static List<Majorities.Group> group(String... voters) {
+    List<Member> members =
+        Stream.of(voters).map(one -> new Member(NodeId.of(one), 1, one)).toList();
+    return List.of(new Majorities.Group(new Configuration(members), null));
   }
 
   void elect() {
@@ -133,7 +134,7 @@ final class DowningWorld {
     node.agent.tick(now);
     Report report = node.silent ? null : node.agent.report(now);
     Verdict verdict = report == null ? null : arbiter.onReport(report, leadership, now);
-    if (verdict != null) {
+    if (verdict != null && !node.losesVerdicts) {
       node.agent.onVerdict(verdict, now);
     }
   }

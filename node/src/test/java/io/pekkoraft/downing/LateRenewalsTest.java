@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 /** Nodes whose renewals come late or never, while Pekko's failure detector notices nothing. */
 class LateRenewalsTest {
   private final DowningWorld world = new DowningWorld();
-  private final Node d = world.cluster("a", "b", "c", "d").get(3);
+  private final List<Node> all = world.cluster("a", "b", "c", "d", "e");
+  private final Node d = all.get(3);
 
   @Test
   void a_node_whose_leases_arrive_after_their_end_is_expelled() {
@@ -55,6 +56,72 @@ class LateRenewalsTest {
       apart.elapse(200);
     }
     assertThat(nodes).extracting(node -> node.agent.state()).containsOnly(State.RUNNING);
+  }
+
+  @Test
+  void after_a_long_cut_from_all_nodes_only_one_that_does_not_return_is_expelled() {
+    all.forEach(node -> node.silent = true);
+    world.elapse(30_000);
+    world.elect();
+    world.elapse(30_000);
+    all.forEach(node -> node.silent = node == d);
+    world.elapse(11_000);
+    assertThat(world.expulsions()).isEmpty();
+    world.elapse(300);
+    assertThat(world.expulsions()).containsExactly("d SILENT");
+  }
+
+  @Test
+  void an_outage_that_is_long_over_does_not_slow_a_failover() {
+    world.hasMajority = false;
+    world.elapse(60_000);
+    world.elect();
+    world.elapse(11_000);
+    d.silent = true;
+    world.elect();
+    world.elapse(1700);
+    assertThat(world.expulsions()).containsExactly("d SILENT");
+  }
+
+  @Test
+  void a_node_that_gets_leases_again_in_time_stays() {
+    for (int i = 0; i < 2; i++) {
+      d.losesVerdicts = true;
+      world.elapse(10_500);
+      d.losesVerdicts = false;
+      world.elapse(500);
+    }
+    assertThat(all).allMatch(Node::runs);
+  }
+
+  @Test
+  void the_time_for_a_first_lease_begins_with_the_admission() {
+    Node joining = world.cluster("x").get(0);
+    joining.losesVerdicts = true;
+    world.elapse(8000);
+    d.agent.onMember(joining.id);
+    world.elapse(9500);
+    assertThat(world.expulsions()).isEmpty();
+    world.elapse(2500);
+    assertThat(world.expulsions()).containsExactly("x SILENT");
+  }
+
+  @Test
+  void a_leader_whose_answers_miss_most_nodes_expels_none() {
+    all.subList(2, 5).forEach(node -> node.losesVerdicts = true);
+    world.elapse(60_000);
+    for (Node node : all) {
+      node.losesVerdicts = false;
+      world.elapse(2000);
+    }
+    assertThat(all).allMatch(Node::runs);
+  }
+
+  @Test
+  void a_stopped_node_that_a_group_needs_stays() {
+    all.subList(1, 3).forEach(node -> node.losesVerdicts = true);
+    world.elapse(60_000);
+    assertThat(world.expulsions()).containsExactly("b SILENT");
   }
 
   private void delayVerdictsForTenMinutes(long delayMillis) {

@@ -74,7 +74,17 @@ class NewEpochTest {
     world.restore(world.backup());
     DowningMessage.Report first =
         new DowningMessage.Report(
-            late, 0, world.now, 0, true, false, null, List.of(late.uid()), List.of(), List.of());
+            late,
+            0,
+            world.now,
+            true,
+            false,
+            true,
+            false,
+            null,
+            List.of(late.uid()),
+            List.of(),
+            List.of());
     assertThat(world.arbiter.onReport(first, world.leadership, world.now))
         .extracting(Verdict::leaseNanos)
         .isEqualTo(0L);

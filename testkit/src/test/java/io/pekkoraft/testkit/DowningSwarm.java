@@ -255,7 +255,7 @@ final class DowningSwarm {
             TIMES,
             () -> isRestoring ? 0 : epoch,
             tableOf(member)::view,
-            () -> new Majorities(List.of(voters), Set.of()));
+            () -> new Majorities(List.of(new Majorities.Group(voters, member.id())), Set.of()));
     arbiters.put(member, arbiter);
     MemberMachine machine = new MemberMachine(simulation, member);
     machine.later(0, () -> tick(machine, arbiter));

@@ -46,7 +46,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   private final DowningSender sender;
   private final DowningStatus announcer;
   private final Arbiter arbiter;
-  private final Map<String, Configuration> configurations = new HashMap<>();
+  private final Map<String, RaftStatus> statuses = new HashMap<>();
   private @Nullable NodeId leader;
   private long term;
 
@@ -89,7 +89,8 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     } else if (leadership != null) {
       Verdict verdict = arbiter.onReport(report, leadership, clock.monotonicNanos());
       if (verdict != null) {
-        needsVoters |= !report.unreachable().isEmpty() || !verdict.refusal().isEmpty();
+        needsVoters |=
+            report.isStopped() || !report.unreachable().isEmpty() || !verdict.refusal().isEmpty();
         String actor = envelope.relayed() ? settings.arbiterName() : settings.agentName();
         sender.send(envelope.from(), actor, envelope.relayed(), verdict);
       }
@@ -133,7 +134,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     ActorRef<Object> self = getContext().getSelf();
     if (needsVoters) {
       Map<String, ? extends RaftGroup> all = groups.members().get();
-      configurations.keySet().retainAll(all.keySet());
+      statuses.keySet().retainAll(all.keySet());
       all.values().forEach(member -> member.status().thenAccept(self::tell));
     } else if (needsLeader) {
       group.status().thenAccept(self::tell);
@@ -144,7 +145,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onStatus(RaftStatus status) {
-    configurations.put(status.group().group(), status.configuration());
+    statuses.put(status.group().group(), status);
     if (status.group().group().equals(settings.group())) {
       if (status.term() != term || leader == null) {
         unanswered = 0;
@@ -182,13 +183,18 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     return leader == null ? null : groups.addresses().get().get(leader);
   }
 
+  private static Majorities.Group groupOf(RaftStatus status, Map<NodeId, String> addresses) {
+    Configuration members =
+        status
+            .configuration()
+            .withAddresses(one -> addresses.getOrDefault(one.id(), one.address()));
+    return new Majorities.Group(members, status.leader());
+  }
+
   private Majorities majorities() {
     Map<NodeId, String> addresses = groups.addresses().get();
-    List<Configuration> voters =
-        configurations.values().stream()
-            .map(all -> all.withAddresses(one -> addresses.getOrDefault(one.id(), one.address())))
-            .distinct()
-            .toList();
+    List<Majorities.Group> voters =
+        statuses.values().stream().map(status -> groupOf(status, addresses)).distinct().toList();
     ActorSystem<?> system = getContext().getSystem();
     Set<String> running = new HashSet<>(Set.of(system.address().toString()));
     addresses.values().stream().filter(Transport.of(system)::isConnected).forEach(running::add);

@@ -40,7 +40,8 @@ public final class DowningSerializer extends FrameSerializer {
     if (envelope.message() instanceof Report report) {
       output.writeByte(REPORT);
       output.writeLong(report.sentNanos());
-      Fields.writeCounter(output, "pause", report.pausedNanos());
+      Fields.writeBoolean(output, report.isStopped());
+      Fields.writeBoolean(output, report.hadOutage());
       Fields.writeBoolean(output, report.logDecides());
       Fields.writeBoolean(output, report.hasFailedMember());
       Fields.writeBoolean(output, report.resigned() != null);
@@ -77,7 +78,8 @@ public final class DowningSerializer extends FrameSerializer {
               node,
               epoch,
               input.readLong(),
-              Fields.readCounter(input, "pause"),
+              Fields.readBoolean(input, "stopped"),
+              Fields.readBoolean(input, "outage"),
               Fields.readBoolean(input, "log decides"),
               Fields.readBoolean(input, "failed member"),
               Fields.readBoolean(input, "resigned") ? readCause(input) : null,

@@ -24,10 +24,31 @@ public final class DowningExamples {
         "downing report",
             bytes(
                 new Report(
-                    A, -9, -1, 2, true, false, null, List.of(-7L, 8L), List.of(), List.of(B))),
+                    A,
+                    -9,
+                    -1,
+                    true,
+                    false,
+                    true,
+                    false,
+                    null,
+                    List.of(-7L, 8L),
+                    List.of(),
+                    List.of(B))),
         "downing resignation",
             bytes(
-                new Report(A, -9, 1, 0, false, true, Cause.LEFT, List.of(), List.of(B), List.of())),
+                new Report(
+                    A,
+                    -9,
+                    1,
+                    false,
+                    true,
+                    false,
+                    true,
+                    Cause.LEFT,
+                    List.of(),
+                    List.of(B),
+                    List.of())),
         "downing lease", bytes(new Verdict(A, -9, -1, 400, "", expelled)),
         "downing refusal", bytes(new Verdict(A, -9, 1, 0, "no", List.of())));
   }

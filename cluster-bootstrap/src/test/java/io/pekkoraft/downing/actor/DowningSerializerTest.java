@@ -21,7 +21,10 @@ class DowningSerializerTest {
   @Test
   void a_renewal_in_a_cluster_of_fifty_takes_a_few_hundred_bytes() {
     List<Long> members = LongStream.rangeClosed(1, 50).boxed().toList();
-    assertThat(bytes(new Report(NODE, 1, 1, 0, true, false, null, members, List.of(), List.of())))
+    assertThat(
+            bytes(
+                new Report(
+                    NODE, 1, 1, false, false, true, false, null, members, List.of(), List.of())))
         .hasSizeBetween(480, 520);
     assertThat(bytes(new Verdict(NODE, 1, 1, 400_000_000, "", List.of()))).hasSizeLessThan(120);
   }

@@ -1,0 +1,44 @@
+package io.pekkoraft.downing;
+
+import io.pekkoraft.downing.DowningMessage.Report;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the nodes that stay stopped although they are granted leases, because the verdicts are lost
+ * or arrive too late. Pekko may see nothing wrong with such a node, and leaves it its shards.
+ */
+final class StoppedNodes {
+  private final long healWithinNanos;
+  private final Map<ClusterNode, Long> sinceNanos = new HashMap<>();
+
+  StoppedNodes(long healWithinNanos) {
+    this.healWithinNanos = healWithinNanos;
+  }
+
+  void clear() {
+    sinceNanos.clear();
+  }
+
+  /**
+   * Returns the nodes that have been stopped for too long while most others ran.
+   *
+   * @param holders the recent reports of the nodes that are granted leases
+   */
+  List<ClusterNode> overdue(List<Report> holders, Roster roster, long nowNanos) {
+    List<ClusterNode> stopped =
+        holders.stream().filter(Report::isStopped).map(Report::node).toList();
+    if (2 * stopped.size() >= holders.size()) {
+      clear(); // The leader itself may be the slow one.
+      return List.of();
+    }
+    // A gap in a node's reports does not restart its time, because a bad link has such gaps.
+    sinceNanos.keySet().removeIf(node -> !roster.isAdmitted(node));
+    holders.stream().filter(one -> !one.isStopped()).map(Report::node).forEach(sinceNanos::remove);
+    stopped.forEach(node -> sinceNanos.putIfAbsent(node, nowNanos));
+    return stopped.stream()
+        .filter(node -> nowNanos - sinceNanos.getOrDefault(node, nowNanos) >= healWithinNanos)
+        .toList();
+  }
+}
