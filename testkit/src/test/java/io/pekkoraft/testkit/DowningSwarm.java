@@ -46,6 +46,10 @@ final class DowningSwarm {
   private static final NodeSettings SETTINGS =
       new NodeSettings(INTERVAL, Duration.ofSeconds(1), 0.1, 16, 4096, 4, 1024, 30_000, 2_000, 400);
 
+  /** From this seed on, the voters only grant leases, and are no nodes of the Cluster. */
+  static final long FIRST_SEED_WITH_OUTSIDE_VOTERS = 1_000_000;
+
+  private final boolean hasOutsideVoters;
   private final SplittableRandom random;
   private final Simulator simulation;
   private final Map<SimulatedMember, Arbiter> arbiters = new HashMap<>();
@@ -70,6 +74,7 @@ final class DowningSwarm {
   private boolean calm;
 
   private DowningSwarm(long seed, boolean isLarge) {
+    hasOutsideVoters = seed >= FIRST_SEED_WITH_OUTSIDE_VOTERS;
     random = new SplittableRandom(seed);
     int voters = !isLarge && random.nextInt(4) == 0 ? 5 : 3;
     int clients = isLarge ? 47 : random.nextInt(1, 4);
@@ -127,6 +132,9 @@ final class DowningSwarm {
       List.copyOf(nodes.values()).stream().filter(this::needsRestart).forEach(this::restart);
       simulation.elapse(Duration.ofSeconds(8));
     }
+    if (hasOutsideVoters) {
+      isolateVoters();
+    }
     return List.copyOf(expelled.values());
   }
 
@@ -168,6 +176,23 @@ final class DowningSwarm {
       }
     }
     simulation.schedule(random.nextLong(8 * SECOND), () -> simulation.network().healAll());
+  }
+
+  /** All nodes lose the voters at once, and get them back one by one. */
+  private void isolateVoters() {
+    simulation.elapse(Duration.ofSeconds(8)); // Earlier freezes and cuts end.
+    List<SimulatedClusterNode> running = nodes.values().stream().filter(this::mayStart).toList();
+    long outageNanos = random.nextLong(2 * SECOND, 8 * SECOND);
+    for (SimulatedClusterNode node : nodes.values()) {
+      long backNanos = outageNanos + random.nextLong(2 * SECOND);
+      for (int voter = 0; voter < simulation.nodes().size(); voter++) {
+        var link = simulation.network().link(node.machine.index(), voter);
+        link.cut = true;
+        simulation.schedule(backNanos, () -> link.cut = false);
+      }
+    }
+    simulation.elapse(Duration.ofSeconds(12));
+    running.forEach(node -> require(node.mayRun(), "an outage ends no node", node.id));
   }
 
   private void freeze(SimulatedClusterNode node) {
@@ -259,7 +284,9 @@ final class DowningSwarm {
     arbiters.put(member, arbiter);
     MemberMachine machine = new MemberMachine(simulation, member);
     machine.later(0, () -> tick(machine, arbiter));
-    startNode(machine);
+    if (!hasOutsideVoters) {
+      startNode(machine);
+    }
   }
 
   private void tick(MemberMachine machine, Arbiter arbiter) {

@@ -35,6 +35,18 @@ class DowningSwarmTest {
 
   @Test
   @Tag("sweep")
+  void voters_outside_the_cluster_end_no_node_when_they_are_cut_from_all() {
+    List<Expulsion> all =
+        LongStream.range(0, Long.getLong("raft.downing.seeds", 60) / 6)
+            .mapToObj(i -> DowningSwarm.run(DowningSwarm.FIRST_SEED_WITH_OUTSIDE_VOTERS + i))
+            .flatMap(List::stream)
+            .toList();
+
+    assertThat(all).as("the other faults still cost nodes").isNotEmpty();
+  }
+
+  @Test
+  @Tag("sweep")
   void the_same_holds_with_three_voters_in_a_cluster_of_fifty() {
     for (long seed = 1; seed <= Long.getLong("raft.downing.seeds", 60) / 20; seed++) {
       assertThat(DowningSwarm.runLarge(seed)).isNotEmpty();
