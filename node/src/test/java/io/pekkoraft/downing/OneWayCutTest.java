@@ -1,0 +1,40 @@
+package io.pekkoraft.downing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.downing.DowningWorld.Node;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The voters are outside the Cluster, and some nodes can still send but receive nothing. */
+class OneWayCutTest {
+  private final DowningWorld world = new DowningWorld();
+
+  @Test
+  void a_running_node_is_not_expelled_in_favor_of_an_older_one_without_a_lease() {
+    List<Node> nodes = world.cluster("x", "y");
+    assertThatSendersSurviveCut(nodes.subList(1, 2), nodes.subList(0, 1));
+  }
+
+  @Test
+  void running_nodes_are_not_expelled_in_favor_of_more_nodes_without_leases() {
+    List<Node> nodes = world.cluster("v", "w", "x", "y", "z");
+    assertThatSendersSurviveCut(nodes.subList(0, 2), nodes.subList(2, 5));
+  }
+
+  private void assertThatSendersSurviveCut(List<Node> senders, List<Node> receivers) {
+    world.elapse(20_000);
+    receivers.forEach(node -> node.losesVerdicts = true);
+    world.elapse(4000); // Both sides then miss the answers to their heartbeats.
+    for (Node sender : senders) {
+      for (Node receiver : receivers) {
+        sender.cutFrom.add(receiver.id);
+        receiver.cutFrom.add(sender.id);
+      }
+    }
+    assertThat(senders).allMatch(Node::runs);
+    world.elapse(600_000);
+    assertThat(receivers).noneMatch(Node::runs);
+    assertThat(senders).as("after the expulsions %s", world.expulsions()).allMatch(Node::runs);
+  }
+}
