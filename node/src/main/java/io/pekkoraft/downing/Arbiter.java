@@ -96,7 +96,7 @@ public final class Arbiter {
     this.majorities = majorities;
     attendance = new Attendance(times);
     cuts = new BrokenLinks(times.healWithinNanos());
-    stopped = new StoppedNodes(times.healWithinNanos());
+    stopped = new StoppedNodes(Math.max(times.healWithinNanos(), times.leaseAndWindDownNanos()));
     roster = new Roster(table.get());
   }
 

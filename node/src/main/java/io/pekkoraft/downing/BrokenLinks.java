@@ -45,7 +45,7 @@ final class BrokenLinks {
   /**
    * Returns the nodes to expel now.
    *
-   * @param reports of the nodes that hold leases, the oldest node first
+   * @param reports of the nodes that are granted leases, the oldest node first
    * @param isStranger true of a member that has never asked for a lease
    */
   List<ClusterNode> decide(
@@ -76,8 +76,12 @@ final class BrokenLinks {
     // The nodes notice one cut at different times, so somewhat younger links belong to it too.
     List<Link> lasting = brokenFor(healWithinNanos / 2, nowNanos);
     List<ClusterNode> strangers = lasting.stream().map(Link::to).filter(isStranger).toList();
+    Set<ClusterNode> withoutLease =
+        reports.stream().filter(Report::lacksLease).map(Report::node).collect(Collectors.toSet());
     List<ClusterNode> chosen =
-        strangers.isEmpty() ? CutRule.fewest(holders, lasting, majorities.get()) : strangers;
+        strangers.isEmpty()
+            ? CutRule.fewest(holders, withoutLease, lasting, majorities.get())
+            : strangers;
     stuck = chosen.isEmpty();
     description = named(lasting);
     if (stuck) {

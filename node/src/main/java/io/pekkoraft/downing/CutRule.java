@@ -4,18 +4,22 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Chooses the fewest nodes without which all others reach each other: a minimum vertex cover of the
  * broken links, found by branch and bound. Among equally small choices it takes the one with the
  * fewest voters, and then the one with the youngest nodes.
+ *
+ * <p>Nodes that get no lease in time do no work, so any number of them goes before one that runs.
  */
 final class CutRule {
   /** The problem is NP-hard, so the search ends here with the best choice that it has found. */
   private static final int MAX_STEPS = 5_000;
 
-  private static final long NODE_COST = 1L << 44;
-  private static final long VOTER_COST = 1L << 30;
+  private static final long RUNNING_COST = 1L << 50;
+  private static final long NODE_COST = 1L << 38;
+  private static final long VOTER_COST = 1L << 26;
 
   /** The first node cannot reach the second. */
   record Link(ClusterNode from, ClusterNode to) {}
@@ -28,13 +32,18 @@ final class CutRule {
   private long bestCost = Long.MAX_VALUE;
   private int steps;
 
-  private CutRule(List<ClusterNode> nodes, Collection<Link> broken, Majorities majorities) {
+  private CutRule(
+      List<ClusterNode> nodes,
+      Set<ClusterNode> withoutLease,
+      Collection<Link> broken,
+      Majorities majorities) {
     this.nodes = nodes;
     this.majorities = majorities;
     costs = new long[nodes.size()];
     for (int i = 0; i < costs.length; i++) {
       cutFrom.add(new BitSet());
       costs[i] = NODE_COST + (majorities.isVoter(nodes.get(i)) ? VOTER_COST : 0) + costs.length - i;
+      costs[i] += withoutLease.contains(nodes.get(i)) ? 0 : RUNNING_COST;
     }
     for (Link link : broken) {
       int from = nodes.indexOf(link.from());
@@ -49,8 +58,11 @@ final class CutRule {
    * @return empty if every choice would cost a group its majority
    */
   static List<ClusterNode> fewest(
-      List<ClusterNode> nodes, Collection<Link> broken, Majorities majorities) {
-    CutRule rule = new CutRule(nodes, broken, majorities);
+      List<ClusterNode> nodes,
+      Set<ClusterNode> withoutLease,
+      Collection<Link> broken,
+      Majorities majorities) {
+    CutRule rule = new CutRule(nodes, withoutLease, broken, majorities);
     rule.search(new BitSet());
     return rule.best;
   }

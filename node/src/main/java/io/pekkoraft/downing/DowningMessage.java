@@ -18,7 +18,7 @@ public sealed interface DowningMessage {
    *
    * @param epoch the epoch of the coordination group that the node is bound to; 0 if it has none
    * @param sentNanos the send time on the node's clock
-   * @param isStopped true if it has stopped its work for lack of a lease, or has never had one
+   * @param lacksLease true if it has stopped or has long been paused, or has never had a lease
    * @param hadOutage true during a pause for which a leader would have expelled it, and for the
    *     time to reconnect after it
    * @param logDecides false while the node still has another downing provider
@@ -32,7 +32,7 @@ public sealed interface DowningMessage {
       ClusterNode node,
       long epoch,
       long sentNanos,
-      boolean isStopped,
+      boolean lacksLease,
       boolean hadOutage,
       boolean logDecides,
       boolean hasFailedMember,

@@ -184,7 +184,7 @@ public final class NodeAgent {
         self,
         epoch(),
         nowNanos,
-        state == State.STOPPED || state == State.WAITING,
+        state == State.STOPPED || state == State.WAITING || isInLongPause(nowNanos),
         isInOutage(nowNanos) || nowNanos - reconnectedByNanos < 0,
         logDecides,
         cluster.hasFailedMember(),
@@ -192,6 +192,11 @@ public final class NodeAgent {
         members.stream().map(ClusterNode::uid).toList(),
         List.copyOf(departed),
         members.stream().filter(one -> !one.equals(self) && !cluster.reaches(one)).toList());
+  }
+
+  /** With a high {@code stop-after}, a node has not stopped yet when a cut is decided. */
+  private boolean isInLongPause(long nowNanos) {
+    return state == State.PAUSED && nowNanos - untilNanos > times.healWithinNanos() / 2;
   }
 
   private boolean isInOutage(long nowNanos) {

@@ -10,11 +10,11 @@ import java.util.Map;
  * or arrive too late. Pekko may see nothing wrong with such a node, and leaves it its shards.
  */
 final class StoppedNodes {
-  private final long healWithinNanos;
+  private final long patienceNanos;
   private final Map<ClusterNode, Long> sinceNanos = new HashMap<>();
 
-  StoppedNodes(long healWithinNanos) {
-    this.healWithinNanos = healWithinNanos;
+  StoppedNodes(long patienceNanos) {
+    this.patienceNanos = patienceNanos;
   }
 
   void clear() {
@@ -28,17 +28,17 @@ final class StoppedNodes {
    */
   List<ClusterNode> overdue(List<Report> holders, Roster roster, long nowNanos) {
     List<ClusterNode> stopped =
-        holders.stream().filter(Report::isStopped).map(Report::node).toList();
+        holders.stream().filter(Report::lacksLease).map(Report::node).toList();
     if (2 * stopped.size() >= holders.size()) {
       clear(); // The leader itself may be the slow one.
       return List.of();
     }
     // A gap in a node's reports does not restart its time, because a bad link has such gaps.
     sinceNanos.keySet().removeIf(node -> !roster.isAdmitted(node));
-    holders.stream().filter(one -> !one.isStopped()).map(Report::node).forEach(sinceNanos::remove);
+    holders.stream().filter(one -> !one.lacksLease()).map(Report::node).forEach(sinceNanos::remove);
     stopped.forEach(node -> sinceNanos.putIfAbsent(node, nowNanos));
     return stopped.stream()
-        .filter(node -> nowNanos - sinceNanos.getOrDefault(node, nowNanos) >= healWithinNanos)
+        .filter(node -> nowNanos - sinceNanos.getOrDefault(node, nowNanos) >= patienceNanos)
         .toList();
   }
 }

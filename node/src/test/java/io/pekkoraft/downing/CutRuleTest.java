@@ -25,8 +25,10 @@ class CutRuleTest {
 
   @Test
   void of_two_nodes_a_voter_stays_and_otherwise_the_older_one() {
-    assertThat(CutRule.fewest(NODES, List.of(link(0, 1)), VOTERS)).containsExactly(NODES.get(0));
-    assertThat(CutRule.fewest(NODES, List.of(link(4, 5)), VOTERS)).containsExactly(NODES.get(5));
+    assertThat(CutRule.fewest(NODES, Set.of(), List.of(link(0, 1)), VOTERS))
+        .containsExactly(NODES.get(0));
+    assertThat(CutRule.fewest(NODES, Set.of(), List.of(link(4, 5)), VOTERS))
+        .containsExactly(NODES.get(5));
   }
 
   @Test
@@ -51,7 +53,7 @@ class CutRuleTest {
               .min()
               .orElse(0);
 
-      List<ClusterNode> chosen = CutRule.fewest(NODES, broken, VOTERS);
+      List<ClusterNode> chosen = CutRule.fewest(NODES, Set.of(), broken, VOTERS);
 
       assertThat(chosen).as("%s", broken).hasSize(least);
       assertThat(isSolution(chosen, broken)).isEqualTo(least > 0);
@@ -65,7 +67,7 @@ class CutRuleTest {
       List<Link> broken =
           random.ints(220, 0, 26).mapToObj(from -> link(from, random.nextInt(26, 50))).toList();
 
-      List<ClusterNode> chosen = CutRule.fewest(NODES, broken, VOTERS);
+      List<ClusterNode> chosen = CutRule.fewest(NODES, Set.of(), broken, VOTERS);
 
       assertThat(isSolution(chosen, broken)).isTrue();
       assertThat(chosen).hasSizeLessThanOrEqualTo(24);
@@ -87,7 +89,8 @@ class CutRuleTest {
             .mapToObj(i -> new Member(NodeId.of("n" + i), 1, "n" + i, i == 3))
             .toList();
     Majorities.Group group = new Majorities.Group(new Configuration(members), leader);
-    return CutRule.fewest(NODES, List.of(broken), new Majorities(List.of(group), VOTERS.running()));
+    return CutRule.fewest(
+        NODES, Set.of(), List.of(broken), new Majorities(List.of(group), VOTERS.running()));
   }
 
   private static boolean isSolution(List<ClusterNode> gone, List<Link> broken) {

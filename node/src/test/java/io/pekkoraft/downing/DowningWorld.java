@@ -19,9 +19,7 @@ import java.util.stream.Stream;
 /** One arbiter and its nodes with the default times, one clock, and a log that commits at once. */
 final class DowningWorld {
   static final long MILLI_IN_NANOS = 1_000_000;
-  private static final DowningTimes TIMES =
-      new DowningTimes(
-          500 * MILLI_IN_NANOS, 100 * MILLI_IN_NANOS, 1_000_000_000, 10_000 * MILLI_IN_NANOS, 0.1);
+  private final DowningTimes times;
 
   final class Node implements ClusterPort {
     final ClusterNode id;
@@ -36,7 +34,7 @@ final class DowningWorld {
 
     private Node(String address) {
       id = new ClusterNode(address, ++lastUid);
-      agent = new NodeAgent(id, TIMES, logDecides, this, () -> memberEpoch, now);
+      agent = new NodeAgent(id, times, logDecides, this, () -> memberEpoch, now);
     }
 
     boolean runs() {
@@ -69,9 +67,7 @@ final class DowningWorld {
 
   final CoordinationTable table = new CoordinationTable();
   long epoch = 1;
-  final Arbiter arbiter =
-      new Arbiter(
-          TIMES, () -> epoch, table::view, () -> new Majorities(group("a", "b", "c"), Set.of()));
+  final Arbiter arbiter;
   long now = Long.MAX_VALUE - 1_000_000_000; // The clock wraps around in each test.
   Leadership leadership = new Leadership(1, now, false, 400 * MILLI_IN_NANOS, now);
   boolean hasMajority = true;
@@ -82,7 +78,21 @@ final class DowningWorld {
   private long index;
 
   DowningWorld() {
-    elapse(1700); // A new group grants nothing at first.
+    this(1000);
+  }
+
+  DowningWorld(int stopAfterMillis) {
+    times =
+        new DowningTimes(
+            500 * MILLI_IN_NANOS,
+            100 * MILLI_IN_NANOS,
+            stopAfterMillis * MILLI_IN_NANOS,
+            10_000 * MILLI_IN_NANOS,
+            0.1);
+    arbiter =
+        new Arbiter(
+            times, () -> epoch, table::view, () -> new Majorities(group("a", "b", "c"), Set.of()));
+    elapse(stopAfterMillis + 700); // A new group grants nothing at first.
   }
 
   /** Starts nodes that know each other and no others. The voters are a, b and c. */

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The voters are outside the Cluster, and some nodes can still send but receive nothing. */
 class OneWayCutTest {
-  private final DowningWorld world = new DowningWorld();
+  private DowningWorld world = new DowningWorld();
 
   @Test
   void a_running_node_is_not_expelled_in_favor_of_an_older_one_without_a_lease() {
@@ -20,6 +20,13 @@ class OneWayCutTest {
   void running_nodes_are_not_expelled_in_favor_of_more_nodes_without_leases() {
     List<Node> nodes = world.cluster("v", "w", "x", "y", "z");
     assertThatSendersSurviveCut(nodes.subList(0, 2), nodes.subList(2, 5));
+  }
+
+  @Test
+  void a_running_node_is_not_expelled_in_favor_of_one_that_has_long_been_paused() {
+    world = new DowningWorld(20_000);
+    List<Node> nodes = world.cluster("x", "y");
+    assertThatSendersSurviveCut(nodes.subList(1, 2), nodes.subList(0, 1));
   }
 
   private void assertThatSendersSurviveCut(List<Node> senders, List<Node> receivers) {

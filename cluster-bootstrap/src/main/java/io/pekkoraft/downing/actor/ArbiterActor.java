@@ -90,7 +90,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
       Verdict verdict = arbiter.onReport(report, leadership, clock.monotonicNanos());
       if (verdict != null) {
         needsVoters |=
-            report.isStopped() || !report.unreachable().isEmpty() || !verdict.refusal().isEmpty();
+            report.lacksLease() || !report.unreachable().isEmpty() || !verdict.refusal().isEmpty();
         String actor = envelope.relayed() ? settings.arbiterName() : settings.agentName();
         sender.send(envelope.from(), actor, envelope.relayed(), verdict);
       }

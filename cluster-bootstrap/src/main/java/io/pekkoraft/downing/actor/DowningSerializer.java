@@ -40,7 +40,7 @@ public final class DowningSerializer extends FrameSerializer {
     if (envelope.message() instanceof Report report) {
       output.writeByte(REPORT);
       output.writeLong(report.sentNanos());
-      Fields.writeBoolean(output, report.isStopped());
+      Fields.writeBoolean(output, report.lacksLease());
       Fields.writeBoolean(output, report.hadOutage());
       Fields.writeBoolean(output, report.logDecides());
       Fields.writeBoolean(output, report.hasFailedMember());
