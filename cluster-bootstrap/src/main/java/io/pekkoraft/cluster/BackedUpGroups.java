@@ -7,6 +7,7 @@ import io.pekkoraft.cluster.directory.GroupDirectory;
 import io.pekkoraft.cluster.directory.LocalDirectory;
 import io.pekkoraft.cluster.recovery.FormedGroups;
 import io.pekkoraft.cluster.recovery.RecoveredGroup;
+import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
@@ -69,8 +70,9 @@ public final class BackedUpGroups {
    * @param paths backup files, one for each group, or directories. From a directory, the intact
    *     backup with the most entries is chosen for each group
    * @param unusable receives the reason for each file in a directory that is skipped
-   * @throws OperatorException if a named file cannot be used, if there is no backup, or if a
-   *     directory has backups of different groups with the same name
+   * @throws OperatorException if a named file cannot be used, if there is no backup, if a directory
+   *     lacks a partition of the journal, or if a directory has backups of different groups with
+   *     the same name
    */
   public static BackedUpGroups of(List<Path> paths, Consumer<String> unusable) throws IOException {
     Map<String, StoredBackup> groups = new TreeMap<>();
@@ -92,6 +94,12 @@ public final class BackedUpGroups {
           clusters.isEmpty()
               ? "there is no whole backup (*" + StoredBackup.SUFFIX + ") in " + paths
               : "these are backups of several clusters: " + clusters);
+    }
+    List<String> missing = Partitioning.missingBeside(groups.keySet());
+    if (!missing.isEmpty() && paths.stream().anyMatch(Files::isDirectory)) {
+      throw OperatorException.refused(
+          "there is no whole backup of the partitions %s, whose entities would have no history. To restore without them, name the files of the others"
+              .formatted(missing));
     }
     return new BackedUpGroups(groups);
   }
@@ -204,6 +212,10 @@ public final class BackedUpGroups {
                   version == 1 ? "" : ", version " + version + " of its state machine",
                   backup.file()));
     }
+    Partitioning.missingBeside(groups.keySet())
+        .forEach(
+            group ->
+                lines.add("lost: all of the partition '" + group + "', which has no backup here"));
     return lines;
   }
 

@@ -7,6 +7,7 @@ import io.pekkoraft.cluster.recovery.LostGroup;
 import io.pekkoraft.cluster.recovery.RecoveredGroup;
 import io.pekkoraft.cluster.recovery.Survivor;
 import io.pekkoraft.cluster.recovery.Survivor.Part;
+import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.StoreDirectories;
@@ -118,7 +119,12 @@ public final class LostMajority implements AutoCloseable {
 
   /** What is left of each group, and what may be lost, line by line. */
   public List<String> describe() {
-    return groups.stream().flatMap(group -> group.describe().stream()).toList();
+    List<String> lines = new ArrayList<>();
+    groups.forEach(group -> lines.addAll(group.describe()));
+    for (String group : Partitioning.missingBeside(groups.stream().map(LostGroup::name).toList())) {
+      lines.add("lost: all of the partition '" + group + "'. Name a directory that has it too");
+    }
+    return lines;
   }
 
   /** The process with which the groups are recovered. */

@@ -104,7 +104,7 @@ public final class RaftProjection<O, E> {
 
   /** Reads the stored offset, which is empty until the projection has stored one. */
   public CompletionStage<Optional<O>> storedOffset(ActorSystem<?> system) {
-    return new OffsetRecord<O>(system, plan.id()).load();
+    return new OffsetRecord<O>(system, plan).load();
   }
 
   /**
@@ -113,13 +113,13 @@ public final class RaftProjection<O, E> {
    */
   public CompletionStage<Done> updateOffset(ActorSystem<?> system, O offset) {
     Objects.requireNonNull(offset, "offset");
-    OffsetRecord<O> record = new OffsetRecord<>(system, plan.id());
+    OffsetRecord<O> record = new OffsetRecord<>(system, plan);
     return record.load().thenCompose(old -> record.save(offset));
   }
 
   /** Like {@link #updateOffset}, but the projection starts again with the first envelope. */
   public CompletionStage<Done> clearOffset(ActorSystem<?> system) {
-    OffsetRecord<O> record = new OffsetRecord<>(system, plan.id());
+    OffsetRecord<O> record = new OffsetRecord<>(system, plan);
     return record.load().thenCompose(old -> record.clear());
   }
 }

@@ -69,6 +69,20 @@ final class Catalog {
           IdleWorkload.kind("a rarely used group", 1, Group.RARELY_USED, 8_000),
           IdleWorkload.kind("a lightly used group", 0.7, Group.LIGHTLY_USED, 2_000));
 
+  /** The first seed whose journal has partitions. */
+  static final long FIRST_PARTITION_SEED = 60_001;
+
+  static final Workload.Kind PARTITIONED_ENTITIES =
+      new Workload.Kind("entities in partitions", 1, Group.JOURNAL, EntityWorkload::new);
+
+  static final List<Workload.Kind> PARTITION_WORKLOADS =
+      Stream.concat(
+              Stream.of(PARTITIONED_ENTITIES),
+              Stream.of(JOURNAL_WORKLOADS, STATE_WORKLOADS)
+                  .flatMap(List::stream)
+                  .filter(kind -> !kind.name().equals("entities")))
+          .toList();
+
   /**
    * The workloads of each range of seeds, by its first seed. A range ends where the next begins.
    */
@@ -81,6 +95,7 @@ final class Catalog {
     RANGES.put(FIRST_STATE_SEED, besideLedger(STATE_WORKLOADS));
     RANGES.put(DowningWorkload.FIRST_SEED, besideAll(List.of(DowningWorkload.KIND)));
     RANGES.put(FIRST_SLEEP_SEED, besideLedger(IDLE_WORKLOADS));
+    RANGES.put(FIRST_PARTITION_SEED, besideLedger(PARTITION_WORKLOADS));
   }
 
   static final String LARGE_LEDGER = "large ledger";

@@ -37,15 +37,16 @@ final class EntityWorkload implements Workload {
     return Duration.ofSeconds(mix.stream("request timeout").nextBoolean() ? 2 : 10);
   }
 
-  static String ownId(Node node) {
-    return EntityInstance.TYPE + "|" + node;
+  /** Ids that differ only in their last character would be in one partition. */
+  static String ownId(Mix mix, Node node) {
+    return EntityInstance.TYPE + "|" + node + (mix.hasPartitions() ? "'s own account" : "");
   }
 
   @Override
   public void start(AppProcess process) {
     process.node.machine.setTimeOfDayError(Duration.ofHours(run.random.nextInt(-1, 2)));
     process.expect(Group.JOURNAL, KIND);
-    var own = new EntityInstance.Kind(ownId(process.node), run.chance(0.3), false);
+    var own = new EntityInstance.Kind(ownId(run.mix, process.node), run.chance(0.3), false);
     process.every(250, new Slot(process, own, began -> process.served(KIND, began))::act);
     for (EntityInstance.Kind kind : CONTESTED) {
       process.every(150, new Slot(process, kind, at -> served.merge(kind, at, Math::max))::act);

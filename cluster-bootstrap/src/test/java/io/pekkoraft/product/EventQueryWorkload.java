@@ -75,7 +75,7 @@ final class EventQueryWorkload implements Workload {
     Reader(AppProcess process) {
       this.process = process;
       journal = RaftReadJournal.get(process.system);
-      firstSlice = firstSliceOfHalf(EntityWorkload.ownId(process.node));
+      firstSlice = firstSliceOfHalf(EntityWorkload.ownId(run.mix, process.node));
     }
 
     private int firstSliceOfHalf(String id) {

@@ -1,5 +1,7 @@
 package io.pekkoraft.product;
 
+import java.util.List;
+
 /** The Raft groups that the application may have. */
 enum Group {
   /** Runs the application's own state machine, {@link Ledger}. */
@@ -10,10 +12,17 @@ enum Group {
   REPLICATED("replicated"),
   /** The replicated journal of Pekko Persistence. */
   JOURNAL("journal"),
+  /** These four take the place of {@link #JOURNAL} if it has partitions. */
+  PARTITION_0("journal-0-of-4"),
+  PARTITION_1("journal-1-of-4"),
+  PARTITION_2("journal-2-of-4"),
+  PARTITION_3("journal-3-of-4"),
   /** This and the next two run an {@link IdleWorkload}. */
   UNUSED("unused"),
   RARELY_USED("rarely-used"),
   LIGHTLY_USED("lightly-used");
+
+  static final List<Group> PARTITIONS = List.of(PARTITION_0, PARTITION_1, PARTITION_2, PARTITION_3);
 
   final String id;
 

@@ -76,7 +76,17 @@ final class Mix {
             .filter(
                 one -> draws(one.name(), 0.5) || (hasLargeLedger && one == Feature.DURABLE_STATE))
             .toList();
-    groups = workloads.stream().map(Workload.Kind::group).distinct().sorted().toList();
+    groups =
+        workloads.stream()
+            .map(Workload.Kind::group)
+            .flatMap(
+                group ->
+                    group == Group.JOURNAL && hasPartitions()
+                        ? Group.PARTITIONS.stream()
+                        : Stream.of(group))
+            .distinct()
+            .sorted()
+            .toList();
     faults = Catalog.FAULTS.stream().filter(one -> draws(one.name(), 0.6)).toList();
     for (int round = 0; round < ROUNDS; round++) {
       addRound(Catalog.OPERATIONS);
@@ -113,6 +123,10 @@ final class Mix {
 
   boolean has(Feature feature) {
     return features.contains(feature);
+  }
+
+  boolean hasPartitions() {
+    return workloads.contains(Catalog.PARTITIONED_ENTITIES);
   }
 
   boolean hasSleep() {

@@ -44,17 +44,19 @@ final class NodeConfig {
   }
 
   private static String ofJournal(Mix mix) {
-    if (!mix.groups.contains(Group.JOURNAL)) {
+    if (!mix.groups.contains(Group.JOURNAL) && !mix.hasPartitions()) {
       return "";
     }
     return """
     pekko.persistence.journal.plugin = pekko-raft.journal.events
     pekko.persistence.snapshot-store.plugin = pekko-raft.journal.snapshots
     pekko.persistence.state.plugin = pekko-raft.journal.state
-    pekko-raft.journal { enabled = on, query.page-size = 8 }
+    pekko-raft.journal { enabled = on, partitions = %d, query.page-size = 8 }
     pekko-raft.request-timeout = %d ms
     """
-        .formatted(EntityWorkload.requestTimeout(mix).toMillis());
+        .formatted(
+            mix.hasPartitions() ? Group.PARTITIONS.size() : 1,
+            EntityWorkload.requestTimeout(mix).toMillis());
   }
 
   private String ofMix(Mix mix) {

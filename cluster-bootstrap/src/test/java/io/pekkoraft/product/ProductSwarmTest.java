@@ -84,6 +84,14 @@ class ProductSwarmTest {
   }
 
   @Test
+  @Tag("sweep")
+  void a_journal_with_partitions_keeps_all_promises() throws Exception {
+    Sweep sweep = Sweep.of(Catalog.FIRST_PARTITION_SEED, 1, THREADS, false);
+    sweep.requirePassed();
+    assertThat(sweep.counts()).containsKey(Catalog.PARTITIONED_ENTITIES.name());
+  }
+
+  @Test
   @Tag("extended")
   @Timeout(value = 12, unit = TimeUnit.HOURS) // the number of seeds is an option
   void many_seeds_keep_all_promises_and_reach_every_situation() throws Exception {

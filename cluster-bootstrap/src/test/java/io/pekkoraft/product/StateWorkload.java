@@ -34,7 +34,11 @@ final class StateWorkload implements Workload {
   }
 
   private String ownId(AppProcess process) {
-    return StateInstance.TYPE + "|" + process.node + run.now() / 8_000_000_000L;
+    return StateInstance.TYPE
+        + "|"
+        + process.node
+        + run.now() / 8_000_000_000L
+        + (run.mix.hasPartitions() ? " in some partition" : "");
   }
 
   @Override

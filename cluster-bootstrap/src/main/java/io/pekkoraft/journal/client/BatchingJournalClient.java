@@ -18,6 +18,7 @@ import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.StampedId;
+import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.Arrays;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class BatchingJournalClient implements JournalClient {
   private final ChangeSender sender;
   private final PageReader reader;
   private final NewsWatch news;
+  private final CloseSender closes;
 
   /**
    * Creates a client, which sends nothing until it is used.
@@ -64,6 +66,7 @@ public final class BatchingJournalClient implements JournalClient {
     this.reader = new PageReader(link);
     // The reads of a quiet journal's watch time out, which must not count as failures.
     this.news = new NewsWatch(link, new PageReader(link));
+    this.closes = new CloseSender(link, sender);
   }
 
   @Override
@@ -239,6 +242,11 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletableFuture<Void> awaitNews(long index, long epoch) {
     return news.await(index, epoch);
+  }
+
+  @Override
+  public CompletableFuture<Void> passStamp(long stamp) {
+    return closes.close(Stamps.micros(stamp));
   }
 
   @Override

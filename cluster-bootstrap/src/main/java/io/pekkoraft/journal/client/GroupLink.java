@@ -3,6 +3,7 @@ package io.pekkoraft.journal.client;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,8 +91,11 @@ final class GroupLink {
   }
 
   String noAnswer(@Nullable Outcome last) {
-    return "The journal did not answer within %d ms%s. Check that a majority of its members runs."
-        .formatted(timeout.toMillis(), last == null ? "" : " (" + last + ")");
+    return "The journal did not answer within %d ms%s. Check that a majority of its members runs%s."
+        .formatted(
+            timeout.toMillis(),
+            last == null ? "" : " (" + last + ")",
+            group.epoch() == 0 ? ", and has the same " + Partitioning.SETTING : "");
   }
 
   static JournalRequestException closedFailure(boolean mayBeDone) {

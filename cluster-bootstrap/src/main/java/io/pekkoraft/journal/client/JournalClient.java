@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Reads and writes the replicated journal. An actor system has one client, which is thread-safe.
+ * Reads and writes one partition of the replicated journal. It is thread-safe.
  *
  * <p>Every request is retried through elections until its deadline, and takes effect at most once.
  * A stage fails with a {@link JournalRequestException}, also for an invalid argument. Callbacks
@@ -122,6 +122,12 @@ public interface JournalClient extends AutoCloseable {
    *     you no longer wait
    */
   CompletableFuture<Void> awaitNews(long index, long epoch);
+
+  /**
+   * Makes sure that all later stamps of the partition lie after this one. A read with {@link
+   * #seenSoFar} then includes all items up to it. Calls share their commands.
+   */
+  CompletableFuture<Void> passStamp(long stamp);
 
   /** Sends an operation of an import or an export. Those with the same id keep their order. */
   CompletionStage<Void> migrate(MigrationOperation operation);

@@ -1,8 +1,15 @@
 package io.pekkoraft.journal.client;
 
 import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.journal.protocol.FieldInput;
+import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.Partitioning;
+import io.pekkoraft.time.TimeAndChance;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** A process's clients of all partitions of the journal. Thread-safe. */
@@ -22,8 +29,14 @@ public final class JournalClients implements AutoCloseable {
       List<RaftClient> groups,
       JournalClientSettings settings) {
     this.partitioning = partitioning;
+    Map<String, RaftClient> byName = new LinkedHashMap<>();
+    for (int i = 0; i < groups.size(); i++) {
+      byName.put(partitioning.group(i), groups.get(i));
+    }
+    TimeAndChance time = TimeAndChance.of(system);
     this.clients =
         groups.stream()
+            .map(group -> groups.size() == 1 ? group : new AlignedPartition(group, byName, time))
             .<JournalClient>map(group -> new BatchingJournalClient(system, group, settings))
             .toList();
   }
@@ -38,12 +51,21 @@ public final class JournalClients implements AutoCloseable {
     return clients;
   }
 
-  /** Returns the client of a journal that has one partition. */
-  public JournalClient only() {
-    if (clients.size() > 1) {
-      throw new IllegalStateException("this needs " + Partitioning.SETTING + " = 1");
+  /** Returns the clients of the partitions that store an inclusive range of slices. */
+  public List<JournalClient> ofSlices(int minSlice, int maxSlice) {
+    return clients.subList(partitioning.ofSlice(minSlice), partitioning.ofSlice(maxSlice) + 1);
+  }
+
+  /** Reads the highest stamp that any partition has reached. The reads are linearizable. */
+  public CompletionStage<Long> lastStamp() {
+    CompletionStage<Long> highest = CompletableFuture.completedFuture(0L);
+    for (JournalClient client : clients) {
+      highest =
+          highest.thenCombine(
+              client.read(new PageQuery.LastStamp(), FieldInput::getByte),
+              (others, page) -> Math.max(others, page.last()));
     }
-    return clients.get(0);
+    return highest;
   }
 
   @Override

@@ -17,7 +17,8 @@ final class PendingChange {
     EVENTS,
     DELETION,
     SNAPSHOTS,
-    STATE
+    STATE,
+    CLOCK
   }
 
   record Lane(Kind kind, String persistenceId) {}

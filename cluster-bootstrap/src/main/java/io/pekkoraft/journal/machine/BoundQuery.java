@@ -14,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param maxKeys how many keys the query looks at
  */
 record BoundQuery(
-    PageQuery query, StoreView store, long lastStamp, @Nullable EntityHead cachedHead, int maxKeys)
+    PageQuery query,
+    StoreView store,
+    long lastStamp,
+    long lastEpoch,
+    @Nullable EntityHead cachedHead,
+    int maxKeys)
     implements SlowQueries.Captured {
   /** The writes of the last second are almost always still in memory. */
   private static final long RECENT_STAMPS = Stamps.of(1_000_000, 0);
@@ -31,7 +36,7 @@ record BoundQuery(
     } else if (query instanceof PageQuery.IdsAfter ids) {
       return isOld(ids.window());
     }
-    return !(query instanceof PageQuery.LastStamp);
+    return !(query instanceof PageQuery.LastStamp || query instanceof PageQuery.LastEpoch);
   }
 
   private boolean isOld(PageQuery.Window window) {
@@ -61,6 +66,8 @@ record BoundQuery(
       return EntitySnapshotTable.snapshotOf(store, maxKeys, ofId);
     } else if (query instanceof PageQuery.PartOf part) {
       return UploadTable.partOf(store, part);
+    } else if (query instanceof PageQuery.LastEpoch) {
+      return new PageBuilder(0, 0).encode(lastEpoch);
     }
     return new PageBuilder(0, 0).encode(lastStamp);
   }

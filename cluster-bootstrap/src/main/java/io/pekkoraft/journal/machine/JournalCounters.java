@@ -48,6 +48,17 @@ final class JournalCounters {
     }
   }
 
+  /** Moves the clock to that of another partition, unless it is there already. */
+  void close(long otherMicros) {
+    long step = Math.max(0, otherMicros - micros);
+    micros += step;
+    leadMicros += step;
+  }
+
+  long epoch() {
+    return epoch;
+  }
+
   long nextStamp(int slice) {
     return Stamps.of(++micros, slice);
   }

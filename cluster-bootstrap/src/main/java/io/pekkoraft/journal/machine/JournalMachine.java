@@ -131,6 +131,9 @@ public final class JournalMachine
       JournalBatch batch, JournalOperation operation, DeletionBudget budget) {
     if (operation instanceof MigrationOperation ofMigration) {
       return migration.apply(batch.bootId(), ofMigration);
+    } else if (operation instanceof JournalOperation.Close close) {
+      counters.close(close.micros());
+      return OperationResult.DONE;
     } else if (!migration.admits(batch.bootId())) {
       return MigrationWrites.LOCKED;
     } else if (operation instanceof JournalOperation.Append write) {
@@ -180,7 +183,7 @@ public final class JournalMachine
   private BoundQuery bind(PageQuery query, StoreView view) {
     EntityHead head =
         query instanceof PageQuery.EventsOf ofId ? heads.copyIfCached(ofId.persistenceId()) : null;
-    return new BoundQuery(query, view, counters.lastStamp(), head, scannedKeys);
+    return new BoundQuery(query, view, counters.lastStamp(), counters.epoch(), head, scannedKeys);
   }
 
   @Override

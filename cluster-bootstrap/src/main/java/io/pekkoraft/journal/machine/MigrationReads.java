@@ -35,7 +35,8 @@ final class MigrationReads {
     boolean isHarmless =
         query instanceof PageQuery.SnapshotOf
             || query instanceof PageQuery.PartOf
-            || query instanceof PageQuery.LastStamp;
+            || query instanceof PageQuery.LastStamp
+            || query instanceof PageQuery.LastEpoch;
     if (!isHarmless && lock(store).mode() == MigrationLock.Mode.IMPORT) {
       throw new IllegalArgumentException(
           "an import has not finished. Start the application after it has");

@@ -3,12 +3,9 @@ package io.pekkoraft.journal.migration;
 import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.JournalMigration;
-import io.pekkoraft.journal.client.JournalClient;
-import io.pekkoraft.journal.client.JournalRequestException;
-import io.pekkoraft.journal.plugin.ScalaFutures;
+import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.MigrationLock.Mode;
-import io.pekkoraft.journal.protocol.MigrationOperation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -28,15 +25,17 @@ public final class MigrationRun implements AutoCloseable {
   /** One kind of data, in the replicated journal and in the other plug-in. */
   private record Part(String name, Items own, OtherStore other) {}
 
-  private final JournalClient client;
+  private final JournalClients clients;
+  private final PartitionLocks locks;
   private final RaftReader raft;
   private final Set<String> notes = new LinkedHashSet<>();
   private final Map<Class<?>, Long> copied = new HashMap<>();
   private MigrationLock lock = MigrationLock.INITIAL;
 
   public MigrationRun(ActorSystem<?> system) {
-    this.client = JournalGroup.of(system).separateClients().only();
-    this.raft = new RaftReader(client);
+    this.clients = JournalGroup.of(system).separateClients();
+    this.locks = new PartitionLocks(clients.all());
+    this.raft = new RaftReader(clients);
   }
 
   public JournalMigration.Report importAll(MigrationPlan plan) {
@@ -45,7 +44,7 @@ public final class MigrationRun implements AutoCloseable {
       readLock(Mode.IMPORT, plan);
       changeLock(Mode.IMPORT, plan.plugins());
       for (Part part : parts) {
-        new RaftWriter(client).write(copying(plan, part, part.other));
+        new RaftWriter(clients).write(copying(plan, part, part.other));
         if (part.other instanceof PluginEvents || part.other instanceof PluginStates) {
           notes.add(
               "The "
@@ -101,7 +100,7 @@ public final class MigrationRun implements AutoCloseable {
   }
 
   public void unlock() {
-    lock = raft.lock();
+    lock = locks.read();
     if (lock.mode() == Mode.IMPORT) {
       throw OperatorException.refused(
           "an import has not finished, so the journal is incomplete. Run the import again, or"
@@ -136,7 +135,7 @@ public final class MigrationRun implements AutoCloseable {
   }
 
   private void readLock(Mode wanted, MigrationPlan plan) {
-    lock = raft.lock();
+    lock = locks.read();
     boolean continues =
         lock.mode() == wanted && (lock.other().isEmpty() || lock.other().equals(plan.plugins()));
     if (lock.mode() != Mode.OPEN && !continues) {
@@ -152,22 +151,7 @@ public final class MigrationRun implements AutoCloseable {
   }
 
   private void changeLock(Mode mode, String other) {
-    var changed = client.migrate(new MigrationOperation.ChangeLock(lock.generation(), mode, other));
-    String action = "change the journal's lock";
-    if (Blocking.await(
-        action, changed.handle((done, failure) -> failure != null && isConflict(failure)))) {
-      throw OperatorException.refused(
-          "the replicated journal has been used, by an application or by an import that has"
-              + " finished. An import needs members that have started with empty data"
-              + " directories.");
-    }
-    Blocking.await(action, changed);
-    lock = new MigrationLock(mode, lock.generation() + 1, 0, other);
-  }
-
-  private static boolean isConflict(Throwable failure) {
-    return ScalaFutures.cause(failure) instanceof JournalRequestException refusal
-        && refusal.reason() == JournalRequestException.Reason.CONFLICT;
+    lock = locks.change(mode, other);
   }
 
   private void lockForEmptyTarget(List<Part> parts) {
@@ -305,6 +289,6 @@ public final class MigrationRun implements AutoCloseable {
 
   @Override
   public void close() {
-    client.close();
+    clients.close();
   }
 }

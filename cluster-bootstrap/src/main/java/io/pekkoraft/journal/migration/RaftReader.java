@@ -1,10 +1,10 @@
 package io.pekkoraft.journal.migration;
 
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalPage;
-import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.PageQuery.Table;
 import io.pekkoraft.journal.protocol.ScannedId;
@@ -12,8 +12,10 @@ import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.Stamps;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -30,14 +32,13 @@ final class RaftReader {
   /** Reading in the order of the stamps keeps a page for each entity type in the heap. */
   private static final int MOST_TYPES = 256;
 
-  private final JournalClient client;
+  /** The partitions divide the page of an entity type among them. */
+  private static final int PAGE_EVENTS = 256;
 
-  RaftReader(JournalClient client) {
-    this.client = client;
-  }
+  private final JournalClients clients;
 
-  MigrationLock lock() {
-    return page(new PageQuery.LockState(), MigrationLock::read).items().get(0);
+  RaftReader(JournalClients clients) {
+    this.clients = clients;
   }
 
   /** The events come id by id, and then the highest numbers whose events are deleted. */
@@ -77,7 +78,9 @@ final class RaftReader {
           }
         };
     for (String type : types) {
-      advance.accept(items(ofType(type, 0), page -> ofType(type, page.next())));
+      for (JournalClient client : clients.all()) {
+        advance.accept(items(ofType(client, type, 0), page -> ofType(client, type, page.next())));
+      }
     }
     while (!cursors.isEmpty()) {
       Cursor oldest = cursors.remove();
@@ -86,11 +89,12 @@ final class RaftReader {
     }
   }
 
-  private JournalPage<StampedEvent> ofType(String type, long after) {
+  private JournalPage<StampedEvent> ofType(JournalClient client, String type, long after) {
     StampSelection all = StampSelection.slices(type, 0, Stamps.SLICES - 1);
     return page(
+        client,
         new PageQuery.EventsAfter(
-            all, new PageQuery.Window(after, Long.MAX_VALUE, Integer.MAX_VALUE)),
+            all, new PageQuery.Window(after, Long.MAX_VALUE, PAGE_EVENTS / clients.all().size())),
         StampedEvent::read);
   }
 
@@ -105,7 +109,7 @@ final class RaftReader {
   void snapshots(Consumer<Item> receiver) {
     for (ScannedId found : numbers(Table.SNAPSHOTS)) {
       String id = found.persistenceId();
-      var loaded = client.loadSnapshot(id, SnapshotCriteria.exactly(found.sequenceNr()));
+      var loaded = clients.of(id).loadSnapshot(id, SnapshotCriteria.exactly(found.sequenceNr()));
       receiver.accept(
           new Item.Snapshot(id, Blocking.await(ACTION, loaded).orElseThrow().snapshot()));
     }
@@ -137,15 +141,45 @@ final class RaftReader {
   private <T> Iterable<T> scan(
       Table table, Function<FieldInput, T> item, Function<T, String> id, Function<T, Long> number) {
     return () ->
-        items(
-            page(new PageQuery.Scan(table, "", 0), item),
-            page -> {
-              T last = page.items().get(page.items().size() - 1);
-              return page(new PageQuery.Scan(table, id.apply(last), number.apply(last)), item);
-            });
+        inEachPartition(
+            client ->
+                items(
+                    page(client, new PageQuery.Scan(table, "", 0), item),
+                    page -> {
+                      T last = page.items().get(page.items().size() - 1);
+                      return page(
+                          client,
+                          new PageQuery.Scan(table, id.apply(last), number.apply(last)),
+                          item);
+                    }));
   }
 
-  private <T> JournalPage<T> page(PageQuery query, Function<FieldInput, T> item) {
+  /** The iterator of a flattened stream would load a whole partition into the heap. */
+  private <T> Iterator<T> inEachPartition(Function<JournalClient, Iterator<T>> read) {
+    Iterator<JournalClient> partitions = clients.all().iterator();
+    return new Iterator<>() {
+      private Iterator<T> items = Collections.emptyIterator();
+
+      @Override
+      public boolean hasNext() {
+        while (!items.hasNext() && partitions.hasNext()) {
+          items = read.apply(partitions.next());
+        }
+        return items.hasNext();
+      }
+
+      @Override
+      public T next() {
+        if (!hasNext()) {
+          throw new NoSuchElementException();
+        }
+        return items.next();
+      }
+    };
+  }
+
+  private static <T> JournalPage<T> page(
+      JournalClient client, PageQuery query, Function<FieldInput, T> item) {
     return Blocking.await(ACTION, client.read(query, item));
   }
 

@@ -1,10 +1,13 @@
 package io.pekkoraft.journal.migration;
 
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.protocol.MigrationOperation;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -14,14 +17,14 @@ final class RaftWriter {
 
   private record Sent(String name, CompletionStage<Void> stored) {}
 
-  private final JournalClient client;
+  private final JournalClients clients;
   private final List<StampedEvent> events = new ArrayList<>();
   private final List<Sent> sent = new ArrayList<>();
   private long eventBytes;
   private long sentBytes;
 
-  RaftWriter(JournalClient client) {
-    this.client = client;
+  RaftWriter(JournalClients clients) {
+    this.clients = clients;
   }
 
   void write(Items items) {
@@ -44,14 +47,15 @@ final class RaftWriter {
       send(
           item,
           () ->
-              client.migrate(
-                  new MigrationOperation.ImportHighest(highest.id(), highest.sequenceNr())));
+              clients
+                  .of(highest.id())
+                  .migrate(
+                      new MigrationOperation.ImportHighest(highest.id(), highest.sequenceNr())));
     } else if (item instanceof Item.Snapshot snapshot) {
-      send(item, () -> client.saveSnapshot(snapshot.id(), snapshot.snapshot()));
+      send(item, () -> clients.of(snapshot.id()).saveSnapshot(snapshot.id(), snapshot.snapshot()));
     } else {
-      send(
-          item,
-          () -> client.migrate(new MigrationOperation.ImportState(((Item.State) item).state())));
+      var state = new MigrationOperation.ImportState(((Item.State) item).state());
+      send(item, () -> clients.of(state.persistenceId()).migrate(state));
     }
   }
 
@@ -59,7 +63,7 @@ final class RaftWriter {
   private void gather(StampedEvent event) {
     long bytes =
         event.event().sizeBound() + new MigrationOperation.ImportEvents(List.of(event)).keyBytes();
-    if (eventBytes + bytes > Math.min(BYTES, client.maxWriteBytes())) {
+    if (eventBytes + bytes > Math.min(BYTES, clients.of(event.persistenceId()).maxWriteBytes())) {
       sendEvents();
     }
     events.add(event);
@@ -70,9 +74,17 @@ final class RaftWriter {
   private void sendEvents() {
     if (!events.isEmpty()) {
       awaitSent();
-      String name = new Item.Event(events.get(0)).name();
-      sent.add(
-          new Sent(name, client.migrate(new MigrationOperation.ImportEvents(List.copyOf(events)))));
+      Map<JournalClient, List<StampedEvent>> byPartition = new LinkedHashMap<>();
+      for (StampedEvent event : events) {
+        byPartition
+            .computeIfAbsent(clients.of(event.persistenceId()), first -> new ArrayList<>())
+            .add(event);
+      }
+      byPartition.forEach(
+          (client, own) -> {
+            String name = new Item.Event(own.get(0)).name();
+            sent.add(new Sent(name, client.migrate(new MigrationOperation.ImportEvents(own))));
+          });
       sentBytes = eventBytes;
       events.clear();
       eventBytes = 0;

@@ -4,10 +4,12 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.protocol.JournalPage;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -22,16 +24,18 @@ import org.apache.pekko.projection.ProjectionId;
  */
 public final class OffsetRecord<O> {
   private static final String ENTITY_TYPE = "pekko-raft-projection";
+  static final CompletionStage<Void> NOTHING_TO_DO = CompletableFuture.completedFuture(null);
 
   private final DurableStateUpdateStore<O> store;
   private final String persistenceId;
   private final JournalClient client;
+  private final Optional<SourceClock> sourceClock;
   private volatile long revision;
   private volatile long epoch;
 
   @SuppressWarnings("unchecked") // The store holds objects of any type.
-  public OffsetRecord(ActorSystem<?> system, ProjectionId id) {
-    this.client = JournalGroup.of(system).clients().only();
+  public OffsetRecord(ActorSystem<?> system, ProjectionPlan<O, ?> plan) {
+    ProjectionId id = plan.id();
     this.store =
         DurableStateStoreRegistry.get(system)
             .getDurableStateStoreFor(DurableStateUpdateStore.class, RaftJournal.STATE_PLUGIN_ID);
@@ -39,10 +43,16 @@ public final class OffsetRecord<O> {
     this.persistenceId =
         String.join(
             "|", ENTITY_TYPE, URLEncoder.encode(id.name(), StandardCharsets.UTF_8), id.key());
+    JournalClients clients = JournalGroup.of(system).clients();
+    this.client = clients.of(persistenceId);
+    this.sourceClock = SourceClock.of(plan.source(), clients, client);
   }
 
   public CompletionStage<Optional<O>> load() {
-    return readEpoch(ReadConsistency.linearizable())
+    return sourceClock
+        .map(SourceClock::begin)
+        .orElse(NOTHING_TO_DO)
+        .thenCompose(begun -> readEpoch(ReadConsistency.linearizable()))
         .thenCompose(
             present -> {
               epoch = present;
@@ -57,14 +67,13 @@ public final class OffsetRecord<O> {
 
   public CompletionStage<Done> save(O offset) {
     long next = revision + 1;
-    return readEpoch(client.seenSoFar())
+    return sourceClock
+        .map(clock -> clock.pass(offset))
+        .orElse(NOTHING_TO_DO)
+        .thenCompose(passed -> readEpoch(client.seenSoFar()))
         .thenCompose(
             present -> {
-              if (present != epoch) {
-                throw new IllegalStateException(
-                    "the offset is not stored, because the journal was recovered, restored or"
-                        + " formed again, and may have lost its event");
-              }
+              requireEpoch(present, epoch);
               return store.upsertObject(persistenceId, next, offset, "");
             })
         .thenApply(done -> reached(next));
@@ -73,6 +82,14 @@ public final class OffsetRecord<O> {
   public CompletionStage<Done> clear() {
     long next = revision + 1;
     return store.deleteObject(persistenceId, next).thenApply(done -> reached(next));
+  }
+
+  static void requireEpoch(long present, long epoch) {
+    if (present != epoch) {
+      throw new IllegalStateException(
+          "the offset is not stored, because the journal was recovered, restored or"
+              + " formed again, and may have lost its event");
+    }
   }
 
   private CompletionStage<Long> readEpoch(ReadConsistency consistency) {

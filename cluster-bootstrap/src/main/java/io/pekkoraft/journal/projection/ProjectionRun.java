@@ -47,7 +47,7 @@ final class ProjectionRun<O, E> {
     this.provider = plan.source();
     this.handler = handler;
     this.saving = saving;
-    this.record = new OffsetRecord<>(system, plan.id());
+    this.record = new OffsetRecord<>(system, plan);
   }
 
   /** Completes with the first failure, if there was one, when the handler is no longer in use. */

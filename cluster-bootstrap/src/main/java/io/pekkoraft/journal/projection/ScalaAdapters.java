@@ -3,6 +3,7 @@ package io.pekkoraft.journal.projection;
 import static scala.jdk.javaapi.FutureConverters.asJava;
 import static scala.jdk.javaapi.FutureConverters.asScala;
 
+import io.pekkoraft.journal.protocol.Stamps;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -10,6 +11,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.projection.BySlicesSourceProvider;
 import org.apache.pekko.projection.javadsl.ActorHandler;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.apache.pekko.projection.javadsl.SourceProvider;
@@ -29,7 +31,19 @@ public final class ScalaAdapters {
         || provider instanceof MergeableOffsetSourceProvider) {
       throw ProjectionPlan.unsupported(provider);
     }
-    return new SourceProvider<>() {
+    class Adapted extends SourceProvider<O, E> implements BySlicesSourceProvider {
+      @Override
+      public int minSlice() {
+        return provider instanceof BySlicesSourceProvider range ? range.minSlice() : 0;
+      }
+
+      @Override
+      public int maxSlice() {
+        return provider instanceof BySlicesSourceProvider range
+            ? range.maxSlice()
+            : Stamps.SLICES - 1;
+      }
+
       @Override
       public CompletionStage<Source<E, NotUsed>> source(
           Supplier<CompletionStage<Optional<O>>> offset) {
@@ -47,7 +61,8 @@ public final class ScalaAdapters {
       public long extractCreationTime(E envelope) {
         return provider.extractCreationTime(envelope);
       }
-    };
+    }
+    return new Adapted();
   }
 
   public static <E> Handler<E> handler(org.apache.pekko.projection.scaladsl.Handler<E> handler) {

@@ -17,6 +17,7 @@ public sealed interface JournalOperation
         JournalOperation.SaveSnapshot,
         JournalOperation.DeleteSnapshots,
         JournalOperation.PutState,
+        JournalOperation.Close,
         MigrationOperation {
 
   String persistenceId();
@@ -62,6 +63,7 @@ public sealed interface JournalOperation
       case 9 -> new MigrationOperation.ImportEvents(in.getList(StampedEvent::read));
       case 10 -> new MigrationOperation.ImportHighest(id, in.getLong());
       case 11 -> new MigrationOperation.ImportState(EntityState.read(in));
+      case 12 -> new Close(in.getLong());
       default -> throw new IllegalArgumentException("the operation " + kind + " is unknown");
     };
   }
@@ -69,6 +71,29 @@ public sealed interface JournalOperation
   private static void checkPart(int part) {
     JournalLimits.require(
         part >= 0 && part < JournalLimits.SNAPSHOT_PARTS, "a snapshot has too many parts");
+  }
+
+  /** Moves a partition's clock to a microsecond, so that all later stamps there lie after it. */
+  record Close(long micros) implements JournalOperation {
+    /** Stands in place of the id. */
+    public static final String NO_ID = "(clock)";
+
+    /** No clock gets this far by itself, and it leaves room for 2^50 stamps. */
+    private static final long LATEST = Stamps.LATEST_MICROS / 4 * 7;
+
+    public Close {
+      JournalLimits.require(micros >= 0 && micros <= LATEST, "a clock cannot have this time");
+    }
+
+    @Override
+    public String persistenceId() {
+      return NO_ID;
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(12).putText(NO_ID).putLong(micros);
+    }
   }
 
   /** Makes the sender the owner of an id. The result has the highest sequence number. */

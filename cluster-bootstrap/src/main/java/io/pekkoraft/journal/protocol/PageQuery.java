@@ -31,6 +31,7 @@ public sealed interface PageQuery {
           case 8 -> new PartOf(in.getLong(), in.getVarint());
           case 9 -> new LockState();
           case 10 -> new Scan(Table.valueOf(in.getText()), in.getText(), in.getLong());
+          case 11 -> new LastEpoch();
           default -> throw new IllegalArgumentException("the query " + kind + " is unknown");
         };
     in.expectEnd();
@@ -57,6 +58,14 @@ public sealed interface PageQuery {
     @Override
     public void write(FieldOutput out) {
       out.putByte(1);
+    }
+  }
+
+  /** Asks for a page whose {@code last} is the latest epoch that a command has named, or 0. */
+  record LastEpoch() implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(11);
     }
   }
 

@@ -34,6 +34,16 @@ public record Partitioning(String journal, int count) {
         : new Partitioning(group, 1);
   }
 
+  /** Returns the missing groups of those journals that have other partitions among the groups. */
+  public static List<String> missingBeside(Collection<String> groups) {
+    return groups.stream()
+        .map(Partitioning::ofGroup)
+        .distinct()
+        .flatMap(it -> it.groups().stream())
+        .filter(group -> !groups.contains(group))
+        .toList();
+  }
+
   public String group(int partition) {
     return count == 1 ? journal : journal + "-" + partition + "-of-" + count;
   }

@@ -26,12 +26,17 @@ final class EventDecoder {
     this.offsets = offsets;
   }
 
+  /** For a query of a single id. */
+  List<EventEnvelope> envelopes(String query, StampedEvent stored) {
+    return envelopes(query, stored, new DeliveredItems(QueryStart.BEGINNING));
+  }
+
   /**
    * Returns one envelope for each event that the adapter makes of a stored one. Only the last has
    * the offset that lies after the stored event, so that a reader which stops between them misses
    * none.
    */
-  List<EventEnvelope> envelopes(String query, StampedEvent stored) {
+  List<EventEnvelope> envelopes(String query, StampedEvent stored, DeliveredItems delivered) {
     EntityEvent event = stored.event();
     String id = stored.persistenceId();
     List<Object> adapted;
@@ -55,8 +60,8 @@ final class EventDecoder {
     for (Object part : adapted) {
       Offset offset =
           envelopes.size() == count - 1
-              ? offsets.after(stored.stamp(), id, event.sequenceNr())
-              : offsets.before(stored.stamp());
+              ? offsets.after(stored.stamp(), delivered.add(stored.stamp(), id, event.sequenceNr()))
+              : offsets.before(stored.stamp(), delivered.at(stored.stamp()));
       envelopes.add(
           new EventEnvelope(offset, id, event.sequenceNr(), part, event.timestamp(), metadata));
     }

@@ -2,11 +2,13 @@ package io.pekkoraft.journal.query;
 
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.StampedId;
+import io.pekkoraft.journal.protocol.Stamps;
 import java.time.Instant;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -19,12 +21,12 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** The queries of events, which the read journals for Java and for Scala share. */
 public final class EventQueries {
-  private final JournalClient client;
+  private final JournalClients clients;
   private final JournalPages pages;
   private final EventDecoder decoder;
 
-  EventQueries(JournalClient client, JournalPages pages, EventDecoder decoder) {
-    this.client = client;
+  EventQueries(JournalClients clients, JournalPages pages, EventDecoder decoder) {
+    this.clients = clients;
     this.pages = pages;
     this.decoder = decoder;
   }
@@ -37,9 +39,10 @@ public final class EventQueries {
     }
     String name = eventsOf(id);
     PagedQuery.Reader<StampedEvent> reader =
-        (position, end, max, consistency) -> client.eventsOf(id, position, end, max, consistency);
+        (client, position, end, max, consistency) ->
+            client.eventsOf(id, position, end, max, consistency);
     return pages
-        .items(new PagedQuery<>(name, reader, checked.from(), to, 0), mode)
+        .items(clients.of(id), new PagedQuery<>(name, reader, checked.from(), to, 0), mode)
         .mapConcat(stored -> decoder.envelopes(name, stored));
   }
 
@@ -59,20 +62,33 @@ public final class EventQueries {
     String name = "the events " + JournalPages.describe(selection);
     QueryStart start = QueryStart.of(offset);
     PagedQuery.Reader<StampedEvent> reader =
-        (after, upTo, max, consistency) -> client.events(selection, after, upTo, max, consistency);
+        (client, after, upTo, max, consistency) ->
+            client.events(selection, after, upTo, max, consistency);
     return pages
-        .items(PagedQuery.byStamps(name, start, reader), mode)
+        .byStamps(
+            PagedQuery.byStamps(name, start, reader),
+            selection.minSlice(),
+            selection.maxSlice(),
+            StampedEvent::stamp,
+            mode)
         .filterNot(
             stored ->
                 start.wasDelivered(
                     stored.stamp(), stored.persistenceId(), stored.event().sequenceNr()))
-        .mapConcat(stored -> decoder.envelopes(name, stored));
+        .statefulMapConcat(
+            () -> {
+              DeliveredItems delivered = new DeliveredItems(start);
+              return stored -> decoder.envelopes(name, stored, delivered);
+            });
   }
 
   public Source<String, NotUsed> persistenceIds(QueryMode mode) {
     PagedQuery<StampedId> query =
-        PagedQuery.byStamps("the persistence ids", QueryStart.BEGINNING, client::persistenceIds);
-    return pages.items(query, mode).map(StampedId::persistenceId);
+        PagedQuery.byStamps(
+            "the persistence ids", QueryStart.BEGINNING, JournalClient::persistenceIds);
+    return pages
+        .byStamps(query, 0, Stamps.SLICES - 1, StampedId::stamp, mode)
+        .map(StampedId::persistenceId);
   }
 
   public CompletionStage<Optional<Long>> lastSequenceNr(String id) {
@@ -112,7 +128,9 @@ public final class EventQueries {
     return pages.once(
         eventsOf(id),
         () ->
-            client.eventsOf(id, checked.from(), checked.to(), max, ReadConsistency.linearizable()));
+            clients
+                .of(id)
+                .eventsOf(id, checked.from(), checked.to(), max, ReadConsistency.linearizable()));
   }
 
   private static String eventsOf(String id) {

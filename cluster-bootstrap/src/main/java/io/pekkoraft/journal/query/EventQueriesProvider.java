@@ -3,7 +3,7 @@ package io.pekkoraft.journal.query;
 import com.typesafe.config.Config;
 import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.RaftReadJournal;
-import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.plugin.Payloads;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -17,12 +17,12 @@ public final class EventQueriesProvider implements ReadJournalProvider {
 
   public EventQueriesProvider(ExtendedActorSystem system, Config section) {
     QuerySettings settings = QuerySettings.of(section);
-    JournalClient client = JournalGroup.of(Adapter.toTyped(system)).clients().only();
+    JournalClients clients = JournalGroup.of(Adapter.toTyped(system)).clients();
     this.persistence = Persistence.get(system);
     this.queries =
         new EventQueries(
-            client,
-            new JournalPages(client, settings, system.dispatcher()),
+            clients,
+            new JournalPages(clients, settings, system.dispatcher()),
             new EventDecoder(
                 new Payloads(system),
                 persistence.adaptersFor(section.getString("write-plugin")),

@@ -1,31 +1,52 @@
 package io.pekkoraft.journal.query;
 
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.StampSelection;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** Reads the journal for the queries of one plug-in, which share a limit on their reads. */
 final class JournalPages {
-  private final JournalClient client;
+  private final JournalClients clients;
   private final QuerySettings settings;
   private final Executor executor;
-  private final ReadSlots slots;
 
-  JournalPages(JournalClient client, QuerySettings settings, Executor executor) {
-    this.client = client;
+  /** Each partition has its own, or the reads that wait for one would hold up all queries. */
+  private final Map<JournalClient, ReadSlots> slots = new ConcurrentHashMap<>();
+
+  JournalPages(JournalClients clients, QuerySettings settings, Executor executor) {
+    this.clients = clients;
     this.settings = settings;
     this.executor = executor;
-    this.slots = new ReadSlots(settings.concurrentReads(), executor);
   }
 
-  <T> Source<T, NotUsed> items(PagedQuery<T> query, QueryMode mode) {
-    return Source.fromGraph(new PageStage<>(client, slots, settings, query, mode))
+  private ReadSlots slotsOf(JournalClient partition) {
+    return slots.computeIfAbsent(
+        partition, first -> new ReadSlots(settings.concurrentReads(), executor));
+  }
+
+  /** Reads a query by stamps from the partitions that store a range of slices. */
+  <T> Source<T, NotUsed> byStamps(
+      PagedQuery<T> query, int minSlice, int maxSlice, ToLongFunction<T> stampOf, QueryMode mode) {
+    if (clients.all().size() == 1) {
+      return items(clients.all().get(0), query, mode);
+    }
+    var input = new MergeStage.Input<>(query, clients.ofSlices(minSlice, maxSlice), stampOf);
+    return Source.fromGraph(new MergeStage<>(clients, this::slotsOf, settings, input, mode))
+        .mapConcat(page -> page);
+  }
+
+  <T> Source<T, NotUsed> items(JournalClient client, PagedQuery<T> query, QueryMode mode) {
+    return Source.fromGraph(new PageStage<>(client, slotsOf(client), settings, query, mode))
         .mapConcat(page -> page);
   }
 

@@ -12,19 +12,17 @@ enum OffsetFormat {
   TIMESTAMP;
 
   /** Returns the offset at which a query continues with the next item. */
-  Offset after(long stamp, String persistenceId, long number) {
+  Offset after(long stamp, Map<String, Object> seen) {
     if (this == SEQUENCE) {
       return Offset.sequence(Stamps.offsetOf(stamp));
     }
     Instant time = timeOf(stamp);
-    return new TimestampOffset(time, time, new Map.Map1<String, Object>(persistenceId, number));
+    return new TimestampOffset(time, time, seen);
   }
 
   /** Returns the offset at which a query delivers this item again. */
-  Offset before(long stamp) {
-    return this == SEQUENCE
-        ? Offset.sequence(Stamps.offsetOf(stamp) - 1)
-        : Offset.timestamp(timeOf(stamp));
+  Offset before(long stamp, Map<String, Object> seen) {
+    return this == SEQUENCE ? Offset.sequence(Stamps.offsetOf(stamp) - 1) : after(stamp, seen);
   }
 
   static Instant timeOf(long stamp) {

@@ -1,10 +1,7 @@
 package io.pekkoraft.journal.query;
 
 import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.journal.JournalQueryException;
-import io.pekkoraft.journal.JournalQueryException.Reason;
 import io.pekkoraft.journal.client.JournalClient;
-import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.JournalPage;
 import java.time.Duration;
@@ -24,12 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Emits the pages of a query. It reads only on demand, one page at a time, so a slow consumer costs
- * no memory. The position moves only with an answer, so a read can be repeated at any member.
+ * Emits the pages of a query of one group. It reads only on demand, one page at a time, so a slow
+ * consumer costs no memory. The position moves only with an answer, so a read can be repeated at
+ * any member.
  */
 final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
   private static final Logger LOG = LoggerFactory.getLogger(PageStage.class);
-  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+  static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final String TIMER = "pause";
 
   private final Outlet<List<T>> out = Outlet.create("PageStage.out");
@@ -112,7 +110,7 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
               () -> {
                 ReadConsistency consistency =
                     isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
-                return query.reader().read(from, to, settings.pageSize(), consistency);
+                return query.reader().read(client, from, to, settings.pageSize(), consistency);
               }),
           this::onPage);
     }
@@ -159,14 +157,7 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
 
     private void begin(JournalPage<T> first) {
       if (first.last() < query.reached()) {
-        throw new JournalQueryException(
-            Reason.UNKNOWN_OFFSET,
-            query.name(),
-            ("the offset is %d, but the journal ends at %d. The offset comes from another journal,"
-                    + " or from events that were lost in a restore. Check the read model, and"
-                    + " then reset its offset")
-                .formatted(query.reached(), first.last()),
-            null);
+        throw QueryFailures.unknownOffset(query, first.last());
       }
       hasAnswer = true;
       epoch = first.epoch();
@@ -184,7 +175,7 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
 
     private void onFailure(Throwable failure) {
       Throwable cause = ScalaFutures.cause(failure);
-      if (!(cause instanceof JournalRequestException refusal && isTemporary(refusal))) {
+      if (!QueryFailures.isTemporary(cause, hasAnswer)) {
         failStage(QueryFailures.of(query.name(), cause));
         return;
       }
@@ -193,14 +184,6 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
         LOG.warn("The query of {} waits for the journal: {}", query.name(), cause.getMessage());
       }
       scheduleOnce(TIMER, RETRY_DELAY);
-    }
-
-    private boolean isTemporary(JournalRequestException refusal) {
-      return switch (refusal.reason()) {
-        case UNAVAILABLE, OVERLOADED -> true;
-        case EPOCH_CHANGED -> !hasAnswer;
-        default -> false;
-      };
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.pekkoraft.journal.query;
 
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.protocol.JournalPage;
 import java.util.concurrent.CompletionStage;
 
@@ -17,7 +18,7 @@ record PagedQuery<T>(String name, Reader<T> reader, long start, long end, long r
   /** Reads one page. */
   interface Reader<T> {
     CompletionStage<JournalPage<T>> read(
-        long position, long end, int max, ReadConsistency consistency);
+        JournalClient partition, long position, long end, int max, ReadConsistency consistency);
   }
 
   static <T> PagedQuery<T> byStamps(String name, QueryStart start, Reader<T> reader) {

@@ -20,6 +20,29 @@ final class QueryFailures {
     };
   }
 
+  /** Whether a stream waits and tries again. Until its first answer, any epoch will do. */
+  static boolean isTemporary(Throwable failure, boolean hasAnswer) {
+    if (!(failure instanceof JournalRequestException refusal)) {
+      return false;
+    }
+    return switch (refusal.reason()) {
+      case UNAVAILABLE, OVERLOADED -> true;
+      case EPOCH_CHANGED -> !hasAnswer;
+      default -> false;
+    };
+  }
+
+  static JournalQueryException unknownOffset(PagedQuery<?> query, long lastStamp) {
+    return new JournalQueryException(
+        Reason.UNKNOWN_OFFSET,
+        query.name(),
+        ("the offset is %d, but the journal ends at %d. The offset comes from another journal,"
+                + " or from events that were lost in a restore. Check the read model, and"
+                + " then reset its offset")
+            .formatted(query.reached(), lastStamp),
+        null);
+  }
+
   static JournalQueryException epochChanged(String query) {
     return new JournalQueryException(
         Reason.EPOCH_CHANGED,

@@ -2,11 +2,12 @@ package io.pekkoraft.journal.query;
 
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.cluster.JournalGroup;
-import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.StampSelection;
+import java.util.List;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -18,7 +19,7 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** The queries of durable state, which the stores for Java and for Scala share. */
 final class StateChanges {
-  private final JournalClient client;
+
   private final JournalPages pages;
   private final Payloads payloads;
   private final OffsetFormat offsets;
@@ -26,8 +27,8 @@ final class StateChanges {
   StateChanges(ExtendedActorSystem system) {
     QuerySettings settings =
         QuerySettings.of(system.settings().config().getConfig(QuerySettings.PATH));
-    this.client = JournalGroup.of(Adapter.toTyped(system)).clients().only();
-    this.pages = new JournalPages(client, settings, system.dispatcher());
+    JournalClients clients = JournalGroup.of(Adapter.toTyped(system)).clients();
+    this.pages = new JournalPages(clients, settings, system.dispatcher());
     this.payloads = new Payloads(system);
     this.offsets = settings.offsets();
   }
@@ -50,19 +51,30 @@ final class StateChanges {
     String name = "the states " + JournalPages.describe(selection);
     QueryStart start = QueryStart.of(offset);
     PagedQuery.Reader<EntityState> reader =
-        (after, upTo, max, consistency) ->
+        (client, after, upTo, max, consistency) ->
             client.stateChanges(selection, after, upTo, max, consistency);
     return pages
-        .items(PagedQuery.byStamps(name, start, reader), mode)
+        .byStamps(
+            PagedQuery.byStamps(name, start, reader),
+            selection.minSlice(),
+            selection.maxSlice(),
+            EntityState::stamp,
+            mode)
         .filterNot(
             state -> start.wasDelivered(state.stamp(), state.persistenceId(), state.revision()))
-        .map(state -> change(name, state));
+        .statefulMapConcat(
+            () -> {
+              DeliveredItems delivered = new DeliveredItems(start);
+              return state -> List.of(this.<A>change(name, state, delivered));
+            });
   }
 
   @SuppressWarnings("unchecked") // Pekko's interface lets the caller choose the type of the states.
-  private <A> DurableStateChange<A> change(String query, EntityState state) {
+  private <A> DurableStateChange<A> change(
+      String query, EntityState state, DeliveredItems delivered) {
     String id = state.persistenceId();
-    Offset offset = offsets.after(state.stamp(), id, state.revision());
+    Offset offset =
+        offsets.after(state.stamp(), delivered.add(state.stamp(), id, state.revision()));
     SerializedValue value = state.value();
     if (value == null) {
       return new DeletedDurableState<>(id, state.revision(), offset, state.timestamp());

@@ -31,6 +31,9 @@ class JournalConfigurationTest {
   @CsvSource({
     "pekko-raft.journal.group, coordination",
     "pekko-raft.journal.group, a/b",
+    "pekko-raft.journal.partitions, 0",
+    "pekko-raft.journal.partitions, 3",
+    "pekko-raft.journal.partitions, 128",
     "pekko-raft.journal.enabled, perhaps",
     "pekko-raft.journal.commands-in-flight, 0",
     "pekko-raft.journal.max-waiting-bytes, 0",

@@ -12,7 +12,7 @@ import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.journal.JournalMigration;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftReadJournal;
-import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,14 +85,15 @@ class RandomMigrationTest {
     private final SplittableRandom random;
     private final RandomJdbcHistory history;
     private final ActorSystem<?> system;
-    private final JournalClient application;
+    private final JournalClients application;
 
     RoundTrip(Systems systems, long seed) throws Exception {
       random = new SplittableRandom(seed);
       history = new RandomJdbcHistory(database, random);
       String limit = "pekko-raft.max-command-bytes = " + COMMAND_BYTES + "\n";
-      system = ready(systems.start("a", PATIENT + limit + database.config()));
-      application = JournalGroup.of(system).clients().all().get(0);
+      String partitions = "pekko-raft.journal.partitions = " + (seed % 3 == 0 ? 4 : 1) + "\n";
+      system = ready(systems.start("a", PATIENT + limit + partitions + database.config()));
+      application = JournalGroup.of(system).clients();
     }
 
     void run() throws Exception {
@@ -163,7 +164,8 @@ class RandomMigrationTest {
     }
 
     private void assertLocked() {
-      assertThatThrownBy(() -> await(application.open("Diary|1"))).hasMessageContaining("locked");
+      assertThatThrownBy(() -> await(application.of("Diary|1").open("Diary|1")))
+          .hasMessageContaining("locked");
     }
 
     /** A projection that continues from any offset gets the same as from the database. */
@@ -208,9 +210,9 @@ class RandomMigrationTest {
     private void deleteSomeEvents() throws Exception {
       for (Map.Entry<String, Long> entity : history.highest().entrySet()) {
         String id = entity.getKey();
-        assertThat(await(application.open(id))).as(id).isEqualTo(entity.getValue());
+        assertThat(await(application.of(id).open(id))).as(id).isEqualTo(entity.getValue());
         if (random.nextInt(6) == 0) {
-          await(application.deleteTo(id, history.deleteEvents(id)));
+          await(application.of(id).deleteTo(id, history.deleteEvents(id)));
         }
       }
     }

@@ -125,6 +125,19 @@ class JournalBytesTest {
     check(new PageQuery.PartOf(2, 0), "08 L2 00", "01 01bb L0 01 L0");
   }
 
+  @Test
+  void a_close_has_these_bytes_and_never_sets_the_clock_back() {
+    String close = "0c 07 28636c6f636b29 ";
+    assertThat(new JournalOperation.Close(0x1000).encode()).isEqualTo(bytes(close + "L1000"));
+
+    journal.machine.apply(1, bytes("01 La L3e8 Le L0 02 " + close + "L1000 " + close + "L1"));
+    byte[] overflow = bytes("01 La L3e8 Le L0 01 " + close + "L7fffffffffffffff");
+
+    assertThat(journal.machine.apply(2, overflow)).isEqualTo(OperationResult.malformed());
+    check(new PageQuery.LastStamp(), "01", "00 L0 01 L4003ff");
+    check(new PageQuery.LastEpoch(), "0b", "00 L0 01 Le");
+  }
+
   private void check(PageQuery query, String fields, String answer) {
     assertThat(query.encode()).as("%s", query).isEqualTo(bytes("01 " + fields));
     assertThat(journal.machine.query(query.encode()))

@@ -14,7 +14,9 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -67,7 +69,7 @@ final class ChainApplication {
   }
 
   private void run(long offset) throws IOException {
-    RaftJournal.get(system).member().ifPresent(this::reportStatusRegularly);
+    reportStatusRegularly(RaftJournal.get(system).members());
     for (int i = 0; i < ENTITIES_AT_ONCE; i++) {
       system.systemActorOf(oneEntityAfterAnother(), "entities-" + i, Props.empty());
     }
@@ -131,21 +133,43 @@ final class ChainApplication {
     return delivery.offset();
   }
 
-  private void reportStatusRegularly(RaftMember member) {
-    Runnable ask = () -> member.status().thenAccept(status -> reportStatus(member, status));
+  private void reportStatusRegularly(List<RaftMember> members) {
+    if (members.isEmpty()) {
+      return;
+    }
+    Runnable ask =
+        () -> {
+          var asked =
+              members.stream().map(member -> member.status().toCompletableFuture()).toList();
+          var unused =
+              CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+                  .thenRun(
+                      () ->
+                          reportStatus(
+                              members, asked.stream().map(CompletableFuture::join).toList()));
+        };
     system
         .scheduler()
         .scheduleWithFixedDelay(STATUS_INTERVAL, STATUS_INTERVAL, ask, system.executionContext());
   }
 
-  private static void reportStatus(RaftMember member, RaftStatus status) {
-    Configuration members = status.configuration();
-    long incarnation = member.identity().incarnation();
-    boolean votes =
-        members.has(status.node(), incarnation)
-            && members.isVoter(status.node())
-            && !members.isJoint();
-    Report.say(
-        "status", status.role(), votes, incarnation, status.snapshotIndex(), status.reason());
+  /** Reports the role in the first partition, and the rest for all partitions together. */
+  private static void reportStatus(List<RaftMember> own, List<RaftStatus> statuses) {
+    boolean votes = true;
+    long incarnations = 0;
+    long snapshotIndex = 0;
+    for (int i = 0; i < own.size(); i++) {
+      RaftStatus status = statuses.get(i);
+      Configuration members = status.configuration();
+      long incarnation = own.get(i).identity().incarnation();
+      votes &=
+          members.has(status.node(), incarnation)
+              && members.isVoter(status.node())
+              && !members.isJoint();
+      incarnations += incarnation;
+      snapshotIndex = Math.max(snapshotIndex, status.snapshotIndex());
+    }
+    RaftStatus first = statuses.get(0);
+    Report.say("status", first.role(), votes, incarnations, snapshotIndex, first.reason());
   }
 }

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * root, {@code ip}, {@code mkfs.ext4} and {@code python3}: {@code mvn -pl cluster-bootstrap -am
  * verify -Dtest=None -Dit.test=JournalFaultsIT -Draft.journal.faults=100}.
  *
- * <p>{@code -Draft.journal.seed} chooses other faults. A failed run keeps its logs and disk images.
+ * <p>{@code -Draft.journal.seed} chooses other faults, and {@code -Draft.journal.partitions}
+ * divides the journal. A failed run keeps its logs and disk images.
  */
 @Tag("extended")
 class JournalFaultsIT {

@@ -25,6 +25,8 @@ final class JournalNode {
   static final List<String> MEMBERS = List.of("a", "b", "c");
   static final List<String> ALL = List.of("a", "b", "c", "client");
 
+  private static final int PARTITIONS = Integer.getInteger("raft.journal.partitions", 1);
+
   /** The store is committed about every second, and a request can time out during a fault. */
   private static final String SETTINGS =
       """
@@ -37,7 +39,7 @@ final class JournalNode {
         retained-log-bytes = 128 KiB
         snapshots.kept-log-bytes = 1 MiB
         persistence.journal.segment-size = 4 MiB
-        journal.store { cache = 2 MiB, write-buffers = 2 MiB }
+        journal.store.cache = 2 MiB
       }
       """;
 
@@ -114,6 +116,9 @@ final class JournalNode {
 
   private String configuration() {
     List<String> lines = new ArrayList<>(List.of(SETTINGS));
+    lines.add(
+        "pekko-raft.journal { partitions = %d, store.write-buffers = %d MiB }"
+            .formatted(PARTITIONS, 2 * PARTITIONS));
     lines.add("pekko.remote.artery.canonical.hostname = " + network.host(id));
     lines.add("pekko-raft.node.members = " + MEMBERS.stream().map(this::listed).toList());
     if (isMember()) {

@@ -110,13 +110,20 @@ final class QueryCluster implements AutoCloseable {
       String adapterManifest,
       @Nullable SerializedValue metadata,
       List<SerializedValue> payloads) {
-    long highest = ask("b", system -> client(system).open(id));
+    long highest = ask("b", system -> JournalGroup.of(system).clients().of(id).open(id));
     List<EntityEvent> events = new ArrayList<>();
     for (SerializedValue payload : payloads) {
       long number = highest + events.size() + 1;
       events.add(new EntityEvent(number, "w", adapterManifest, payload, metadata, List.of(tag), 7));
     }
-    ask("b", system -> client(system).write(id, highest, events).thenApply(stored -> true));
+    ask(
+        "b",
+        system ->
+            JournalGroup.of(system)
+                .clients()
+                .of(id)
+                .write(id, highest, events)
+                .thenApply(stored -> true));
   }
 
   @Override

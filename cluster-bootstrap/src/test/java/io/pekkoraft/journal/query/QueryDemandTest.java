@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.query.QueryCluster.Running;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
@@ -40,11 +41,9 @@ class QueryDemandTest {
   private final List<CompletableFuture<?>> reads = new ArrayList<>();
   private final List<CompletableFuture<?>> waits = new ArrayList<>();
   private final JournalClient client = recording(QueryCluster.client(cluster.system("a")));
-  private final JournalPages pages =
-      new JournalPages(
-          client,
-          new QuerySettings(OffsetFormat.SEQUENCE, 3, 2, PAUSE),
-          cluster.system("a").executionContext());
+  private final QuerySettings settings = new QuerySettings(OffsetFormat.SEQUENCE, 3, 2, PAUSE);
+  private final ReadSlots slots =
+      new ReadSlots(settings.concurrentReads(), cluster.system("a").executionContext());
   private SharedKillSwitch cancellation = KillSwitches.shared("cancellation");
 
   private JournalClient recording(JournalClient real) {
@@ -81,14 +80,14 @@ class QueryDemandTest {
   }
 
   private Source<Long, NotUsed> numbers(String tag, QueryMode mode) {
-    return pages
-        .items(
-            PagedQuery.byStamps(
-                tag,
-                QueryStart.BEGINNING,
-                (after, upTo, max, consistency) ->
-                    client.events(StampSelection.tag(tag), after, upTo, max, consistency)),
-            mode)
+    PagedQuery<StampedEvent> query =
+        PagedQuery.byStamps(
+            tag,
+            QueryStart.BEGINNING,
+            (partition, after, upTo, max, consistency) ->
+                partition.events(StampSelection.tag(tag), after, upTo, max, consistency));
+    return Source.fromGraph(new PageStage<>(client, slots, settings, query, mode))
+        .mapConcat(page -> page)
         .map(stored -> stored.event().sequenceNr())
         .via(cancellation.flow());
   }
