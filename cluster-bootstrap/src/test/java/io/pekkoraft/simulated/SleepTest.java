@@ -3,13 +3,11 @@ package io.pekkoraft.simulated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pekkoraft.api.CommandContext;
-import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.MemberProgress;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
-import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
@@ -18,28 +16,16 @@ import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.WakeUp;
-import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
-import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.Flight;
 import io.pekkoraft.testkit.fullstack.QuietLog;
-import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.MemberActors;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,156 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An idle group sleeps, and each event that needs it wakes it. */
 @ExtendWith(QuietLog.class)
-class SleepTest {
-  private static final String GROUP = "counts";
-  private static final Duration LIMIT = Duration.ofSeconds(20);
-  private static final Duration FAILOVER = Duration.ofSeconds(3);
-  private static final byte[] ADD = {0};
-
-  /** The processes whose member sleeps. */
-  private final Set<String> asleep = new HashSet<>();
-
-  private @Nullable ApplicationCluster started;
-  private long messages;
-  private int dueTimers;
-
-  /** Counts the commands. A command that is not 0 starts a timer of that many seconds. */
-  private final class Count implements StateMachine {
-    private int count;
-
-    @Override
-    public byte[] apply(long index, byte[] command) {
-      return new byte[] {(byte) ++count};
-    }
-
-    @Override
-    public byte[] apply(CommandContext context, byte[] command) {
-      if (command[0] != 0) {
-        context.startTimer("timer", Duration.ofSeconds(command[0]));
-      }
-      return apply(context.index(), command);
-    }
-
-    @Override
-    public boolean usesTime() {
-      return true;
-    }
-
-    @Override
-    public void timer(CommandContext context, String name) {
-      dueTimers++;
-    }
-
-    @Override
-    public byte[] query(byte[] query) {
-      return new byte[] {(byte) count};
-    }
-
-    @Override
-    public void writeSnapshot(OutputStream out) throws IOException {
-      out.write(count);
-    }
-
-    @Override
-    public void restore(InputStream in) throws IOException {
-      count = in.read();
-    }
-  }
-
-  private void main(ActorSystem<?> system) {
-    NodeObservers.add(
-        system,
-        (group, self) ->
-            new NodeObserver() {
-              @Override
-              public void sleeps(boolean now) {
-                if (now) {
-                  asleep.add(self.value());
-                } else {
-                  asleep.remove(self.value());
-                }
-              }
-            });
-    var unused = PekkoRaft.get(system).start(GROUP, new Count());
-  }
-
-  private ApplicationTestKit kit(String more) {
-    return ApplicationTestKit.of(this::main)
-        .config(
-            """
-            include classpath("pekko-raft-application.conf")
-            pekko-raft.sleep.after = 1 s
-            """
-                + more);
-  }
-
-  private ApplicationCluster start(ApplicationTestKit kit) {
-    ApplicationCluster cluster = kit.start();
-    started = cluster;
-    cluster.network().onSend(flight -> messages += flight.peerMessage() == null ? 0 : 1);
-    cluster.await("a leader", LIMIT, () -> leaderAmong(cluster.names()) != null);
-    return cluster;
-  }
-
-  private ApplicationCluster startAsleep() {
-    ApplicationCluster cluster = start(kit(""));
-    awaitSleepOf(cluster.names());
-    return cluster;
-  }
-
-  @AfterEach
-  void close() {
-    if (started != null) {
-      started.close();
-    }
-  }
-
-  private ApplicationCluster cluster() {
-    return Objects.requireNonNull(started);
-  }
-
-  private void awaitSleepOf(List<String> names) {
-    cluster().await(names + " sleep", LIMIT, () -> asleep.containsAll(names));
-  }
-
-  private RaftMember member(String name) {
-    return PekkoRaft.get(cluster().system(name)).group(GROUP).orElseThrow();
-  }
-
-  private @Nullable String leaderAmong(List<String> names) {
-    return names.stream().filter(name -> member(name).leadership() != null).findAny().orElse(null);
-  }
-
-  private String leader() {
-    return Objects.requireNonNull(leaderAmong(cluster().names()));
-  }
-
-  private String follower() {
-    return cluster().others(leader()).get(0);
-  }
-
-  private Leadership leadership() {
-    return Objects.requireNonNull(member(leader()).leadership());
-  }
-
-  private boolean holdsLease() {
-    return cluster()
-        .on(leader(), system -> leadership().holds(TimeAndChance.of(system).monotonicNanos()));
-  }
-
-  private <T> T call(String name, Function<RaftMember, CompletionStage<T>> request) {
-    CompletionStage<T> answer = cluster().on(name, system -> request.apply(member(name)));
-    return cluster().await("an answer", LIMIT, answer);
-  }
-
-  private void write(String name, byte[] command, Duration timeout) {
-    Outcome outcome = call(name, member -> member.propose(command, timeout));
-    assertThat(outcome).isInstanceOf(Outcome.Committed.class);
-  }
-
-  private void awaitSuccessorOf(String leader, Duration limit) {
-    cluster().await("another leader", limit, () -> leaderAmong(cluster().others(leader)) != null);
-  }
+class SleepTest extends SleepFixture {
 
   // --- falling asleep
 
@@ -307,6 +144,44 @@ class SleepTest {
 
     assertThat(call(slow, RaftMember::status).durableIndex())
         .isEqualTo(call(leader(), RaftMember::status).lastIndex());
+  }
+
+  /** The replies to the last heartbeats then arrive after the leader has fallen asleep. */
+  @Test
+  void it_sleeps_although_a_round_trip_takes_longer_than_the_heartbeat_interval() {
+    ApplicationCluster cluster = start(kit(""));
+    cluster.delay(PeerMessage.class, Duration.ofMillis(60));
+    cluster.elapse(Duration.ofSeconds(4));
+    long before = messages;
+
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertThat(messages).isEqualTo(before);
+    write(follower(), ADD, Duration.ofSeconds(1));
+  }
+
+  @Test
+  void it_sleeps_and_wakes_with_a_single_member() {
+    ApplicationCluster cluster = start(kit("").processes(1));
+    awaitSleepOf(cluster.names());
+    cluster.elapse(Duration.ofSeconds(5));
+    assertThat(RaftHealth.of(call(leader(), RaftMember::status)).ready()).isTrue();
+    write(leader(), ADD, Duration.ofMillis(100));
+  }
+
+  @Test
+  void the_silence_of_an_absent_member_includes_the_time_asleep() {
+    ApplicationCluster cluster = startAsleep();
+    String leader = leader();
+    cluster.crash(follower());
+
+    cluster.elapse(Duration.ofSeconds(40));
+
+    assertThat(call(leader, RaftMember::status).progress())
+        .filteredOn(member -> !member.answers())
+        .map(MemberProgress::silence)
+        .singleElement()
+        .satisfies(silence -> assertThat(silence.toSeconds()).isBetween(38L, 40L));
   }
 
   // --- requests wake it
@@ -450,6 +325,20 @@ class SleepTest {
     String leader = leader();
     cluster.machine(leader).run(() -> stopActorOfMember(cluster.system(leader)));
     awaitSuccessorOf(leader, FAILOVER);
+  }
+
+  @Test
+  void followers_that_stop_before_the_order_to_sleep_arrives_wake_their_leader() {
+    ApplicationCluster cluster = start(kit(""));
+    String leader = leader();
+    cluster.hold(Sleep.class);
+    awaitSleepOf(List.of(leader));
+
+    for (String follower : cluster.others(leader)) {
+      cluster.machine(follower).run(() -> stopActorOfMember(cluster.system(follower)));
+    }
+
+    cluster.await("it steps down", FAILOVER, () -> member(leader).leadership() == null);
   }
 
   private static void stopActorOfMember(ActorSystem<?> system) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param alive false if only a restart of the process can help
  * @param ready true if the member has a leader and has applied all commands that were confirmed up
  *     to two seconds ago. This shows that a majority is reachable. After a restart it also shows
- *     that the member has caught up and votes again, so that the next member may be stopped
+ *     that the member has caught up and votes again, so that the next member may be stopped. The
+ *     time in which a member sleeps does not count towards the two seconds
  * @param reason why the member is not ready, or an empty string if it is ready
  */
 @ApiMayChange

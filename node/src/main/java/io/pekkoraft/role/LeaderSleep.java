@@ -70,6 +70,7 @@ final class LeaderSleep {
       }
     }
     subsystems.sleeping.fallAsleep();
+    parts.liveness.fallAsleep();
     return Math.min(randomSleepNanos(), parts.logTime.nanosUntilDue());
   }
 
@@ -84,6 +85,7 @@ final class LeaderSleep {
     askedSinceNanos = node.monotonicNanos();
     hasSentLastHeartbeat = false;
     parts.quorum.resume();
+    parts.liveness.wake();
     sleepers.forEach(follower -> follower.wakes(askedSinceNanos));
     sleepers.clear();
   }

@@ -99,7 +99,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
       TypedActorContext<NodeCommand> context, Signal signal) {
     if (signal == PostStop.instance()) {
       leave();
-      subsystems.sleeping.end();
+      subsystems.sleeping.end(this instanceof Follower);
       subsystems.stopped();
     }
     return Behaviors.same();
@@ -121,7 +121,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   /** This node takes no part any more; only its status can be asked. */
   final Role fail(String reason, Throwable cause) {
-    subsystems.sleeping.end();
+    subsystems.sleeping.end(this instanceof Follower);
     return become(new Failed(subsystems, reason, cause), reason);
   }
 

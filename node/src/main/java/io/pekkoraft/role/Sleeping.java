@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Whether this member sleeps. In a sleeping group the leader sends no heartbeats, and the followers
  * do not wait for any. {@link LeaderSleep} decides when a group goes to sleep.
  *
- * <p>Every command wakes a member, except a question about its status. A member that wakes tells
- * the others, and then goes on as if the last heartbeat had just been exchanged. The transport
- * sends a command when it loses a peer's process, so a dead leader is noticed.
+ * <p>Every command wakes a member, except a question about its status and a late reply to a
+ * heartbeat. A member that wakes tells the others, and then goes on as if the last heartbeat had
+ * just been exchanged. The transport sends a command when it loses a peer's process, so a dead
+ * leader is noticed.
  *
  * <p>Safety does not depend on any of this: Raft is safe without heartbeats, and neither sleeping
  * nor waking prolongs a lease.
@@ -59,7 +60,18 @@ final class Sleeping {
       return false;
     }
     hadWork |= !isPartOfHeartbeat(command);
-    return asleep;
+    return asleep && !isLateReply(command);
+  }
+
+  /**
+   * If a round trip takes longer than the heartbeat interval, some replies are always under way
+   * when the leader falls asleep. Their senders get the order to sleep afterwards.
+   */
+  private boolean isLateReply(NodeCommand command) {
+    return command instanceof Envelope envelope
+        && envelope.message() instanceof HeartbeatReply reply
+        && reply.term() == node.state().term()
+        && node.isWatched(envelope.header().from());
   }
 
   private static boolean isPartOfHeartbeat(NodeCommand command) {
@@ -74,10 +86,16 @@ final class Sleeping {
     return before;
   }
 
-  /** This member stops or fails, so the others must not sleep on. */
-  void end() {
+  /**
+   * This member stops or fails, so the others must not sleep on.
+   *
+   * @param follows whether it is a follower, to which an order to sleep may be under way
+   */
+  void end(boolean follows) {
     if (asleep) {
       wake(null);
+    } else if (follows && node.sleepAfterNanos() > 0) {
+      wakeOthers();
     }
   }
 
@@ -94,9 +112,13 @@ final class Sleeping {
         && envelope.header().from().equals(node.contact().leaderOf(term))) {
       return;
     }
+    wakeOthers();
+  }
+
+  private void wakeOthers() {
     for (NodeId other : node.state().configuration().others(node.self())) {
       if (node.isUnderstoodBy(other, Feature.SLEEP)) {
-        node.sendNow(other, new WakeUp(term));
+        node.sendNow(other, new WakeUp(node.state().term()));
       }
     }
   }

@@ -41,6 +41,7 @@ public final class PeerLiveness {
   private long roundIndex;
 
   private long roundNanos;
+  private @Nullable Long asleepSinceNanos;
 
   public PeerLiveness(
       NodeContext node, PeerCheck peers, Replication replication, QuorumWatch quorum) {
@@ -74,6 +75,25 @@ public final class PeerLiveness {
     }
   }
 
+  /** A sleeping leader would be woken by a member that returns, so an absent one stays silent. */
+  public void fallAsleep() {
+    asleepSinceNanos = node.monotonicNanos();
+  }
+
+  /** Adds the time asleep to the silence of the absent members. */
+  public void wake() {
+    for (Seen member : seen.values()) {
+      if (!answers(member.progress.follower)) {
+        member.answeredNanos -= sleptNanos();
+      }
+    }
+    asleepSinceNanos = null;
+  }
+
+  private long sleptNanos() {
+    return asleepSinceNanos == null ? 0 : node.monotonicNanos() - asleepSinceNanos;
+  }
+
   private boolean isPresent(Seen known) {
     return replication.progress(known.progress.follower) == known.progress;
   }
@@ -100,7 +120,7 @@ public final class PeerLiveness {
     Seen known = seen.get(member);
     return known == null || !isPresent(known) || answers(member)
         ? 0
-        : Math.max(1, quorum.ranNanos() - known.answeredNanos);
+        : Math.max(1, quorum.ranNanos() - known.answeredNanos) + sleptNanos();
   }
 
   /** 0 if it does not answer, or lacks a part of the log. */

@@ -1,0 +1,181 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.time.TimeAndChance;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+
+/** A simulated group that has sleep on, and the steps that tests take with it. */
+abstract class SleepFixture {
+  static final String GROUP = "counts";
+  static final Duration LIMIT = Duration.ofSeconds(20);
+  static final Duration FAILOVER = Duration.ofSeconds(3);
+  static final byte[] ADD = {0};
+
+  /** The processes whose member sleeps. */
+  final Set<String> asleep = new HashSet<>();
+
+  private @Nullable ApplicationCluster started;
+  long messages;
+  int dueTimers;
+
+  /** Counts the commands. A command that is not 0 starts a timer of that many seconds. */
+  private final class Count implements StateMachine {
+    private int count;
+
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      return new byte[] {(byte) ++count};
+    }
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      if (command[0] != 0) {
+        context.startTimer("timer", Duration.ofSeconds(command[0]));
+      }
+      return apply(context.index(), command);
+    }
+
+    @Override
+    public boolean usesTime() {
+      return true;
+    }
+
+    @Override
+    public void timer(CommandContext context, String name) {
+      dueTimers++;
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return new byte[] {(byte) count};
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+      out.write(count);
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+      count = in.read();
+    }
+  }
+
+  private void main(ActorSystem<?> system) {
+    NodeObservers.add(
+        system,
+        (group, self) ->
+            new NodeObserver() {
+              @Override
+              public void sleeps(boolean now) {
+                if (now) {
+                  asleep.add(self.value());
+                } else {
+                  asleep.remove(self.value());
+                }
+              }
+            });
+    var unused = PekkoRaft.get(system).start(GROUP, new Count());
+  }
+
+  ApplicationTestKit kit(String more) {
+    return ApplicationTestKit.of(this::main)
+        .config(
+            """
+            include classpath("pekko-raft-application.conf")
+            pekko-raft.sleep.after = 1 s
+            """
+                + more);
+  }
+
+  ApplicationCluster start(ApplicationTestKit kit) {
+    ApplicationCluster cluster = kit.start();
+    started = cluster;
+    cluster.network().onSend(flight -> messages += flight.peerMessage() == null ? 0 : 1);
+    cluster.await("a leader", LIMIT, () -> leaderAmong(cluster.names()) != null);
+    return cluster;
+  }
+
+  ApplicationCluster startAsleep() {
+    ApplicationCluster cluster = start(kit(""));
+    awaitSleepOf(cluster.names());
+    return cluster;
+  }
+
+  @AfterEach
+  void close() {
+    if (started != null) {
+      started.close();
+    }
+  }
+
+  ApplicationCluster cluster() {
+    return Objects.requireNonNull(started);
+  }
+
+  void awaitSleepOf(List<String> names) {
+    cluster().await(names + " sleep", LIMIT, () -> asleep.containsAll(names));
+  }
+
+  RaftMember member(String name) {
+    return PekkoRaft.get(cluster().system(name)).group(GROUP).orElseThrow();
+  }
+
+  @Nullable String leaderAmong(List<String> names) {
+    return names.stream().filter(name -> member(name).leadership() != null).findAny().orElse(null);
+  }
+
+  String leader() {
+    return Objects.requireNonNull(leaderAmong(cluster().names()));
+  }
+
+  String follower() {
+    return cluster().others(leader()).get(0);
+  }
+
+  Leadership leadership() {
+    return Objects.requireNonNull(member(leader()).leadership());
+  }
+
+  boolean holdsLease() {
+    return cluster()
+        .on(leader(), system -> leadership().holds(TimeAndChance.of(system).monotonicNanos()));
+  }
+
+  <T> T call(String name, Function<RaftMember, CompletionStage<T>> request) {
+    CompletionStage<T> answer = cluster().on(name, system -> request.apply(member(name)));
+    return cluster().await("an answer", LIMIT, answer);
+  }
+
+  void write(String name, byte[] command, Duration timeout) {
+    Outcome outcome = call(name, member -> member.propose(command, timeout));
+    assertThat(outcome).isInstanceOf(Outcome.Committed.class);
+  }
+
+  void awaitSuccessorOf(String leader, Duration limit) {
+    cluster().await("another leader", limit, () -> leaderAmong(cluster().others(leader)) != null);
+  }
+}
