@@ -5,6 +5,7 @@ import io.pekkoraft.coordination.TableCommand.Assign;
 import io.pekkoraft.coordination.TableResult.Status;
 import io.pekkoraft.layout.Limits;
 import io.pekkoraft.layout.MalformedBytesException;
+import io.pekkoraft.machine.KeepsItsLeader;
 import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.rules.FencingTokens;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #view} may be asked by any thread while commands are applied.
  */
 @InternalApi
-public final class CoordinationTable implements StateMachine, StaysAwake {
+public final class CoordinationTable implements StateMachine, StaysAwake, KeepsItsLeader {
   private final Object lock = new Object();
   private NavigableMap<String, TableEntry> entries = new TreeMap<>();
   private long appliedIndex;

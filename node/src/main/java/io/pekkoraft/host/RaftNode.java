@@ -1,5 +1,6 @@
 package io.pekkoraft.host;
 
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
@@ -162,7 +163,7 @@ public final class RaftNode {
     KeptProcesses kept = new KeptProcesses(book);
     NodeObserver all =
         NodeObservers.both(
-            new LoggingObserver(settings.group(), settings.self(), history, recorder),
+            new LoggingObserver(settings.group(), settings.self(), history, recorder, GroupLogs.of(system)),
             NodeObservers.both(observer, listeners));
     MemberCleanup cleanup = new MemberCleanup(system, requestQueue, files);
     SenderCheck members = new SenderCheck(system, book, actorName(settings.group()));
@@ -357,7 +358,7 @@ public final class RaftNode {
             new JournalListener(self, snapshotParts, settings.protocol().snapshots().kept()));
     failWith(context, Adapter.toTyped(journal.actor()));
     NodeObserver all =
-        NodeObservers.of(context.getSystem(), settings.group(), settings.self(), observer);
+        NodeObservers.of(context.getSystem(), settings.group(), settings.self(), Spreading.join(context, settings, cleanup.ended(), observer));
     requestQueue.tellFailures(all::requestFailed);
     requestQueue.tellTimes(all::commandAnswered);
     ActorPorts ports =

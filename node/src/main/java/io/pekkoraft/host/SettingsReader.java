@@ -1,5 +1,7 @@
 package io.pekkoraft.host;
 
+import io.pekkoraft.spread.SpreadSettings;
+import io.pekkoraft.observe.GroupLogs;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.log.NodeId;
@@ -25,6 +27,8 @@ public final class SettingsReader {
     SnapshotBudget unusedBudget = SnapshotBudget.from(full, 0); // checks its settings
     LogMemory unusedMemory = LogMemory.from(full);
     long unusedSleep = sleepAfterNanos(full, "");
+SpreadSettings unusedSpreading = SpreadSettings.from(full);
+int unusedLimit = GroupLogs.limit(full);
     try {
       return new NodeSettings(
           full.getDuration(PREFIX + "heartbeat-interval"),

@@ -1,5 +1,6 @@
 package io.pekkoraft.message;
 
+import java.util.Map;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
@@ -432,8 +433,9 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *
    * @param awaited a description of what each request is waiting for. It is empty for a request
    *     that the member has not taken yet or has passed to the state machine
+   * @param fitNanos for how long each follower has been fit to take over; empty unless this member leads and could hand over without interrupting anything
    */
-  record Explained(RaftStatus status, List<String> awaited, List<Explanation.Queue> queues) {}
+  record Explained(RaftStatus status, List<String> awaited, List<Explanation.Queue> queues, Map<NodeId, Long> fitNanos) {}
 
   /**
    * Asks for the member's status and for what its clients' requests are waiting for. The member

@@ -29,13 +29,17 @@ import org.slf4j.event.Level;
 public final class LoggingObserver implements NodeObserver {
   private static final Logger LOG = LoggerFactory.getLogger("io.pekkoraft.node");
 
-  private final String name;
+  private final GroupLogs logs;
+private final String group;
+private final String name;
   private final NodeId self;
   private final DecisionHistory history;
   private final FlightRecorder recorder;
 
   public LoggingObserver(
-      GroupIdentity group, NodeId self, DecisionHistory history, FlightRecorder recorder) {
+      GroupIdentity group, NodeId self, DecisionHistory history, FlightRecorder recorder, GroupLogs logs) {
+this.logs = logs;
+this.group = group.group();
     this.name = group.group() + "/" + self;
     this.self = self;
     this.history = history;
@@ -48,8 +52,12 @@ public final class LoggingObserver implements NodeObserver {
   }
 
   private void say(Level level, String what) {
-    keep(what);
-    LOG.atLevel(level).log("{}: {}", name, what);
+say(level, what, null);
+}
+
+private void say(Level level, String what, @Nullable Throwable cause) {
+keep(what);
+logs.log(LOG, level, group, name + ": " + what, cause);
   }
 
   @Override
@@ -136,8 +144,7 @@ public final class LoggingObserver implements NodeObserver {
   @Override
   public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
     String what = why + "; it votes and replicates as before";
-    keep(what);
-    LOG.error("{}: {}", name, what, cause);
+    say(Level.ERROR, what, cause);
   }
 
   @Override
@@ -166,12 +173,9 @@ public final class LoggingObserver implements NodeObserver {
             || cause instanceof DuplicateProcessException
             || Readmission.isNeededAfter(cause);
     String what = "has stopped taking part in the group: " + reason;
-    keep(what);
-    if (isRefused) {
-      LOG.error("{}: {}", name, what);
+    say(Level.ERROR, what, isRefused ? null : cause);
+if (isRefused) {
       LOG.debug("{}: that was found out here", name, cause);
-    } else {
-      LOG.error("{}: {}", name, what, cause);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.pekkoraft.role;
 
+import java.util.Map;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
@@ -69,8 +70,16 @@ record StatusReport(Role role, Subsystems subsystems) {
             new Explanation.Queue(
                 "log",
                 role.state().log().retainedBytes(),
-                subsystems.compaction.budget().mostBytes())));
-  }
+                subsystems.compaction.budget().mostBytes())),
+role instanceof Leader leader && isSettled(leader.parts) ? leader.parts.liveness.fitNanos() : Map.of());
+}
+
+/** A change of leader would interrupt each of these. */
+private static boolean isSettled(LeaderParts parts) {
+return !parts.transfer.isUnderWay()
+&& !parts.membership.isUnderWay()
+&& parts.replication.followers().stream().noneMatch(follower -> follower.delivery() != null && parts.quorum.hears(follower.follower));
+}
 
   private String awaited(ClientRequest request) {
     return Stream.of(

@@ -1,5 +1,6 @@
 package io.pekkoraft.observe;
 
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -30,7 +31,7 @@ class LoggingObserverTest {
       NodeId self = NodeId.of("a");
       TimeAndChance time = new TimeAndChance(() -> 0, new SplittableRandom(1));
       new LoggingObserver(
-              group, self, new DecisionHistory(() -> 0), new FlightRecorder(time, group, self))
+              group, self, new DecisionHistory(() -> 0), new FlightRecorder(time, group, self), new GroupLogs(1, () -> 0, delay -> new CompletableFuture<>()))
           .failed(String.valueOf(cause.getMessage()), cause);
     } finally {
       logger.detachAppender(said);

@@ -25,6 +25,9 @@ public final class PeerLiveness {
     long answeredNanos;
     @Nullable Long steadyNanos;
 
+/** Since when it has also kept up with applying, by the monotonic clock, so sleep counts. */
+@Nullable Long fitSinceNanos;
+
     Seen(Progress progress, long nowNanos) {
       this.progress = progress;
       this.answeredNanos = nowNanos;
@@ -42,6 +45,11 @@ public final class PeerLiveness {
 
   private long roundNanos;
   private @Nullable Long asleepSinceNanos;
+
+/** The commit index when this round began, and when the one before it began. */
+private long roundCommitIndex;
+
+private long dueAppliedIndex;
 
   public PeerLiveness(
       NodeContext node, PeerCheck peers, Replication replication, QuorumWatch quorum) {
@@ -68,12 +76,39 @@ public final class PeerLiveness {
       } else if (roundOver && member.steadyNanos == null) {
         member.steadyNanos = now;
       }
+if (!keepsUp(progress)) {
+member.fitSinceNanos = null;
+} else if (member.fitSinceNanos == null) {
+member.fitSinceNanos = node.monotonicNanos();
+}
     }
     if (roundOver) {
       roundIndex = node.state().log().lastIndex();
       roundNanos = now;
-    }
-  }
+dueAppliedIndex = roundCommitIndex;
+roundCommitIndex = node.state().commitIndex();
+}
+}
+
+private boolean keepsUp(Progress progress) {
+return answers(progress.follower)
+&& progress.matchIndex() >= dueAppliedIndex
+&& progress.appliedIndex() >= dueAppliedIndex;
+}
+
+/**
+ * For how long each follower has answered, and has stored and applied the committed entries
+ * within about an election timeout. Followers that do not are left out.
+ */
+public Map<NodeId, Long> fitNanos() {
+Map<NodeId, Long> fit = new HashMap<>();
+for (Seen known : seen.values()) {
+if (known.fitSinceNanos != null && isPresent(known)) {
+fit.put(known.progress.follower, node.monotonicNanos() - known.fitSinceNanos);
+}
+}
+return fit;
+}
 
   /** A sleeping leader would be woken by a member that returns, so an absent one stays silent. */
   public void fallAsleep() {
@@ -103,6 +138,7 @@ public final class PeerLiveness {
     Seen known = seen.get(member);
     if (known != null) {
       known.steadyNanos = null;
+known.fitSinceNanos = null;
     }
   }
 

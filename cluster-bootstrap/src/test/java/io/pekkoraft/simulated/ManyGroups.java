@@ -1,0 +1,94 @@
+package io.pekkoraft.simulated;
+
+import java.io.InputStream;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.api.StateMachine;
+import java.util.function.Consumer;
+import java.util.List;
+import io.pekkoraft.cluster.RaftMember;
+import java.util.stream.IntStream;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import org.apache.pekko.actor.typed.ActorSystem;
+import io.pekkoraft.log.NodeId;
+import java.time.Duration;
+import io.pekkoraft.cluster.PekkoRaft;
+import java.util.Arrays;
+import java.io.OutputStream;
+/** Three processes with the groups g0, g1 and so on, on virtual time. */
+final class ManyGroups implements AutoCloseable {
+  static final Duration LIMIT = Duration.ofSeconds(40);
+
+  /** The state machines of process c throw when they get this command. */
+  static final byte[] FAILS_ON_C = {1};
+
+  final List<String> names;
+  final ApplicationCluster cluster;
+
+  private record Stateless(boolean isOnC) implements StateMachine {
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      if (isOnC && Arrays.equals(command, FAILS_ON_C)) {
+        throw new IllegalStateException("c cannot apply this");
+      }
+      return command;
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return query;
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) {}
+
+    @Override
+    public void restore(InputStream in) {}
+  }
+
+  /**
+   * @param first runs in each process before its groups start
+   */
+  ManyGroups(int count, String config, Consumer<ActorSystem<?>> first) {
+    names = IntStream.range(0, count).mapToObj(i -> "g" + i).toList();
+    cluster = ApplicationTestKit.of(first.andThen(this::startGroups))
+        .config("include classpath(\"pekko-raft-application.conf\")\npekko-raft.sleep.after = 1 s\n" + config)
+        .start();
+    awaitLeaders();
+  }
+
+  private void startGroups(ActorSystem<?> system) {
+    boolean isOnC = system.settings().config().getString("pekko-raft.node.id").equals("c");
+    for (String name : names) {
+      var unused = PekkoRaft.get(system).start(name, new Stateless(isOnC));
+    }
+  }
+
+  RaftMember member(String process, String group) {
+    return PekkoRaft.get(cluster.system(process)).group(group).orElseThrow();
+  }
+
+  List<String> ledBy(String process) {
+    return names.stream().filter(group -> cluster.isRunning(process) && member(process, group).leadership() != null).toList();
+  }
+
+  /** How many groups a, b and c lead. */
+  List<Integer> counts() {
+    return cluster.names().stream().map(process -> ledBy(process).size()).toList();
+  }
+
+  void awaitLeaders() {
+    cluster.await("all groups are led", LIMIT, () -> counts().stream().mapToInt(count -> count).sum() == names.size());
+  }
+
+  void handOver(String from, String to) {
+    for (String group : ledBy(from)) {
+      cluster.await("a transfer", LIMIT, cluster.on(from, system -> member(from, group).transferLeadership(NodeId.of(to), LIMIT)));
+    }
+    awaitLeaders();
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

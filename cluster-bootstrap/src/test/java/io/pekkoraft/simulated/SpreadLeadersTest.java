@@ -1,0 +1,215 @@
+package io.pekkoraft.simulated;
+
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.log.Configuration;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.pekkoraft.api.ReadConsistency;
+import com.typesafe.config.Config;
+import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.util.Objects;
+import java.util.List;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.jspecify.annotations.Nullable;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.api.Leadership;
+import org.junit.jupiter.api.Test;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import java.util.ArrayList;
+import org.junit.jupiter.api.AfterEach;
+import io.pekkoraft.log.NodeId;
+import java.util.concurrent.CompletionStage;
+import java.time.Duration;
+import io.pekkoraft.message.PeerMessage;
+import org.junit.jupiter.api.extension.ExtendWith;
+import io.pekkoraft.api.Outcome;
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.host.SettingsReader;
+import io.pekkoraft.api.ReadOutcome;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.pekkoraft.simulated.ManyGroups.LIMIT;
+
+/** Six groups on three processes. At the start of each test, process a leads all of them. */
+@ExtendWith(QuietLog.class)
+class SpreadLeadersTest {
+  private static final String ON = "pekko-raft.spread-leaders { enabled = on, steady-for = 4 s }\n";
+  private static final Duration LONG_ENOUGH = Duration.ofSeconds(15);
+
+  private ManyGroups groups;
+  private ApplicationCluster cluster;
+
+  /** The transfers that were begun, successful or not. Each ends a leadership. */
+  private int transfers;
+
+  private int wakeUps;
+
+  private void start(String config) {
+    NodeObserver counting = new NodeObserver() {
+      @Override
+      public void leading(@Nullable Leadership leadership) {
+        transfers += leadership == null ? 1 : 0;
+      }
+
+      @Override
+      public void sleeps(boolean asleep) {
+        wakeUps += asleep ? 0 : 1;
+      }
+    };
+    groups = new ManyGroups(6, config, system -> NodeObservers.add(system, (group, self) -> counting));
+    cluster = groups.cluster;
+    groups.handOver("b", "a");
+    groups.handOver("c", "a");
+    assertThat(groups.counts()).containsExactly(6, 0, 0);
+    transfers = 0;
+  }
+
+  @AfterEach
+  void close() {
+    if (groups != null) {
+      groups.close();
+    }
+  }
+
+  private void awaitCounts(Integer... counts) {
+    cluster.await("the processes lead " + List.of(counts), LIMIT, () -> groups.counts().equals(List.of(counts)));
+  }
+
+  @Test
+  void leaders_spread_and_then_the_groups_sleep_undisturbed() {
+    start(ON);
+    awaitCounts(2, 2, 2);
+    cluster.elapse(Duration.ofSeconds(2));
+    wakeUps = 0;
+    cluster.elapse(Duration.ofSeconds(10));
+    assertThat(wakeUps).isZero();
+    cluster.elapse(Duration.ofMinutes(1));
+    assertThat(transfers).isEqualTo(4);
+  }
+
+  @Test
+  void a_process_begins_one_transfer_in_each_interval() {
+    start(ON + "pekko-raft.spread-leaders.interval = 3 s");
+    cluster.await("the first transfer", LIMIT, () -> transfers == 1);
+    cluster.elapse(Duration.ofSeconds(5));
+    assertThat(transfers).isEqualTo(2);
+  }
+
+  @Test
+  void no_request_fails_while_the_leaders_move() {
+    start(ON);
+    cluster.elapse(Duration.ofSeconds(3));
+    List<CompletionStage<?>> requests = new ArrayList<>();
+    for (int i = 0; i < 500 && !groups.counts().equals(List.of(2, 2, 2)); i++) {
+      String process = cluster.names().get(i % 3);
+      for (String group : groups.names) {
+        RaftMember member = groups.member(process, group);
+        requests.add(cluster.on(process, system -> member.propose(new byte[1], LIMIT)));
+        requests.add(cluster.on(process, system -> member.read(new byte[1], ReadConsistency.LINEARIZABLE, LIMIT)));
+      }
+      cluster.elapse(Duration.ofMillis(transfers == 0 ? 50 : 5));
+    }
+    assertThat(groups.counts()).containsExactly(2, 2, 2);
+    for (CompletionStage<?> request : requests) {
+      Object outcome = cluster.await("an answer", LIMIT, request);
+      assertThat(outcome).isInstanceOfAny(Outcome.Committed.class, ReadOutcome.Answered.class);
+    }
+  }
+
+  @Test
+  void a_process_that_keeps_restarting_gets_leaders_only_when_it_is_steady() {
+    start(ON);
+    for (int i = 0; i < 5; i++) {
+      cluster.crash("c");
+      cluster.start("c");
+      cluster.elapse(Duration.ofSeconds(3));
+      assertThat(groups.ledBy("c")).isEmpty();
+    }
+    assertThat(groups.counts()).containsExactly(3, 3, 0);
+    awaitCounts(2, 2, 2);
+  }
+
+  @Test
+  void a_process_that_is_cut_off_is_offered_nothing_until_it_is_back() {
+    start(ON);
+    cluster.isolate("c");
+    cluster.elapse(LONG_ENOUGH);
+    assertThat(groups.counts()).containsExactly(3, 3, 0);
+    assertThat(transfers).isEqualTo(3);
+    cluster.heal();
+    awaitCounts(2, 2, 2);
+  }
+
+  @Test
+  void a_member_that_does_not_apply_is_offered_nothing() {
+    start(ON);
+    for (String group : groups.names) {
+      cluster.await("a write", LIMIT, cluster.on("a", system -> groups.member("a", group).propose(ManyGroups.FAILS_ON_C, LIMIT)));
+    }
+    cluster.elapse(LONG_ENOUGH);
+    assertThat(groups.counts()).containsExactly(3, 3, 0);
+    assertThat(transfers).isEqualTo(3);
+  }
+
+  @Test
+  void a_learner_is_offered_nothing() {
+    start(ON);
+    for (String group : groups.names) {
+      RaftMember leader = groups.member("a", group);
+      Configuration now = cluster.await("the status", LIMIT, cluster.on("a", system -> leader.status())).configuration();
+      Configuration wanted = now.withLearner(Objects.requireNonNull(now.member(NodeId.of("c"))));
+      cluster.await("c is a learner", LIMIT, cluster.on("a", system -> leader.changeMembers(now, wanted, LIMIT)));
+    }
+    cluster.elapse(LONG_ENOUGH);
+    assertThat(groups.counts()).containsExactly(3, 3, 0);
+    assertThat(transfers).isEqualTo(3);
+  }
+
+  @Test
+  void a_process_that_has_just_handed_its_leaderships_over_gets_no_others() {
+    start(ON);
+    awaitCounts(2, 2, 2);
+    cluster.elapse(LONG_ENOUGH);
+    groups.handOver("c", "a");
+    cluster.elapse(Duration.ofSeconds(3));
+    assertThat(groups.ledBy("c")).isEmpty();
+    awaitCounts(2, 2, 2);
+  }
+
+  @Test
+  void transfers_that_fail_become_rare() {
+    start(ON);
+    cluster.delay(PeerMessage.TimeoutNow.class, Duration.ofHours(1));
+    cluster.elapse(Duration.ofSeconds(50));
+    assertThat(transfers).isBetween(2, 6);
+  }
+
+  @Test
+  void nothing_moves_by_default() {
+    assertNothingMoves("pekko-raft.spread-leaders.steady-for = 4 s");
+  }
+
+  @Test
+  void excepted_groups_are_neither_moved_nor_counted() {
+    assertNothingMoves(ON + "pekko-raft.spread-leaders.except = [g0, g1, g2, g3, \"g4*\"]");
+  }
+
+  @Test
+  void a_preferred_leader_keeps_its_groups() {
+    assertNothingMoves(ON + "pekko-raft.autopilot.preferred-leaders = [a]");
+  }
+
+  private void assertNothingMoves(String config) {
+    start(config);
+    cluster.elapse(LONG_ENOUGH);
+    assertThat(transfers).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"spread-leaders.interval = 0", "spread-leaders.steady-for = 2 d", "max-logged-groups = 0"})
+  void a_setting_out_of_range_is_refused_by_name(String setting) {
+    Config config = ConfigFactory.parseString(setting).withFallback(ConfigFactory.defaultReference().getConfig("pekko-raft"));
+    assertThatThrownBy(() -> SettingsReader.protocol(config))
+        .hasMessageContainingAll("pekko-raft." + setting.substring(0, setting.indexOf(' ')), "must be");
+  }
+}

@@ -1,0 +1,25 @@
+package io.pekkoraft.observe;
+
+import java.util.Collection;
+import java.util.stream.Collectors;
+import java.util.List;
+/** Lists of groups in settings and in messages. */
+public final class GroupNames {
+  /** Up to this many groups are named one by one. More are summarized. */
+  public static final int FEW = 10;
+
+  private GroupNames() {}
+
+  /** Joins the first names with commas, and counts the rest. */
+  public static String brief(Collection<String> names) {
+    String first = names.stream().limit(FEW).collect(Collectors.joining(", "));
+    return names.size() <= FEW ? first : first + " and " + (names.size() - FEW) + " more";
+  }
+
+  /** A pattern is a name, or the beginning of a name followed by {@code *}. */
+  public static boolean matches(List<String> patterns, String group) {
+    return patterns.stream().anyMatch(pattern -> pattern.endsWith("*")
+        ? group.startsWith(pattern.substring(0, pattern.length() - 1))
+        : group.equals(pattern));
+  }
+}

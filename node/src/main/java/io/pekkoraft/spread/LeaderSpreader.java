@@ -1,0 +1,202 @@
+package io.pekkoraft.spread;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.HashSet;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.observe.StatusTexts;
+import java.util.HashMap;
+import java.util.Set;
+import org.slf4j.LoggerFactory;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.slf4j.event.Level;
+import java.util.Objects;
+import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.TimeAndChance;
+import java.util.List;
+import io.pekkoraft.observe.GroupLogs;
+import org.slf4j.Logger;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.observe.GroupNames;
+import org.apache.pekko.actor.typed.ActorSystem;
+import io.pekkoraft.log.NodeId;
+import java.time.Duration;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.Map;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+/**
+ * Makes the transfers that {@link SpreadRule} proposes for this process, one at a time. It sends
+ * nothing to other processes itself. There is one for each actor system, and it is safe to use from
+ * any thread.
+ */
+public final class LeaderSpreader implements Extension {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderSpreader.class);
+
+  /** For a member that stops before it answers. A transfer ends after an election timeout. */
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The pause after failed transfers to a process doubles at most this often. */
+  private static final int MOST_DOUBLINGS = 6;
+
+  /** The leaders have come to rest if none has changed for this many times {@code steady-for}. */
+  private static final int RESTING_PERIODS = 6;
+
+  private static final ExtensionId<LeaderSpreader> ID =
+      new ExtensionId<>() {
+        @Override
+        public LeaderSpreader createExtension(ActorSystem<?> system) {
+          return new LeaderSpreader(system);
+        }
+      };
+
+  /** Groups whose leaders are counted together. */
+  private static final class Pool {
+    final Map<String, SpreadMember> members = new TreeMap<>();
+    final Set<SpreadRule.Target> guessed = new HashSet<>();
+  }
+
+  private final ActorSystem<?> system;
+  private final SpreadSettings settings;
+  private final TimeAndChance time;
+
+  /** Counted apart, or one process could lead all busy partitions and another only idle groups. */
+  private final Pool partitions = new Pool();
+  private final Pool applicationGroups = new Pool();
+  private final List<Pool> pools = List.of(partitions, applicationGroups);
+
+  private final Map<NodeId, Long> pausedUntilNanos = new HashMap<>();
+  private final Map<NodeId, Integer> failures = new HashMap<>();
+  private long surveyedNanos;
+  private long leaderChangedNanos;
+  private boolean mayHaveWork;
+  private boolean isTransferring;
+  private boolean isScheduled;
+
+  private LeaderSpreader(ActorSystem<?> system) {
+    this.system = system;
+    this.settings = SpreadSettings.from(system.settings().config());
+    this.time = TimeAndChance.of(system);
+    this.surveyedNanos = time.monotonicNanos();
+    this.leaderChangedNanos = surveyedNanos;
+  }
+
+  public static LeaderSpreader of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Returns whether the settings let the leader of this group be moved. */
+  public boolean spreads(String group) {
+    return settings.enabled() && !GroupNames.matches(settings.except(), group);
+  }
+
+  /**
+   * Includes a member until it has {@code ended}.
+   *
+   * @param isPartition whether the group belongs to the replicated journal
+   * @return an observer that has to hear the member's decisions
+   */
+  public synchronized NodeObserver add(
+      String group, NodeId self, boolean isPartition, ActorRef<NodeCommand> actor, CompletionStage<?> ended) {
+    Pool pool = isPartition ? partitions : applicationGroups;
+    SpreadMember member = new SpreadMember(group, self, actor, this::leaderReplaced);
+    pool.members.put(group, member);
+    var unused = ended.thenRun(() -> remove(pool, group, member));
+    if (!isScheduled) {
+      isScheduled = true;
+      var unusedTimer = system.scheduler()
+          .scheduleWithFixedDelay(settings.interval(), settings.interval(), this::tick, system.executionContext());
+    }
+    return member;
+  }
+
+  private synchronized void remove(Pool pool, String group, SpreadMember member) {
+    pool.members.remove(group, member);
+  }
+
+  /** A process that gives up or loses a leadership may be shutting down, or in trouble. */
+  private synchronized void leaderReplaced(NodeId former) {
+    long now = time.monotonicNanos();
+    Duration period = settings.steadyFor().plus(settings.interval());
+    if (now - leaderChangedNanos > RESTING_PERIODS * period.toNanos()) {
+      pools.forEach(pool -> pool.guessed.clear());
+    }
+    leaderChangedNanos = now;
+    pause(former, settings.steadyFor());
+  }
+
+  private void pause(NodeId target, Duration length) {
+    pausedUntilNanos.merge(
+        target, time.monotonicNanos() + length.toNanos(), (one, other) -> one - other > 0 ? one : other);
+  }
+
+  private synchronized void tick() {
+    long now = time.monotonicNanos();
+    if (mayHaveWork && !isTransferring) {
+      pausedUntilNanos.values().removeIf(until -> now - until >= 0);
+      mayHaveWork = beginMove(partitions) || beginMove(applicationGroups);
+    }
+    if (now - surveyedNanos >= settings.steadyFor().toNanos() / 2) {
+      surveyedNanos = now;
+      mayHaveWork = true;
+      pools.stream()
+          .flatMap(pool -> pool.members.values().stream())
+          .filter(SpreadMember::leads)
+          .forEach(member -> member.askForSuccessors(settings.steadyFor(), fit -> {}));
+    }
+  }
+
+  /** Returns false if the rule proposes nothing. */
+  private boolean beginMove(Pool pool) {
+    List<SpreadRule.Led> groups = pool.members.values().stream()
+        .flatMap(member -> member.view(id -> !pausedUntilNanos.containsKey(id)).stream())
+        .toList();
+    Optional<SpreadRule.Move> move = pool.members.values().stream()
+        .findFirst()
+        .flatMap(any -> SpreadRule.decide(any.self(), groups, pool.guessed));
+    move.ifPresent(next -> begin(pool, next));
+    return move.isPresent();
+  }
+
+  /** The last survey may be seconds old, so the leader is asked again first. */
+  private void begin(Pool pool, SpreadRule.Move move) {
+    SpreadMember member = Objects.requireNonNull(pool.members.get(move.group()));
+    NodeId to = move.target().node();
+    long deadline = time.monotonicNanos() + TRANSFER_TIMEOUT.toNanos();
+    CompletableFuture<TransferOutcome> outcome = new CompletableFuture<>();
+    isTransferring = true;
+    member.askForSuccessors(settings.steadyFor(), fit -> {
+      if (fit.contains(to)) {
+        member.transfer(to, deadline, outcome::complete);
+      } else {
+        outcome.complete(new TransferOutcome.Refused(to + " is no longer fit to lead"));
+      }
+    });
+    var unused = Deadlines.complete(system, outcome, TRANSFER_TIMEOUT, () -> new TransferOutcome.Aborted("the member did not answer"))
+        .thenAccept(result -> ended(pool, move, result));
+  }
+
+  /** Requests have waited in vain during an aborted transfer, so those must become rare. */
+  private synchronized void ended(Pool pool, SpreadRule.Move move, TransferOutcome outcome) {
+    isTransferring = false;
+    NodeId to = move.target().node();
+    if (outcome instanceof TransferOutcome.Transferred done && done.leader().equals(to)) {
+      failures.remove(to);
+      if (move.isGuess()) {
+        pool.guessed.add(move.target());
+      }
+      log(move, "handed the leadership to " + to + " to spread the leaders");
+    } else if (outcome.mayBeDone()) {
+      int doublings = Math.min(failures.merge(to, 1, Integer::sum), MOST_DOUBLINGS);
+      Duration length = settings.steadyFor().multipliedBy(1L << doublings);
+      pause(to, length);
+      log(move, "%s did not take the leadership, and is offered none for %s: %s".formatted(to, StatusTexts.duration(length), outcome));
+    }
+  }
+
+  private void log(SpreadRule.Move move, String what) {
+    GroupLogs.of(system).log(LOG, Level.INFO, move.group(), move.group() + ": " + what);
+  }
+}

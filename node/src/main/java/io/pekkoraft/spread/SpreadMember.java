@@ -1,0 +1,96 @@
+package io.pekkoraft.spread;
+
+import java.time.Duration;
+import java.util.List;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.api.TransferOutcome;
+import java.util.function.Consumer;
+import java.util.Optional;
+import java.util.function.Predicate;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.log.Configuration;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import io.pekkoraft.log.NodeId;
+/** What the {@link LeaderSpreader} knows of one local member. Safe to use from any thread. */
+final class SpreadMember implements NodeObserver {
+  private final String group;
+  private final NodeId self;
+  private final ActorRef<NodeCommand> actor;
+  private final Consumer<NodeId> onLeaderReplaced;
+
+  private volatile List<NodeId> candidates = List.of();
+  private volatile List<NodeId> successors = List.of();
+
+  /** The last known leader. It still counts while its successor is being elected. */
+  private volatile @Nullable NodeId leader;
+
+  SpreadMember(String group, NodeId self, ActorRef<NodeCommand> actor, Consumer<NodeId> onLeaderReplaced) {
+    this.group = group;
+    this.self = self;
+    this.actor = actor;
+    this.onLeaderReplaced = onLeaderReplaced;
+  }
+
+  NodeId self() {
+    return self;
+  }
+
+  boolean leads() {
+    return self.equals(leader);
+  }
+
+  /** Empty if this member knows no leader, or cannot lead. */
+  Optional<SpreadRule.Led> view(Predicate<NodeId> mayReceive) {
+    NodeId known = leader;
+    List<NodeId> all = candidates;
+    return known == null || !all.contains(self)
+        ? Optional.empty()
+        : Optional.of(new SpreadRule.Led(group, all, known, successors.stream().filter(mayReceive).toList()));
+  }
+
+  /** Asks the member who is fit to take over from it. That does not wake a sleeping member. */
+  void askForSuccessors(Duration steadyFor, Consumer<List<NodeId>> then) {
+    actor.tell(new NodeCommand.Explain(List.of(), answer -> {
+      successors = candidates.stream()
+          .filter(id -> answer.fitNanos().getOrDefault(id, 0L) >= steadyFor.toNanos())
+          .toList();
+      then.accept(successors);
+    }));
+  }
+
+  void transfer(NodeId to, long deadlineNanos, Consumer<TransferOutcome> replyTo) {
+    successors = List.of();
+    actor.tell(new NodeCommand.TransferLeadership(to, deadlineNanos, replyTo));
+  }
+
+  @Override
+  public void membersChanged(Configuration members) {
+    candidates = members.members().stream()
+        .map(Member::id)
+        .filter(id -> members.isStayingVoter(id) && !members.isWitness(id))
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public void leaderKnown(NodeId known, long term) {
+    NodeId before = leader;
+    if (before != null && !before.equals(known)) {
+      onLeaderReplaced.accept(before);
+    }
+    successors = List.of();
+    leader = known;
+  }
+
+  @Override
+  public void removed() {
+    leader = null;
+  }
+
+  @Override
+  public void failed(String reason, Throwable cause) {
+    leader = null;
+  }
+}

@@ -1,0 +1,106 @@
+package io.pekkoraft.spread;
+
+import java.util.Comparator;
+import java.util.Map;
+import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Set;
+import java.util.Optional;
+import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.List;
+import io.pekkoraft.log.NodeId;
+/**
+ * Decides which leadership a process hands to which other process. A process knows only the groups
+ * that it hosts, so it cannot compare its total load with that of another. It uses two kinds of
+ * move:
+ *
+ * <ol>
+ *   <li>Groups with the same candidates form a <i>set</i>, all of whose leaders every candidate
+ *       knows. A process hands a group to a candidate that leads at least two fewer of the set.
+ *       Each such move makes the set more even, so these moves come to an end.
+ *   <li>A process can still have the odd group of many sets. If it leads more than its share, it
+ *       hands a group to a candidate that leads one fewer of the set. That is a <i>guess</i>, since
+ *       the candidate may have to pass a group on. It leaves the set as even as it was, and is made
+ *       only once for each set and candidate, so guesses come to an end too.
+ * </ol>
+ */
+final class SpreadRule {
+  /** Keeps a sum of fractions that is a whole number from being rounded up. */
+  private static final double ROUNDING_ERROR = 1e-6;
+
+  /**
+   * A group as this process sees it.
+   *
+   * @param candidates the voters that are not witnesses, sorted
+   * @param successors those that are fit to take over now; empty unless this process leads
+   */
+  record Led(String name, List<NodeId> candidates, NodeId leader, List<NodeId> successors) {}
+
+  /** A set of groups, and one of its candidates. */
+  record Target(List<NodeId> candidates, NodeId node) {}
+
+  /**
+   * A proposed transfer.
+   *
+   * @param gap how many more groups of the set this process leads than the target does
+   */
+  record Move(String group, Target target, long gap) {
+    boolean isGuess() {
+      return gap < 2;
+    }
+  }
+
+  private SpreadRule() {}
+
+  /**
+   * Returns the next transfer of this process, if it should make one.
+   *
+   * @param guessed the targets of its earlier guesses
+   */
+  static Optional<Move> decide(NodeId self, List<Led> groups, Set<Target> guessed) {
+    Map<List<NodeId>, List<Led>> sets = new LinkedHashMap<>();
+    Map<NodeId, Double> surplus = new HashMap<>();
+    for (Led group : groups) {
+      sets.computeIfAbsent(group.candidates(), absent -> new ArrayList<>()).add(group);
+      surplus.merge(group.leader(), 1.0, Double::sum);
+      for (NodeId candidate : group.candidates()) {
+        surplus.merge(candidate, -1.0 / group.candidates().size(), Double::sum);
+      }
+    }
+    double share = sets.values().stream().mapToDouble(set -> share(self, set)).sum();
+    boolean leadsTooMany = ledBy(self, groups) > Math.ceil(share - ROUNDING_ERROR);
+    return sets.values().stream()
+        .flatMap(set -> set.get(0).candidates().stream().flatMap(to -> move(set, to).stream()))
+        .filter(move -> !move.isGuess() || (leadsTooMany && !guessed.contains(move.target())))
+        .max(Comparator.comparingLong(Move::gap)
+            .thenComparingDouble(move -> -surplus.getOrDefault(move.target().node(), 0.0)));
+  }
+
+  /**
+   * Only groups that the target could take count against it. It may not run the others, and would
+   * then see the opposite gap and hand the leadership back.
+   */
+  private static Optional<Move> move(List<Led> set, NodeId to) {
+    List<Led> movable = set.stream().filter(group -> group.successors().contains(to)).toList();
+    long gap = movable.size() - ledBy(to, set);
+    return movable.stream()
+        .min(Comparator.comparingInt(group -> group.successors().size()))
+        .filter(group -> gap > 0)
+        .map(group -> new Move(group.name(), new Target(group.candidates(), to), gap));
+  }
+
+  /** An equal part of the set. Candidates that are known to be unfit take no part. */
+  private static double share(NodeId self, List<Led> set) {
+    Set<NodeId> fit = new HashSet<>();
+    for (Led group : set) {
+      fit.add(group.leader());
+      fit.addAll(group.successors());
+    }
+    return (double) set.size() / (fit.contains(self) ? fit.size() : set.get(0).candidates().size());
+  }
+
+  private static long ledBy(NodeId node, List<Led> groups) {
+    return groups.stream().filter(group -> group.leader().equals(node)).count();
+  }
+}
