@@ -3,6 +3,7 @@ package io.pekkoraft.cli;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Launcher;
 import io.pekkoraft.cli.group.BackupCommand;
+import io.pekkoraft.cli.group.GroupsCommand;
 import io.pekkoraft.cli.group.HealthCommand;
 import io.pekkoraft.cli.group.IgnoredLearnerOption;
 import io.pekkoraft.cli.group.IncidentCommand;
@@ -63,6 +64,7 @@ import picocli.CommandLine.HelpCommand;
       HealthCommand.class,
       StatusCommand.class,
       MembersCommand.class,
+GroupsCommand.class,
       WhyCommand.class,
       IncidentCommand.class,
       MemberChanges.Add.class,

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.observe.GroupNames;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftHealth;
@@ -70,13 +71,13 @@ final class AwaitedGroups {
     List<String> missingRequired = missing.stream().filter(required::contains).toList();
     if (!missingRequired.isEmpty()) {
       return notReady(
-          "%s lists the groups %s, which this process has not started yet"
-              .formatted(REQUIRED, missingRequired));
+          "%s lists the groups [%s], which this process has not started yet"
+              .formatted(REQUIRED, GroupNames.brief(missingRequired)));
     }
     if (!missing.isEmpty()) {
       return notReady(
-          "the data directory holds the groups %s, which this process has not started yet. If the application no longer starts a group, or only on demand, list it in %s"
-              .formatted(missing, OPTIONAL));
+          "the data directory holds the groups [%s], which this process has not started yet. If the application no longer starts a group, or only on demand, list it in %s"
+              .formatted(GroupNames.brief(missing), OPTIONAL));
     }
     return started.isEmpty()
         ? notReady(

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftStatus;
@@ -172,7 +173,7 @@ public final class DistantMember {
                 group,
                 process,
                 answer instanceof RemoteAnswer.Groups groups
-                    ? ", which has one of " + groups.all()
+                    ? ", which has one of [" + GroupNames.brief(groups.all()) + "]"
                     : ""));
   }
 }

@@ -1,5 +1,7 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.observe.GroupLogs;
+import org.slf4j.event.Level;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.TransferOutcome;
 import java.time.Duration;
@@ -31,7 +33,7 @@ final class ShutdownOrder {
     CompletionStage<Done> leave(Duration timeout);
 
     /** The members that run here. */
-    List<? extends RaftGroup> groups();
+    List<? extends RaftMember> groups();
   }
 
   static void register(ActorSystem<?> system, Ending ending) {
@@ -44,10 +46,10 @@ final class ShutdownOrder {
         () ->
             ending
                 .leave(handOver.dividedBy(2))
-                .thenCompose(done -> transferAll(ending.groups(), handOver.dividedBy(2))));
+                .thenCompose(done -> transferAll(GroupLogs.of(system), ending.groups(), handOver.dividedBy(2))));
     String last = CoordinatedShutdown.PhaseBeforeActorSystemTerminate();
     Duration stop = timeout(shutdown, last);
-    shutdown.addTask(last, "pekko-raft-stop", () -> stopAll(ending.groups(), stop));
+    shutdown.addTask(last, "pekko-raft-stop", () -> stopAll(GroupLogs.of(system), ending.groups(), stop));
   }
 
   /** A little less than the phase has: what is given up here is told, not cut off. */
@@ -56,8 +58,7 @@ final class ShutdownOrder {
     return whole.minus(whole.dividedBy(10));
   }
 
-  private static CompletionStage<Done> transferAll(
-      List<? extends RaftGroup> groups, Duration timeout) {
+  private static CompletionStage<Done> transferAll(GroupLogs logs, List<? extends RaftMember> groups, Duration timeout) {
     return each(
         groups,
         group ->
@@ -66,13 +67,13 @@ final class ShutdownOrder {
                 .thenApply(
                     outcome -> {
                       if (!(outcome instanceof TransferOutcome.NotLeader)) {
-                        LOG.info("handing over the leadership: {}", outcome);
+                        logs.log(LOG, Level.INFO, group.identity().group(), "handing over the leadership: " + outcome);
                       }
                       return Done.done();
                     }));
   }
 
-  private static CompletionStage<Done> stopAll(List<? extends RaftGroup> groups, Duration timeout) {
+  private static CompletionStage<Done> stopAll(GroupLogs logs, List<? extends RaftMember> groups, Duration timeout) {
     return each(
         groups,
         group ->
@@ -80,15 +81,15 @@ final class ShutdownOrder {
                 .stop(timeout)
                 .exceptionally(
                     slow -> {
-                      LOG.warn("a member did not stop in order: {}", slow.toString());
+                      logs.log(LOG, Level.WARN, group.identity().group(), "a member did not stop in order: " + slow);
                       return Done.done();
                     }));
   }
 
   private static CompletionStage<Done> each(
-      List<? extends RaftGroup> groups, Function<RaftGroup, CompletionStage<Done>> action) {
+      List<? extends RaftMember> groups, Function<RaftMember, CompletionStage<Done>> action) {
     List<CompletableFuture<Done>> all = new ArrayList<>();
-    for (RaftGroup group : groups) {
+    for (RaftMember group : groups) {
       all.add(action.apply(group).toCompletableFuture());
     }
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))

@@ -237,7 +237,11 @@ final class GroupMeters implements NodeObserver {
     asleep = now;
   }
 
-  @Override
+  boolean isAsleep() {
+return asleep;
+}
+
+@Override
   public void commandAnswered(long nanos) {
     answered.record(nanos, TimeUnit.NANOSECONDS);
   }

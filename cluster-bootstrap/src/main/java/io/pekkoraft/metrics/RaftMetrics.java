@@ -1,5 +1,7 @@
 package io.pekkoraft.metrics;
 
+import java.util.List;
+import io.pekkoraft.observe.GroupNames;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -45,12 +47,22 @@ public final class RaftMetrics {
   static final String CLUSTER = "cluster";
 
   private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
-  private static final String JOURNAL = "pekko-raft.persistence.journal";
+  
+/** The tag of the meters that all groups without their own share. No group can have this name. */
+private static final String OTHER_GROUPS = "(other)";
+
+/** Those groups are asked for their status only at every fifth look. */
+private static final int LOOKS_FOR_OTHERS = 5;
+
+private static final String JOURNAL = "pekko-raft.persistence.journal";
   private static final WalCounters NOTHING = new WalCounters(0, 0, 0, 0, 0, 0);
 
   private final ActorSystem<?> system;
   private final MeterRegistry registry;
   private final String cluster;
+private final List<String> metered;
+private final GroupCounts counts;
+private long looks;
 
   /** Guarded by this object, as is {@link #hosted}. */
   private final Map<String, GroupMeters> groups = new HashMap<>();
@@ -64,6 +76,8 @@ public final class RaftMetrics {
   private RaftMetrics(ActorSystem<?> system, MeterRegistry registry) {
     this.system = system;
     this.registry = registry;
+this.metered = system.settings().config().getStringList("pekko-raft.metered-groups");
+this.counts = new GroupCounts(registry);
     this.cluster = system.settings().config().getString("pekko-raft.node.cluster");
   }
 
@@ -97,23 +111,37 @@ public final class RaftMetrics {
     } else {
       hosted.remove(name);
     }
-    return groups.computeIfAbsent(
-        name, absent -> new GroupMeters(registry, cluster, name, self.toString()));
+    counts.add(cluster, name, self);
+String tag = GroupNames.matches(metered, name) ? name : OTHER_GROUPS;
+return groups.computeIfAbsent(
+        name, absent -> new GroupMeters(registry, cluster, tag, self.toString()));
   }
 
   /** Updates the gauges, and removes the meters of deleted groups. */
   private synchronized void look() {
     new HashMap<>(groups).forEach(this::lookAt);
+looks++;
   }
 
   private void lookAt(String name, GroupMeters meters) {
     Optional<RaftMember> member = PekkoRaft.get(system).group(name);
-    if (member.isPresent()) {
+    boolean hasOwnMeters = GroupNames.matches(metered, name);
+if (member.isPresent()) {
       hosted.add(name);
-      var unused = member.get().why().thenAccept(meters::update);
+      if (hasOwnMeters) {
+var unused = member.get().why().thenAccept(why -> {
+meters.update(why);
+counts.update(why.status(), meters.isAsleep());
+});
+} else if (looks % LOOKS_FOR_OTHERS == 0) {
+var unused = member.get().status().thenAccept(status -> counts.update(status, meters.isAsleep()));
+}
     } else if (hosted.remove(name)) {
       groups.remove(name);
-      meters.remove();
+      counts.remove(name);
+if (hasOwnMeters) {
+meters.remove();
+}
     }
   }
 

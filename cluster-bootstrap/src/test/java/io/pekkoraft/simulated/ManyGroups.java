@@ -1,5 +1,7 @@
 package io.pekkoraft.simulated;
 
+import java.util.function.Function;
+import java.util.concurrent.CompletionStage;
 import java.io.InputStream;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.api.StateMachine;
@@ -80,9 +82,15 @@ final class ManyGroups implements AutoCloseable {
     cluster.await("all groups are led", LIMIT, () -> counts().stream().mapToInt(count -> count).sum() == names.size());
   }
 
-  void handOver(String from, String to) {
+  /** Makes a call in a process, and waits for its answer. */
+<T> T ask(String process, Function<ActorSystem<?>, CompletionStage<T>> call) {
+CompletionStage<T> answer = cluster.on(process, call);
+return cluster.await("an answer at " + process, LIMIT, answer);
+}
+
+void handOver(String from, String to) {
     for (String group : ledBy(from)) {
-      cluster.await("a transfer", LIMIT, cluster.on(from, system -> member(from, group).transferLeadership(NodeId.of(to), LIMIT)));
+      ask(from, system -> member(from, group).transferLeadership(NodeId.of(to), LIMIT));
     }
     awaitLeaders();
   }

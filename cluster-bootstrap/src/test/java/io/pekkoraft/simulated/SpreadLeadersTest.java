@@ -105,7 +105,7 @@ class SpreadLeadersTest {
       for (String group : groups.names) {
         RaftMember member = groups.member(process, group);
         requests.add(cluster.on(process, system -> member.propose(new byte[1], LIMIT)));
-        requests.add(cluster.on(process, system -> member.read(new byte[1], ReadConsistency.LINEARIZABLE, LIMIT)));
+        requests.add(cluster.on(process, system -> member.read(new byte[1], ReadConsistency.linearizable(), LIMIT)));
       }
       cluster.elapse(Duration.ofMillis(transfers == 0 ? 50 : 5));
     }
@@ -144,7 +144,7 @@ class SpreadLeadersTest {
   void a_member_that_does_not_apply_is_offered_nothing() {
     start(ON);
     for (String group : groups.names) {
-      cluster.await("a write", LIMIT, cluster.on("a", system -> groups.member("a", group).propose(ManyGroups.FAILS_ON_C, LIMIT)));
+      groups.ask("a", system -> groups.member("a", group).propose(ManyGroups.FAILS_ON_C, LIMIT));
     }
     cluster.elapse(LONG_ENOUGH);
     assertThat(groups.counts()).containsExactly(3, 3, 0);
@@ -156,9 +156,9 @@ class SpreadLeadersTest {
     start(ON);
     for (String group : groups.names) {
       RaftMember leader = groups.member("a", group);
-      Configuration now = cluster.await("the status", LIMIT, cluster.on("a", system -> leader.status())).configuration();
+      Configuration now = groups.ask("a", system -> leader.status()).configuration();
       Configuration wanted = now.withLearner(Objects.requireNonNull(now.member(NodeId.of("c"))));
-      cluster.await("c is a learner", LIMIT, cluster.on("a", system -> leader.changeMembers(now, wanted, LIMIT)));
+      groups.ask("a", system -> leader.changeMembers(now, wanted, LIMIT));
     }
     cluster.elapse(LONG_ENOUGH);
     assertThat(groups.counts()).containsExactly(3, 3, 0);

@@ -67,7 +67,12 @@ public final class GroupLogs implements Extension {
     this.timer = timer;
   }
 
-  public static GroupLogs of(ActorSystem<?> system) {
+  /** Returns an instance that lowers no line, for code without an actor system. */
+public static GroupLogs unlimited() {
+return new GroupLogs(Integer.MAX_VALUE, () -> 0, delay -> new CompletableFuture<>());
+}
+
+public static GroupLogs of(ActorSystem<?> system) {
     return ID.apply(system);
   }
 

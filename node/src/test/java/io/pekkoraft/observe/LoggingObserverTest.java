@@ -31,7 +31,7 @@ class LoggingObserverTest {
       NodeId self = NodeId.of("a");
       TimeAndChance time = new TimeAndChance(() -> 0, new SplittableRandom(1));
       new LoggingObserver(
-              group, self, new DecisionHistory(() -> 0), new FlightRecorder(time, group, self), new GroupLogs(1, () -> 0, delay -> new CompletableFuture<>()))
+              group, self, new DecisionHistory(() -> 0), new FlightRecorder(time, group, self), GroupLogs.unlimited())
           .failed(String.valueOf(cause.getMessage()), cause);
     } finally {
       logger.detachAppender(said);

@@ -41,7 +41,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 public final class StatusPage {
   private static final String FILE = "status.html";
 
-  /** What stands behind the question mark where the page asks for what it shows. */
+  /** The query with which the page asks for its data. {@code groups=NAME} chooses one of many. */
   private static final String GROUPS = "groups";
 
   private final GroupsView groups;
@@ -49,7 +49,7 @@ public final class StatusPage {
   private final String policy;
 
   /**
-   * Creates a page for the given groups.
+   * Creates a page for the given groups. With more than ten, it shows a summary and the details of one group at a time.
    *
    * @param groups the names that were given to {@code PekkoRaft.start}
    */
@@ -100,8 +100,9 @@ public final class StatusPage {
    * answer delays the response only briefly.
    */
   public CompletionStage<HttpResponse> handle(HttpRequest request) {
-    if (request.getUri().rawQueryString().orElse("").equals(GROUPS)) {
-      return groups.look().thenApply(StatusPage::json);
+    String[] query = request.getUri().rawQueryString().orElse("").split("=", 2);
+if (query[0].equals(GROUPS)) {
+return groups.look(query.length > 1 ? query[1] : "").thenApply(StatusPage::json);
     }
     return CompletableFuture.completedFuture(
         HttpResponse.create()

@@ -1,5 +1,10 @@
 package io.pekkoraft.cli.admin;
 
+import io.pekkoraft.observe.GroupsSummary;
+import java.util.NoSuchElementException;
+import io.pekkoraft.cluster.DistantMember;
+import io.pekkoraft.observe.GroupNames;
+import java.util.ArrayList;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -39,6 +44,9 @@ public final class ArteryConnection implements AutoCloseable {
   private static final Duration CONNECTS_WITHIN = Duration.ofSeconds(3);
   private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(10);
   private static final Duration ENDS_WITHIN = Duration.ofSeconds(3);
+
+/** Few enough for the queues of Artery. */
+private static final int ASKED_AT_ONCE = 50;
 
   /** What {@code run-cluster} and the runnable node call theirs. */
   private static final String USUAL_SYSTEM = "pekko-raft";
@@ -171,6 +179,40 @@ public final class ArteryConnection implements AutoCloseable {
    * @param group empty for the only one of the application
    */
   public Admin find(String member, String group) {
+Located found = locate(member);
+return new ArteryAdmin(system, found.process(), choose(found.groups(), group), patience);
+}
+
+/**
+ * Asks the process for the status of each of its members.
+ *
+ * @param member as for {@link #open}
+ */
+public GroupsSummary summary(String member) {
+Located found = locate(member);
+DistantMember process = DistantMember.at(system, found.process());
+List<String> names = found.groups().all();
+List<GroupsSummary.Row> rows = new ArrayList<>();
+for (int from = 0; from < names.size(); from += ASKED_AT_ONCE) {
+names.stream().skip(from).limit(ASKED_AT_ONCE)
+  .map(name -> row(process, name))
+  .toList()
+  .forEach(answer -> await(answer).ifPresent(rows::add));
+}
+return new GroupsSummary(rows);
+}
+
+/** The result is empty if the group has been deleted meanwhile. */
+private CompletableFuture<Optional<GroupsSummary.Row>> row(DistantMember process, String group) {
+return process.status(group, patience)
+  .thenApply(status -> Optional.of(GroupsSummary.Row.of(status)))
+  .exceptionallyCompose(failure -> failure.getCause() instanceof NoSuchElementException ? CompletableFuture.completedFuture(Optional.empty()) : CompletableFuture.failedFuture(failure))
+  .toCompletableFuture();
+}
+
+private record Located(String process, RemoteAnswer.Groups groups) {}
+
+private Located locate(String member) {
     String name = Optional.ofNullable(parts(member).group("system")).orElse(USUAL_SYSTEM);
     String process = "pekko://" + name + '@' + hostAndPort;
     Object found = await(first(process));
@@ -182,7 +224,7 @@ public final class ArteryConnection implements AutoCloseable {
                   .ask(process, new RemoteQuestion.Groups(), patience)
                   .toCompletableFuture());
     }
-    return new ArteryAdmin(system, process, choose((RemoteAnswer.Groups) found, group), patience);
+    return new Located(process, (RemoteAnswer.Groups) found);
   }
 
   /** The groups there; or, if the process has another name, its address; or why there are none. */
@@ -254,10 +296,11 @@ public final class ArteryConnection implements AutoCloseable {
     if (there.all().isEmpty()) {
       throw notFound("the process at " + hostAndPort + " is a member of no group");
     }
-    throw new IllegalArgumentException(
+    String known = GroupNames.brief(there.all()) + (there.all().size() > GroupNames.FEW ? ". raft groups shows which need attention" : "");
+throw new IllegalArgumentException(
         wanted.isEmpty()
-            ? "say which group, by --group NAME; there are " + String.join(", ", there.all())
-            : "there is no group " + wanted + ", but " + String.join(", ", there.all()));
+            ? "say which group, by --group NAME; there are " + known
+            : "there is no group " + wanted + ", but " + known);
   }
 
   private static RequestFailedException notFound(String detail) {

@@ -1,5 +1,7 @@
 package io.pekkoraft.cluster.backup;
 
+import org.slf4j.event.Level;
+import io.pekkoraft.observe.GroupLogs;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftGroup;
@@ -51,7 +53,8 @@ public final class BackupSchedule {
   private static final String ENDING = "-\\d{8}T\\d{6}Z" + Pattern.quote(StoredBackup.SUFFIX);
   private static final Pattern SCHEDULED = Pattern.compile(".+" + ENDING);
 
-  private final Settings settings;
+  private final GroupLogs logs;
+private final Settings settings;
   private final Executor mayBlock;
   private final Map<String, String> told = new ConcurrentHashMap<>();
   private final Supplier<? extends Map<String, ? extends RaftGroup>> groups;
@@ -107,14 +110,14 @@ public final class BackupSchedule {
   /**
    * @param groups those that have a member here, by name
    */
-  BackupSchedule(
-      Settings settings,
+  BackupSchedule(GroupLogs logs, Settings settings,
       Supplier<? extends Map<String, ? extends RaftGroup>> groups,
       Listener listener,
       LongSupplier timeOfDayMicros,
       Executor mayBlock) {
     this.mayBlock = mayBlock;
-    this.settings = settings;
+    this.logs = logs;
+this.settings = settings;
     this.groups = groups;
     this.listener = listener;
     this.timeOfDayMicros = timeOfDayMicros;
@@ -131,7 +134,7 @@ public final class BackupSchedule {
     }
     var mayBlock = system.dispatchers().lookup(DispatcherSelector.blocking());
     BackupSchedule schedule =
-        new BackupSchedule(
+        new BackupSchedule(GroupLogs.of(system), 
             settings, groups, listener, TimeAndChance.of(system)::timeOfDayMicros, mayBlock);
     Duration between = betweenLooks(settings);
     system.scheduler().scheduleWithFixedDelay(between, between, schedule::look, mayBlock);
@@ -201,7 +204,7 @@ public final class BackupSchedule {
             : "no backup was written to " + settings.directory() + ": " + text(failure);
     String before = reason == null ? told.remove(group) : told.put(group, reason);
     if (reason != null && (failure != null || !reason.equals(before))) {
-      LOG.warn("{}: {}", group, reason);
+      logs.log(LOG, Level.WARN, group, group + ": " + reason);
     }
     listener.troubled(group, reason == null ? "" : reason);
     return underWay.remove(group);
@@ -233,7 +236,7 @@ public final class BackupSchedule {
           .whenComplete((index, failure) -> tried(name, failure == null))
           .thenApplyAsync(
               index -> {
-                LOG.info("{}: {} has all up to entry {}", name, file, index);
+                logs.log(LOG, Level.INFO, name, name + ": " + file + " has all up to entry " + index);
                 deleteOld(identity);
                 return warning;
               },

@@ -1,5 +1,7 @@
 package io.pekkoraft.cluster.formation;
 
+import org.slf4j.event.Level;
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.cluster.address.Incarnation;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
@@ -19,8 +21,10 @@ final class Askers {
   private final Map<NodeId, Long> awaited = new HashMap<>();
 
   private final FormerMembers former;
+private final GroupLogs logs;
 
-  Askers(FormerMembers former) {
+  Askers(FormerMembers former, GroupLogs logs) {
+this.logs = logs;
     this.former = former;
   }
 
@@ -31,12 +35,11 @@ final class Askers {
     }
     Long before = strangers.put(asker.node(), asker.incarnation());
     if (before == null || !Incarnation.isSameDirectory(before, asker.incarnation())) {
-      LOG.info(
-          "'{}' looks for the group '{}', and is no member of it with its data directory"
-              + " (incarnation {}). It was told that the group exists.",
+      logs.log(LOG, Level.INFO, asker.group(), ("'%s' looks for the group '%s', and is no member of it with its data directory"
+              + " (incarnation %s). It was told that the group exists.").formatted(
           asker.node(),
           asker.group(),
-          Long.toHexString(asker.incarnation()));
+          Long.toHexString(asker.incarnation())));
     }
   }
 

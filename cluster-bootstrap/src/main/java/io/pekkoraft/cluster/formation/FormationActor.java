@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.formation;
 
+import io.pekkoraft.observe.GroupLogs;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.cluster.formation.Decision.AskMembers;
 import io.pekkoraft.cluster.formation.Decision.Form;
@@ -95,7 +96,7 @@ public final class FormationActor
     this.listener = listener;
     this.context = context;
     this.sender = new FormationSender(context.getSystem(), settings);
-    this.discovery = new MemberDiscovery(settings, listener, phase, sender, timers);
+    this.discovery = new MemberDiscovery(settings, listener, phase, sender, timers, GroupLogs.of(context.getSystem()));
     this.conflicts = new GroupConflicts(settings, listener, phase, discovery);
     decider =
         new BootstrapDecider(

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.formation;
 
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.cluster.formation.Formation.Answer;
 import io.pekkoraft.cluster.formation.Formation.Command;
 import io.pekkoraft.cluster.formation.Formation.HeardOther;
@@ -36,13 +37,13 @@ final class MemberDiscovery {
       FormationListener listener,
       FormationPhase phase,
       FormationSender sender,
-      TimerScheduler<Command> timers) {
+      TimerScheduler<Command> timers, GroupLogs logs) {
     this.settings = settings;
     this.listener = listener;
     this.phase = phase;
     this.sender = sender;
     this.timers = timers;
-    this.askers = new Askers(settings.former());
+    this.askers = new Askers(settings.former(), logs);
     this.addresses =
         new MemberAddresses(settings.identity().node(), settings.list(), settings.book());
   }

@@ -30,6 +30,7 @@ import org.slf4j.event.Level;
  */
 final class FormationHandler implements FormationListener {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
+  
 
   private static final String FORMATION_ENDED =
       "this member could not store a step of the group's formation, so it neither admits new"
@@ -68,7 +69,7 @@ final class FormationHandler implements FormationListener {
     this.runs = runs;
     NodeSettings protocol = here.configuration().protocol();
     this.newcomers =
-        new Newcomers(
+        new Newcomers(line -> lifecycle.log(Level.INFO, line),
             protocol.autopilot(),
             protocol.electionTimeout(),
             membership.former(),
@@ -122,7 +123,7 @@ final class FormationHandler implements FormationListener {
 
   private void waits(String reason) {
     lifecycle.stillForming(reason);
-    LOG.atLevel(levelOfWaiting).log("{}", reason);
+    lifecycle.log(levelOfWaiting, reason);
   }
 
   /** All processes should have started by now. */
@@ -130,7 +131,7 @@ final class FormationHandler implements FormationListener {
     levelOfWaiting = Level.WARN;
     MemberState state = lifecycle.state();
     if (!state.isRunning() && !state.isOver() && !lifecycle.isStopping()) {
-      LOG.warn("{}", state.reason());
+      lifecycle.log(Level.WARN, state.reason());
     }
   }
 
@@ -141,9 +142,7 @@ final class FormationHandler implements FormationListener {
       if (run == null) {
         return;
       }
-      LOG.info(
-          "the group {} is formed of {}",
-          proposal.group(),
+      lifecycle.log(Level.INFO, "the group " + proposal.group() + " is formed of " +
           proposal.configuration().members().stream().map(Member::id).toList());
       GroupDirectory directory = membership.directory();
       FoundedLog.await(
@@ -187,7 +186,7 @@ final class FormationHandler implements FormationListener {
     rejoin.succeeded();
     if (membership.waitsToVote()) {
       membership.waitsNoLonger();
-      LOG.info("{}: this member has finished joining the group", group());
+      lifecycle.log(Level.INFO, group() + ": this member has finished joining the group");
     }
   }
 
@@ -255,7 +254,7 @@ final class FormationHandler implements FormationListener {
     }
     if (SecondGroup.isOwn(own, isNew)) {
       Suspended waits = new Suspended(SecondGroup.whyItWaits(own, teller, other));
-      LOG.warn("{}", waits.reason());
+      lifecycle.log(Level.WARN, waits.reason());
       Runnable giveWay =
           () -> {
             membership.knowsOfOtherVoters();

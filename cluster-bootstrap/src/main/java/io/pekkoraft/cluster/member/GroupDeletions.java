@@ -1,5 +1,7 @@
 package io.pekkoraft.cluster.member;
 
+import io.pekkoraft.observe.GroupLogs;
+import org.slf4j.event.Level;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.DeletionFile;
@@ -164,7 +166,7 @@ public final class GroupDeletions {
         erase(persistenceIds(data.identity(group), deletion.logsLeft())),
         () -> {
           data.logsErased(group, deletion);
-          LOG.info("{}: this process's data of the group is deleted", group);
+          GroupLogs.of(here.system()).log(LOG, Level.INFO, group, group + ": this process's data of the group is deleted");
           return CompletableFuture.completedFuture(Done.done());
         });
   }

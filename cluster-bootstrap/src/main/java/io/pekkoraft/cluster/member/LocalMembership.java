@@ -1,5 +1,7 @@
 package io.pekkoraft.cluster.member;
 
+import org.slf4j.event.Level;
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.directory.DataDirectory;
@@ -159,7 +161,7 @@ final class LocalMembership {
         proposal.group(),
         identity().node(),
         identity().incarnation(),
-        PresentAddresses.of(proposal.configuration(), here.book()),
+        PresentAddresses.of(proposal.configuration(), here.book(), line -> GroupLogs.of(here.system()).log(LOG, Level.INFO, proposal.group().group(), line)),
         mayFound,
         stateMachine,
         directory.snapshots(),

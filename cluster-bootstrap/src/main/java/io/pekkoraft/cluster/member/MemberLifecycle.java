@@ -1,5 +1,7 @@
 package io.pekkoraft.cluster.member;
 
+import io.pekkoraft.observe.GroupLogs;
+import org.slf4j.event.Level;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.formation.Formation;
@@ -127,7 +129,7 @@ final class MemberLifecycle {
   synchronized void degrade(String warning) {
     if (state instanceof Running running && !isStopping()) {
       state = new Degraded(running.run(), warning);
-      LOG.warn("{}: {}", group, warning);
+      log(Level.WARN, group + ": " + warning);
     }
   }
 
@@ -191,12 +193,17 @@ final class MemberLifecycle {
     }
   }
 
-  /** Tells the application of the first failure, on a thread where it may block or throw. */
+  /** Logs a line about this member, within the limit that all groups share. */
+void log(Level level, String line) {
+GroupLogs.of(here.system()).log(LOG, level, group, line);
+}
+
+/** Tells the application of the first failure, on a thread where it may block or throw. */
   void report(OperatorException why) {
     if (isStopping() || !toldOfFailure.compareAndSet(false, true)) {
       return;
     }
-    LOG.error("{}: {}", group, why.getMessage());
+    log(Level.ERROR, group + ": " + why.getMessage());
     Completions.of(here.system()).executor().execute(() -> onFailure.accept(why));
   }
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.member;
 
+import java.util.function.Consumer;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.MembershipOutcome.Changed;
 import io.pekkoraft.api.MembershipOutcome.Refusal;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * a standby.
  */
 final class Newcomers {
-  private static final Logger LOG = LoggerFactory.getLogger(Newcomers.class);
+  
 
   /** Who has not caught up by then asks again. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -39,7 +40,8 @@ final class Newcomers {
   private static final String REMOVED =
       "it was removed from the group; it can join again with an empty data directory";
 
-  private final AutopilotSettings autopilot;
+  private final Consumer<String> log;
+private final AutopilotSettings autopilot;
   private final Duration patience;
   private final FormerMembers former;
   private final Listener listener;
@@ -55,12 +57,12 @@ final class Newcomers {
     void answered(Member newcomer, String why, boolean isFinal);
   }
 
-  Newcomers(
-      AutopilotSettings autopilot,
+  Newcomers(Consumer<String> log, AutopilotSettings autopilot,
       Duration electionTimeout,
       FormerMembers former,
       Listener listener) {
-    this.former = former;
+    this.log = log;
+this.former = former;
     this.autopilot = autopilot;
     Duration least = electionTimeout.multipliedBy(ELECTION_TIMEOUTS);
     this.patience = least.compareTo(PATIENCE) > 0 ? least : PATIENCE;
@@ -137,7 +139,7 @@ final class Newcomers {
                         : "has joined, and does not vote"
                     : "wants to join and does not vote yet: " + why);
     if (!answer.equals(lastAnswers.put(newcomer.id(), answer))) {
-      LOG.info("{}", answer);
+      log.accept(answer);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.member;
 
+import java.util.function.Consumer;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.transport.AddressBook;
@@ -11,21 +12,21 @@ import org.slf4j.LoggerFactory;
  * the address that the group has stored is used where the book has none.
  */
 final class PresentAddresses {
-  private static final Logger LOG = LoggerFactory.getLogger(PresentAddresses.class);
+  
 
   private PresentAddresses() {}
 
-  static Configuration of(Configuration remembered, AddressBook book) {
-    return remembered.withAddresses(member -> address(member, book));
+  static Configuration of(Configuration remembered, AddressBook book, Consumer<String> log) {
+    return remembered.withAddresses(member -> address(member, book, log));
   }
 
-  private static String address(Member member, AddressBook book) {
+  private static String address(Member member, AddressBook book, Consumer<String> log) {
     String known = book.address(member.id());
     String before = member.address();
     if (known == null && !before.isEmpty()) {
       book.put(member.id(), before);
     } else if (known != null && !before.isEmpty() && !before.equals(known)) {
-      LOG.info("'{}' has moved from {} to {}", member.id(), before, known);
+      log.accept("'%s' has moved from %s to %s".formatted(member.id(), before, known));
     }
     return known == null ? before : known;
   }

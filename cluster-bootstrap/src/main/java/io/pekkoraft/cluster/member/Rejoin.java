@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.member;
 
+import org.slf4j.event.Level;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.MemberState.Rejoining;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * readmit the member, or if it keeps happening. Safe to use from any thread.
  */
 final class Rejoin {
-  private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
+  
 
   static final String REMOVE_AND_JOIN =
       " If another process runs under this name, stop this one. Otherwise put back what is missing,"
@@ -98,7 +99,7 @@ final class Rejoin {
     Rejoining rejoining = new Rejoining(COMES_BACK + reason);
     if (lifecycle.endRun(from, rejoining, here.mayBlock(), () -> prepare(rejoining, reason))) {
       attempts.incrementAndGet();
-      LOG.warn("{}: {}", membership.identity().group(), rejoining.reason());
+      lifecycle.log(Level.WARN, membership.identity().group() + ": " + rejoining.reason());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.member;
 
+import org.slf4j.event.Level;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.cluster.OperatorException;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * leader on to the formation, and turns failures into a rejoin or a report to the application.
  */
 final class RunObserver implements NodeObserver {
-  private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
+  
 
   /** One in so many messages of another group is answered, since an answer may be lost. */
   private static final int ANSWERED = 20;
@@ -78,10 +79,8 @@ final class RunObserver implements NodeObserver {
 
   @Override
   public void removed() {
-    LOG.info(
-        "{}: this member was removed from the group. To add it again, start it with"
-            + " pekko-raft.node.join = true and an empty data directory",
-        membership.identity().group());
+    lifecycle.log(Level.INFO, membership.identity().group() + ": this member was removed from the group. To add it again, start it with"
+            + " pekko-raft.node.join = true and an empty data directory");
     formation.removed();
   }
 

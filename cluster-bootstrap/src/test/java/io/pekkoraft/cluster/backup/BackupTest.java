@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.backup;
 
+import io.pekkoraft.observe.GroupLogs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -187,7 +188,7 @@ class BackupTest {
       Systems.count(a, "order 1");
       Systems.await("it leads", () -> a.leadership() != null);
       BackupSchedule schedule =
-          new BackupSchedule(
+          new BackupSchedule(GroupLogs.unlimited(), 
               new BackupSchedule.Settings(Duration.ofHours(1), backups, 2),
               () -> Map.of("counter", a),
               (group, reason) -> {},
@@ -220,7 +221,7 @@ class BackupTest {
       List<Path> own = files(backups);
       Systems.await("it leads", () -> trial.leadership() != null);
       var same = new BackupSchedule.Settings(Duration.ofHours(1), backups, 2);
-      new BackupSchedule(
+      new BackupSchedule(GroupLogs.unlimited(), 
               same,
               () -> Map.of("counter", trial),
               (group, reason) -> {},
@@ -270,7 +271,7 @@ class BackupTest {
               Proxy.newProxyInstance(
                   getClass().getClassLoader(), new Class<?>[] {RaftGroup.class}, fullDisk);
       BackupSchedule schedule =
-          new BackupSchedule(
+          new BackupSchedule(GroupLogs.unlimited(), 
               new BackupSchedule.Settings(Duration.ofMinutes(10), backups, 2),
               () -> Map.of("counter", failing),
               (group, reason) -> assertThat(reason).contains("No space left"),
@@ -290,7 +291,7 @@ class BackupTest {
     AtomicLong hours = new AtomicLong(firstHour);
     List<String> said = new ArrayList<>();
     BackupSchedule schedule =
-        new BackupSchedule(
+        new BackupSchedule(GroupLogs.unlimited(), 
             new BackupSchedule.Settings(Duration.ofHours(1), backups, 2),
             () -> Map.of("counter", group),
             (name, reason) -> said.add(reason),

@@ -21,7 +21,7 @@ class PresentAddressesTest {
             List.of(new Member(A, 1, "pekko://s@h:1"), new Member(B, 2, "pekko://s@h:2")));
     AddressBook book = new AddressBook(Map.of(A, "pekko://s@h:9", NodeId.of("c"), "pekko://s@h:3"));
 
-    assertThat(PresentAddresses.of(remembered, book).voters())
+    assertThat(PresentAddresses.of(remembered, book, line -> {}).voters())
         .containsExactly(new Member(A, 1, "pekko://s@h:9"), new Member(B, 2, "pekko://s@h:2"));
     assertThat(book.address(B)).isEqualTo("pekko://s@h:2");
   }

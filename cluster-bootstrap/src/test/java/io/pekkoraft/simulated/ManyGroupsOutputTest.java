@@ -1,0 +1,107 @@
+package io.pekkoraft.simulated;
+
+import io.micrometer.core.instrument.Gauge;
+import io.pekkoraft.cluster.PekkoRaft;
+import ch.qos.logback.core.read.ListAppender;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import org.junit.jupiter.api.Test;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.metrics.RaftMetrics;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.junit.jupiter.api.extension.ExtendWith;
+import java.util.Objects;
+import java.time.Duration;
+import java.util.List;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import org.slf4j.LoggerFactory;
+import static org.assertj.core.api.Assertions.assertThat;
+import static io.pekkoraft.simulated.ManyGroups.LIMIT;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+
+/** What operators read of many groups. {@code -Draft.groups=1000} runs it at full size. */
+@ExtendWith(QuietLog.class)
+class ManyGroupsOutputTest {
+  private static final int GROUPS = Integer.getInteger("raft.groups", 40);
+  private static final Duration PERIOD = Duration.ofSeconds(11);
+
+  /** The lines of a start, a crash and a shutdown. */
+  private static List<String> logOf(int count, String config) {
+    Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    logger.setAdditive(false);
+    logger.setLevel(Level.INFO);
+    try (ManyGroups groups = new ManyGroups(count, config, system -> {})) {
+      groups.cluster.elapse(PERIOD);
+      groups.cluster.crash("c");
+      groups.cluster.elapse(PERIOD);
+      groups.cluster.terminate("b");
+      groups.cluster.elapse(Duration.ofSeconds(1));
+      return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    } finally {
+      logger.detachAppender(log);
+      logger.setAdditive(true);
+      logger.setLevel(null);
+    }
+  }
+
+  @Test
+  void the_log_does_not_grow_with_the_number_of_groups() {
+    List<String> lines = logOf(GROUPS, "pekko-raft.max-logged-groups = 1");
+    assertThat(lines)
+        .hasSizeLessThan(100)
+        .allMatch(line -> line.length() < 600)
+        .anyMatch(line -> line.contains("more lines of " + (GROUPS - 1) + " groups (g"));
+  }
+
+  @Test
+  void ten_groups_log_everything() {
+    assertThat(logOf(10, "")).isNotEmpty().hasSameSizeAs(logOf(10, "pekko-raft.max-logged-groups = off"));
+  }
+
+  @Test
+  void the_health_of_a_process_counts_the_groups_that_are_not_ready() {
+    try (ManyGroups groups = new ManyGroups(GROUPS, "", system -> {})) {
+      ApplicationCluster cluster = groups.cluster;
+      cluster.isolate("a");
+      cluster.elapse(Duration.ofSeconds(3));
+      RaftHealth health = groups.ask("a", system -> PekkoRaft.get(system).health());
+      assertThat(health.alive()).isTrue();
+      assertThat(health.ready()).isFalse();
+      assertThat(health.reason())
+          .startsWith(GROUPS + " of " + GROUPS + " groups are not ready (g0, g1, ")
+          .contains(" more). g0: PRE_CANDIDATE")
+          .hasSizeLessThan(1000);
+    }
+  }
+
+  @Test
+  void groups_without_meters_of_their_own_are_counted_together() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    try (ManyGroups groups = new ManyGroups(GROUPS, "pekko-raft.metered-groups = [g1]", system -> RaftMetrics.bind(system, registry))) {
+      ApplicationCluster cluster = groups.cluster;
+      cluster.elapse(PERIOD);
+      assertThat(registry.getMeters().stream().map(meter -> meter.getId().getTag("group")).filter(Objects::nonNull))
+          .containsOnly("g1", "(other)");
+      assertThat(sum(registry, "groups.led")).isEqualTo(GROUPS);
+      assertThat(sum(registry, "groups.asleep")).isEqualTo(3 * GROUPS);
+      assertThat(sum(registry, "groups", "condition", "healthy")).isEqualTo(3 * GROUPS);
+
+      cluster.isolate("c");
+      groups.ask("c", system -> groups.member("c", "g2").stop(LIMIT));
+      groups.ask("c", system -> PekkoRaft.get(system).delete("g2", LIMIT));
+      cluster.elapse(PERIOD);
+      assertThat(sum(registry, "groups", "condition", "degraded")).isEqualTo(GROUPS);
+      assertThat(sum(registry, "groups", "condition", "leaderless")).isEqualTo(GROUPS - 1);
+      assertThat(registry.find("pekko.raft.alarms").tag("group", "(other)").counters()).hasSize(3);
+    }
+  }
+
+  private static int sum(MeterRegistry registry, String name, String... tags) {
+    return (int) registry.get("pekko.raft." + name).tags(tags).gauges().stream().mapToDouble(Gauge::value).sum();
+  }
+}

@@ -1,0 +1,102 @@
+package io.pekkoraft.observe;
+
+import io.pekkoraft.log.NodeId;
+import java.util.Comparator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.Locale;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.RaftStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+/**
+ * Many groups at a glance, as the members in one process see them.
+ *
+ * @param groups the worst first, and then by name
+ */
+public record GroupsSummary(List<Row> groups) {
+
+  /** How a group is, from the worst to the best. */
+  public enum Condition {
+    /** The member has failed, has stopped applying, or cannot be asked. */
+    STOPPED,
+    /** The member knows no leader. */
+    LEADERLESS,
+    /** The member lags or reports a problem, or it leads and another member does not answer. */
+    DEGRADED,
+    HEALTHY;
+
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * One group.
+   *
+   * @param leader empty if none is known
+   * @param problem empty if the group is healthy
+   */
+  public record Row(String name, Condition condition, String leader, String problem) {
+
+    public static Row of(RaftStatus status) {
+      NodeId leader = status.leader();
+      String problem = problemOf(status);
+      Condition condition;
+      if (status.role() == RaftStatus.Role.FAILED || status.stopped() != null) {
+        condition = Condition.STOPPED;
+      } else if (leader == null) {
+        condition = Condition.LEADERLESS;
+      } else {
+        condition = problem.isEmpty() ? Condition.HEALTHY : Condition.DEGRADED;
+      }
+      return new Row(status.group().group(), condition, leader == null ? "" : leader.value(), problem);
+    }
+
+    /** A witness has no state that could lag. */
+    private static String problemOf(RaftStatus status) {
+      if (!status.reason().isEmpty() || status.configuration().isWitness(status.node())) {
+        return status.reason();
+      }
+      List<String> silent = status.progress().stream()
+          .filter(member -> !member.answers())
+          .map(member -> member.member().value())
+          .toList();
+      return silent.isEmpty() ? RaftHealth.of(status).reason() : "no answer from " + String.join(", ", silent);
+    }
+
+    /** Returns the fields of the JSON form. */
+    public Map<String, String> fields() {
+      return new TreeMap<>(Map.of("name", name, "condition", condition.label(), "leader", leader, "problem", problem));
+    }
+  }
+
+  public GroupsSummary {
+    groups = groups.stream().sorted(Comparator.comparing(Row::condition).thenComparing(Row::name)).toList();
+  }
+
+  public long count(Condition condition) {
+    return groups.stream().filter(row -> row.condition() == condition).count();
+  }
+
+  /** Returns the groups that are not healthy, the worst first. */
+  public List<Row> troubled() {
+    return groups.stream().filter(row -> row.condition() != Condition.HEALTHY).toList();
+  }
+
+  /** Returns how many of the groups each member leads. */
+  public Map<String, Long> leaders() {
+    return groups.stream()
+        .filter(row -> !row.leader().isEmpty())
+        .collect(Collectors.groupingBy(Row::leader, TreeMap::new, Collectors.counting()));
+  }
+
+  /** Returns a line such as {@code 1000 groups: 2 leaderless, 998 healthy}. */
+  public String headline() {
+    return groups.isEmpty() ? "No groups" : Stream.of(Condition.values())
+        .filter(condition -> count(condition) > 0)
+        .map(condition -> count(condition) + " " + condition.label())
+        .collect(Collectors.joining(", ", groups.size() == 1 ? "1 group: " : groups.size() + " groups: ", ""));
+  }
+}
