@@ -97,7 +97,7 @@ final class ArchitectureTest {
           "structures",
           "replicated",
           "host",
-"spread",
+          "spread",
           "node",
           "api", // only the helpers of its public types count
           "client",

@@ -64,7 +64,7 @@ import picocli.CommandLine.HelpCommand;
       HealthCommand.class,
       StatusCommand.class,
       MembersCommand.class,
-GroupsCommand.class,
+      GroupsCommand.class,
       WhyCommand.class,
       IncidentCommand.class,
       MemberChanges.Add.class,

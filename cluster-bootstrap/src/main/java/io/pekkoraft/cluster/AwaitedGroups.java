@@ -1,9 +1,9 @@
 package io.pekkoraft.cluster;
 
-import io.pekkoraft.observe.GroupNames;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.observe.GroupNames;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;

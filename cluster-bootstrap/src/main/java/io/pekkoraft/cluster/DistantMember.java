@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster;
 
-import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftStatus;
@@ -11,6 +10,7 @@ import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.transport.RemotingCheck;
 import java.time.Duration;
 import java.util.List;

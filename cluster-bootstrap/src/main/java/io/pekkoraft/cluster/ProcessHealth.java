@@ -1,22 +1,22 @@
 package io.pekkoraft.cluster;
 
-import java.util.Comparator;
-import org.apache.pekko.Done;
-import io.pekkoraft.observe.GroupNames;
-import java.util.ArrayList;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.observe.GroupNames;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 
 /** The health of a process that hosts groups: that of its members, and whether all have started. */
 final class ProcessHealth {
-private static final int REASONS_SHOWN = 3;
+  private static final int REASONS_SHOWN = 3;
 
-private record OfGroup(String name, RaftHealth health) {}
+  private record OfGroup(String name, RaftHealth health) {}
 
   private final AwaitedGroups awaited;
   private final LocalGroups groups;
@@ -31,32 +31,41 @@ private record OfGroup(String name, RaftHealth health) {}
   /** As {@link PekkoRaft#health}. */
   CompletionStage<RaftHealth> check() {
     RaftHealth start = ofStart();
-List<OfGroup> answers = new ArrayList<>();
-CompletionStage<?> all = CompletableFuture.completedFuture(Done.done());
-for (LocalMember member : groups.byName().values()) {
-String name = member.identity().group();
-CompletionStage<RaftHealth> own = member.isStopped() ? CompletableFuture.completedFuture(ofStopped(name)) : member.status().thenApply(status -> ofMember(name, status));
-all = all.thenAcceptBoth(own, (others, health) -> answers.add(new OfGroup(name, health)));
-}
-return all.thenApply(done -> start.and(combined(answers)));
-}
+    List<OfGroup> answers = new ArrayList<>();
+    CompletionStage<?> all = CompletableFuture.completedFuture(Done.done());
+    for (LocalMember member : groups.byName().values()) {
+      String name = member.identity().group();
+      CompletionStage<RaftHealth> own =
+          member.isStopped()
+              ? CompletableFuture.completedFuture(ofStopped(name))
+              : member.status().thenApply(status -> ofMember(name, status));
+      all = all.thenAcceptBoth(own, (others, health) -> answers.add(new OfGroup(name, health)));
+    }
+    return all.thenApply(done -> start.and(combined(answers)));
+  }
 
-/** If many groups are not ready, they are counted, and those that have failed come first. */
-private static RaftHealth combined(List<OfGroup> all) {
-List<OfGroup> unready = new ArrayList<>(all);
-unready.removeIf(group -> group.health().ready());
-if (unready.size() <= GroupNames.FEW) {
-return joined(unready);
-}
-unready.sort(Comparator.comparing((OfGroup group) -> group.health().alive()).thenComparing(OfGroup::name));
-RaftHealth worst = joined(unready.subList(0, REASONS_SHOWN));
-String names = GroupNames.brief(unready.stream().map(OfGroup::name).toList());
-return new RaftHealth(worst.alive(), false, "%s of %s groups are not ready (%s). %s".formatted(unready.size(), all.size(), names, worst.reason()));
-}
+  /** If many groups are not ready, they are counted, and those that have failed come first. */
+  private static RaftHealth combined(List<OfGroup> all) {
+    List<OfGroup> unready = new ArrayList<>(all);
+    unready.removeIf(group -> group.health().ready());
+    if (unready.size() <= GroupNames.FEW) {
+      return joined(unready);
+    }
+    unready.sort(
+        Comparator.comparing((OfGroup group) -> group.health().alive())
+            .thenComparing(OfGroup::name));
+    RaftHealth worst = joined(unready.subList(0, REASONS_SHOWN));
+    String names = GroupNames.brief(unready.stream().map(OfGroup::name).toList());
+    return new RaftHealth(
+        worst.alive(),
+        false,
+        "%s of %s groups are not ready (%s). %s"
+            .formatted(unready.size(), all.size(), names, worst.reason()));
+  }
 
-private static RaftHealth joined(List<OfGroup> groups) {
-return groups.stream().map(OfGroup::health).reduce(RaftHealth.GOOD, RaftHealth::and);
-}
+  private static RaftHealth joined(List<OfGroup> groups) {
+    return groups.stream().map(OfGroup::health).reduce(RaftHealth.GOOD, RaftHealth::and);
+  }
 
   /**
    * The application may use a system group only once it is ready, so system groups are started here

@@ -1,9 +1,7 @@
 package io.pekkoraft.cluster;
 
-import io.pekkoraft.observe.GroupLogs;
-import org.slf4j.event.Level;
-import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.observe.GroupLogs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +13,7 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * What Pekko's coordinated shutdown does with the members of a process, so that nobody waits for an
@@ -46,10 +45,13 @@ final class ShutdownOrder {
         () ->
             ending
                 .leave(handOver.dividedBy(2))
-                .thenCompose(done -> transferAll(GroupLogs.of(system), ending.groups(), handOver.dividedBy(2))));
+                .thenCompose(
+                    done ->
+                        transferAll(GroupLogs.of(system), ending.groups(), handOver.dividedBy(2))));
     String last = CoordinatedShutdown.PhaseBeforeActorSystemTerminate();
     Duration stop = timeout(shutdown, last);
-    shutdown.addTask(last, "pekko-raft-stop", () -> stopAll(GroupLogs.of(system), ending.groups(), stop));
+    shutdown.addTask(
+        last, "pekko-raft-stop", () -> stopAll(GroupLogs.of(system), ending.groups(), stop));
   }
 
   /** A little less than the phase has: what is given up here is told, not cut off. */
@@ -58,7 +60,8 @@ final class ShutdownOrder {
     return whole.minus(whole.dividedBy(10));
   }
 
-  private static CompletionStage<Done> transferAll(GroupLogs logs, List<? extends RaftMember> groups, Duration timeout) {
+  private static CompletionStage<Done> transferAll(
+      GroupLogs logs, List<? extends RaftMember> groups, Duration timeout) {
     return each(
         groups,
         group ->
@@ -67,13 +70,18 @@ final class ShutdownOrder {
                 .thenApply(
                     outcome -> {
                       if (!(outcome instanceof TransferOutcome.NotLeader)) {
-                        logs.log(LOG, Level.INFO, group.identity().group(), "handing over the leadership: " + outcome);
+                        logs.log(
+                            LOG,
+                            Level.INFO,
+                            group.identity().group(),
+                            "handing over the leadership: " + outcome);
                       }
                       return Done.done();
                     }));
   }
 
-  private static CompletionStage<Done> stopAll(GroupLogs logs, List<? extends RaftMember> groups, Duration timeout) {
+  private static CompletionStage<Done> stopAll(
+      GroupLogs logs, List<? extends RaftMember> groups, Duration timeout) {
     return each(
         groups,
         group ->
@@ -81,7 +89,11 @@ final class ShutdownOrder {
                 .stop(timeout)
                 .exceptionally(
                     slow -> {
-                      logs.log(LOG, Level.WARN, group.identity().group(), "a member did not stop in order: " + slow);
+                      logs.log(
+                          LOG,
+                          Level.WARN,
+                          group.identity().group(),
+                          "a member did not stop in order: " + slow);
                       return Done.done();
                     }));
   }

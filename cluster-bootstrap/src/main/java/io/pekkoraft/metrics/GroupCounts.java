@@ -1,14 +1,15 @@
 package io.pekkoraft.metrics;
 
-import java.util.concurrent.ConcurrentHashMap;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.pekkoraft.log.NodeId;
 import io.micrometer.core.instrument.Gauge;
-import java.util.Map;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.observe.GroupsSummary;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+
 /** Gauges that count the groups of a process. Their number does not grow with the groups. */
 final class GroupCounts {
 
@@ -18,7 +19,7 @@ final class GroupCounts {
 
   private final Map<String, Seen> groups = new ConcurrentHashMap<>();
   private final MeterRegistry registry;
-private boolean isRegistered;
+  private boolean isRegistered;
 
   GroupCounts(MeterRegistry registry) {
     this.registry = registry;
@@ -27,7 +28,7 @@ private boolean isRegistered;
   /** Counts a group from now on. The first one registers the gauges. */
   synchronized void add(String cluster, String group, NodeId self) {
     if (!isRegistered) {
-isRegistered = true;
+      isRegistered = true;
       register(Tags.of(RaftMetrics.CLUSTER, cluster, "node", self.value()));
     }
     groups.put(group, STARTING);
@@ -35,7 +36,8 @@ isRegistered = true;
 
   void update(RaftStatus status, boolean asleep) {
     GroupsSummary.Row row = GroupsSummary.Row.of(status);
-    groups.replace(row.name(), new Seen(row.condition(), status.role() == RaftStatus.Role.LEADER, asleep));
+    groups.replace(
+        row.name(), new Seen(row.condition(), status.role() == RaftStatus.Role.LEADER, asleep));
   }
 
   void remove(String group) {
@@ -44,14 +46,21 @@ isRegistered = true;
 
   private void register(Tags tags) {
     for (GroupsSummary.Condition condition : GroupsSummary.Condition.values()) {
-      gauge("groups", "The groups of this process, by their condition", tags.and("condition", condition.label()), seen -> seen.condition() == condition);
+      gauge(
+          "groups",
+          "The groups of this process, by their condition",
+          tags.and("condition", condition.label()),
+          seen -> seen.condition() == condition);
     }
     gauge("groups.led", "The groups that this process leads", tags, Seen::leads);
     gauge("groups.asleep", "The groups whose member in this process sleeps", tags, Seen::asleep);
   }
 
   private void gauge(String name, String description, Tags tags, Predicate<Seen> counts) {
-    Gauge.builder("pekko.raft." + name, this, all -> (double) all.groups.values().stream().filter(counts).count())
+    Gauge.builder(
+            "pekko.raft." + name,
+            this,
+            all -> (double) all.groups.values().stream().filter(counts).count())
         .description(description)
         .tags(tags)
         .register(registry);

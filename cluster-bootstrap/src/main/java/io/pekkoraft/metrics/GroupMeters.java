@@ -238,10 +238,10 @@ final class GroupMeters implements NodeObserver {
   }
 
   boolean isAsleep() {
-return asleep;
-}
+    return asleep;
+  }
 
-@Override
+  @Override
   public void commandAnswered(long nanos) {
     answered.record(nanos, TimeUnit.NANOSECONDS);
   }

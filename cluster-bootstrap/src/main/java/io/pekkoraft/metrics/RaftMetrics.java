@@ -1,7 +1,5 @@
 package io.pekkoraft.metrics;
 
-import java.util.List;
-import io.pekkoraft.observe.GroupNames;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -12,6 +10,7 @@ import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.persistence.wal.store.WalCounters;
 import io.pekkoraft.role.NodeObserver;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -47,22 +47,22 @@ public final class RaftMetrics {
   static final String CLUSTER = "cluster";
 
   private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
-  
-/** The tag of the meters that all groups without their own share. No group can have this name. */
-private static final String OTHER_GROUPS = "(other)";
 
-/** Those groups are asked for their status only at every fifth look. */
-private static final int LOOKS_FOR_OTHERS = 5;
+  /** The tag of the meters that all groups without their own share. No group can have this name. */
+  private static final String OTHER_GROUPS = "(other)";
 
-private static final String JOURNAL = "pekko-raft.persistence.journal";
+  /** Those groups are asked for their status only at every fifth look. */
+  private static final int LOOKS_FOR_OTHERS = 5;
+
+  private static final String JOURNAL = "pekko-raft.persistence.journal";
   private static final WalCounters NOTHING = new WalCounters(0, 0, 0, 0, 0, 0);
 
   private final ActorSystem<?> system;
   private final MeterRegistry registry;
   private final String cluster;
-private final List<String> metered;
-private final GroupCounts counts;
-private long looks;
+  private final List<String> metered;
+  private final GroupCounts counts;
+  private long looks;
 
   /** Guarded by this object, as is {@link #hosted}. */
   private final Map<String, GroupMeters> groups = new HashMap<>();
@@ -76,8 +76,8 @@ private long looks;
   private RaftMetrics(ActorSystem<?> system, MeterRegistry registry) {
     this.system = system;
     this.registry = registry;
-this.metered = system.settings().config().getStringList("pekko-raft.metered-groups");
-this.counts = new GroupCounts(registry);
+    this.metered = system.settings().config().getStringList("pekko-raft.metered-groups");
+    this.counts = new GroupCounts(registry);
     this.cluster = system.settings().config().getString("pekko-raft.node.cluster");
   }
 
@@ -112,36 +112,42 @@ this.counts = new GroupCounts(registry);
       hosted.remove(name);
     }
     counts.add(cluster, name, self);
-String tag = GroupNames.matches(metered, name) ? name : OTHER_GROUPS;
-return groups.computeIfAbsent(
+    String tag = GroupNames.matches(metered, name) ? name : OTHER_GROUPS;
+    return groups.computeIfAbsent(
         name, absent -> new GroupMeters(registry, cluster, tag, self.toString()));
   }
 
   /** Updates the gauges, and removes the meters of deleted groups. */
   private synchronized void look() {
     new HashMap<>(groups).forEach(this::lookAt);
-looks++;
+    looks++;
   }
 
   private void lookAt(String name, GroupMeters meters) {
     Optional<RaftMember> member = PekkoRaft.get(system).group(name);
     boolean hasOwnMeters = GroupNames.matches(metered, name);
-if (member.isPresent()) {
+    if (member.isPresent()) {
       hosted.add(name);
       if (hasOwnMeters) {
-var unused = member.get().why().thenAccept(why -> {
-meters.update(why);
-counts.update(why.status(), meters.isAsleep());
-});
-} else if (looks % LOOKS_FOR_OTHERS == 0) {
-var unused = member.get().status().thenAccept(status -> counts.update(status, meters.isAsleep()));
-}
+        var unused =
+            member
+                .get()
+                .why()
+                .thenAccept(
+                    why -> {
+                      meters.update(why);
+                      counts.update(why.status(), meters.isAsleep());
+                    });
+      } else if (looks % LOOKS_FOR_OTHERS == 0) {
+        var unused =
+            member.get().status().thenAccept(status -> counts.update(status, meters.isAsleep()));
+      }
     } else if (hosted.remove(name)) {
       groups.remove(name);
       counts.remove(name);
-if (hasOwnMeters) {
-meters.remove();
-}
+      if (hasOwnMeters) {
+        meters.remove();
+      }
     }
   }
 

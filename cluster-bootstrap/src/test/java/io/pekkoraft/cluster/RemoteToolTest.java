@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster;
 
-import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,24 +98,31 @@ class RemoteToolTest {
   }
 
   @Test
-void groups_counts_many_groups_and_names_the_troubled_ones_first() {
-try (Systems systems = new Systems(temp, "a")) {
-PekkoRaft raft = PekkoRaft.get(systems.start("a", USUAL));
-List<RaftMember> members = IntStream.range(0, 60).mapToObj(i -> raft.start("g" + i, new Counter())).toList();
-members.forEach(member -> Systems.count(member, "first"));
-assertThat(raft(systems, "a", "groups")).isEqualTo(new Said(0, "60 groups: 60 healthy\na leads 60\n"));
-assertThat(raft(systems, "a", "why").text()).contains(" and 50 more. raft groups shows");
+  void groups_counts_many_groups_and_names_the_troubled_ones_first() {
+    try (Systems systems = new Systems(temp, "a")) {
+      PekkoRaft raft = PekkoRaft.get(systems.start("a", USUAL));
+      List<RaftMember> members =
+          IntStream.range(0, 60).mapToObj(i -> raft.start("g" + i, new Counter())).toList();
+      members.forEach(member -> Systems.count(member, "first"));
+      assertThat(raft(systems, "a", "groups"))
+          .isEqualTo(new Said(0, "60 groups: 60 healthy\na leads 60\n"));
+      assertThat(raft(systems, "a", "why").text()).contains(" and 50 more. raft groups shows");
 
-members.subList(48, 60).forEach(member -> member.stop(Duration.ofSeconds(20)).toCompletableFuture().join());
-Said troubled = raft(systems, "a", "groups");
-assertThat(troubled.code()).isEqualTo(1);
-assertThat(troubled.text()).startsWith("60 groups: 12 stopped, 48 healthy\na leads 48\n  g48  stopped").endsWith("and 2 more; --all lists every group\n");
-assertThat(raft(systems, "a", "groups", "--all").text()).hasLineCount(62);
-assertThat(raft(systems, "a", "groups", "--json").text()).contains("\"leaders\":{\"a\":48}", "\"name\":\"g0\"");
-}
-}
+      members
+          .subList(48, 60)
+          .forEach(member -> member.stop(Duration.ofSeconds(20)).toCompletableFuture().join());
+      Said troubled = raft(systems, "a", "groups");
+      assertThat(troubled.code()).isEqualTo(1);
+      assertThat(troubled.text())
+          .startsWith("60 groups: 12 stopped, 48 healthy\na leads 48\n  g48  stopped")
+          .endsWith("and 2 more; --all lists every group\n");
+      assertThat(raft(systems, "a", "groups", "--all").text()).hasLineCount(62);
+      assertThat(raft(systems, "a", "groups", "--json").text())
+          .contains("\"leaders\":{\"a\":48}", "\"name\":\"g0\"");
+    }
+  }
 
-@Test
+  @Test
   void why_names_a_follower_that_applies_nothing_and_one_that_is_down() {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = start(systems, "a", USUAL);

@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.junit.jupiter.api.Tag;
@@ -131,28 +131,33 @@ class StatusPageBrowserTest {
   }
 
   @Test
-void the_page_summarizes_many_groups_and_shows_the_chosen_one() throws IOException {
-Optional<Path> chromium = Browser.program();
-assumeTrue(chromium.isPresent(), "chromium is not on the path");
-Files.createDirectories(SCREENSHOTS);
-List<String> names = IntStream.range(0, 30).mapToObj(i -> "tenant-" + i).toList();
-try (Systems systems = new Systems(directory, "a", "b");
-Browser browser = new Browser(chromium.get())) {
-for (String id : List.of("a", "b")) {
-PekkoRaft raft = PekkoRaft.get(systems.start(id, "pekko-raft.sleep.after = 1 s"));
-names.stream().limit(id.equals("a") ? 30 : 18).forEach(name -> raft.start(name, new Counter()));
-}
-ActorSystem<Void> a = systems.running("a");
-browser.open(serve(a, new StatusPage(a, names)) + "#tenant-3");
-assertThat(awaitVerdict(browser, "30 groups: 12 leaderless, 18 healthy", "many")).contains("and 2 more", "tenant-3 Healthy");
+  void the_page_summarizes_many_groups_and_shows_the_chosen_one() throws IOException {
+    Optional<Path> chromium = Browser.program();
+    assumeTrue(chromium.isPresent(), "chromium is not on the path");
+    Files.createDirectories(SCREENSHOTS);
+    List<String> names = IntStream.range(0, 30).mapToObj(i -> "tenant-" + i).toList();
+    try (Systems systems = new Systems(directory, "a", "b");
+        Browser browser = new Browser(chromium.get())) {
+      for (String id : List.of("a", "b")) {
+        PekkoRaft raft = PekkoRaft.get(systems.start(id, "pekko-raft.sleep.after = 1 s"));
+        names.stream()
+            .limit(id.equals("a") ? 30 : 18)
+            .forEach(name -> raft.start(name, new Counter()));
+      }
+      ActorSystem<Void> a = systems.running("a");
+      browser.open(serve(a, new StatusPage(a, names)) + "#tenant-3");
+      assertThat(awaitVerdict(browser, "30 groups: 12 leaderless, 18 healthy", "many"))
+          .contains("and 2 more", "tenant-3 Healthy");
 
-browser.evaluate("document.querySelector('#summary a').click()");
-Systems.await("the first troubled group is shown", () -> browser.evaluate("document.querySelector('h2').innerText").startsWith("tenant-18"));
-assertThat(browser.complaints()).isEmpty();
-}
-}
+      browser.evaluate("document.querySelector('#summary a').click()");
+      Systems.await(
+          "the first troubled group is shown",
+          () -> browser.evaluate("document.querySelector('h2').innerText").startsWith("tenant-18"));
+      assertThat(browser.complaints()).isEmpty();
+    }
+  }
 
-private Explanation withLimits(Explanation why) {
+  private Explanation withLimits(Explanation why) {
     Explanation limited =
         UsageReport.addTo(
             why,

@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster;
 
-import java.util.stream.IntStream;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.handle;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
@@ -18,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -85,19 +85,25 @@ class StatusPageTest {
   }
 
   @Test
-void of_many_groups_it_sends_a_summary_and_the_details_of_one() {
-ActorSystem<Void> a = systems.running("a");
-List<String> names = IntStream.range(0, 1000).mapToObj(i -> i == 0 ? "counter" : "g" + i).toList();
-var bound = Http.get(a).newServerAt("127.0.0.1", 0).bind(new StatusPage(a, names)::handle);
-String data = "http://127.0.0.1:" + bound.toCompletableFuture().join().localAddress().getPort() + "/?groups";
+  void of_many_groups_it_sends_a_summary_and_the_details_of_one() {
+    ActorSystem<Void> a = systems.running("a");
+    List<String> names =
+        IntStream.range(0, 1000).mapToObj(i -> i == 0 ? "counter" : "g" + i).toList();
+    var bound = Http.get(a).newServerAt("127.0.0.1", 0).bind(new StatusPage(a, names)::handle);
+    String data =
+        "http://127.0.0.1:"
+            + bound.toCompletableFuture().join().localAddress().getPort()
+            + "/?groups";
 
-Systems.await("the counts", () -> read(data).contains("1000 groups: 999 stopped, 1 healthy"));
-assertThat(read(data)).contains("\"worst\":\"g1\"", "\"moreTroubled\":989").hasSizeLessThan(3000);
-assertThat(read(data + "=counter")).contains("\"id\":\"b\"");
-assertThat(read(data + "=unknown")).contains("\"worst\":\"g1\"");
-}
+    Systems.await("the counts", () -> read(data).contains("1000 groups: 999 stopped, 1 healthy"));
+    assertThat(read(data))
+        .contains("\"worst\":\"g1\"", "\"moreTroubled\":989")
+        .hasSizeLessThan(3000);
+    assertThat(read(data + "=counter")).contains("\"id\":\"b\"");
+    assertThat(read(data + "=unknown")).contains("\"worst\":\"g1\"");
+  }
 
-@Test
+  @Test
   void a_full_store_in_another_process_is_shown_and_leaves_that_process_ready() {
     ActorSystem<Void> b = systems.running("b");
     Usage full = new Usage(Usage.Resource.STORE, 990, 1000, true, 1);

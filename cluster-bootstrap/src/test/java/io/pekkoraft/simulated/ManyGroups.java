@@ -1,21 +1,22 @@
 package io.pekkoraft.simulated;
 
-import java.util.function.Function;
-import java.util.concurrent.CompletionStage;
-import java.io.InputStream;
-import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.api.StateMachine;
-import java.util.function.Consumer;
-import java.util.List;
-import io.pekkoraft.cluster.RaftMember;
-import java.util.stream.IntStream;
-import io.pekkoraft.testkit.fullstack.ApplicationCluster;
-import org.apache.pekko.actor.typed.ActorSystem;
-import io.pekkoraft.log.NodeId;
-import java.time.Duration;
 import io.pekkoraft.cluster.PekkoRaft;
-import java.util.Arrays;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+
 /** Three processes with the groups g0, g1 and so on, on virtual time. */
 final class ManyGroups implements AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(40);
@@ -44,7 +45,9 @@ final class ManyGroups implements AutoCloseable {
     public void writeSnapshot(OutputStream out) {}
 
     @Override
-    public void restore(InputStream in) {}
+    public void restore(InputStream in) {
+      apply(0, FAILS_ON_C); // or c would repair itself with a snapshot
+    }
   }
 
   /**
@@ -52,9 +55,12 @@ final class ManyGroups implements AutoCloseable {
    */
   ManyGroups(int count, String config, Consumer<ActorSystem<?>> first) {
     names = IntStream.range(0, count).mapToObj(i -> "g" + i).toList();
-    cluster = ApplicationTestKit.of(first.andThen(this::startGroups))
-        .config("include classpath(\"pekko-raft-application.conf\")\npekko-raft.sleep.after = 1 s\n" + config)
-        .start();
+    cluster =
+        ApplicationTestKit.of(first.andThen(this::startGroups))
+            .config(
+                "include classpath(\"pekko-raft-application.conf\")\npekko-raft.sleep.after = 1 s\n"
+                    + config)
+            .start();
     awaitLeaders();
   }
 
@@ -70,7 +76,9 @@ final class ManyGroups implements AutoCloseable {
   }
 
   List<String> ledBy(String process) {
-    return names.stream().filter(group -> cluster.isRunning(process) && member(process, group).leadership() != null).toList();
+    return names.stream()
+        .filter(group -> cluster.isRunning(process) && member(process, group).leadership() != null)
+        .toList();
   }
 
   /** How many groups a, b and c lead. */
@@ -79,16 +87,19 @@ final class ManyGroups implements AutoCloseable {
   }
 
   void awaitLeaders() {
-    cluster.await("all groups are led", LIMIT, () -> counts().stream().mapToInt(count -> count).sum() == names.size());
+    cluster.await(
+        "all groups are led",
+        LIMIT,
+        () -> counts().stream().mapToInt(count -> count).sum() == names.size());
   }
 
   /** Makes a call in a process, and waits for its answer. */
-<T> T ask(String process, Function<ActorSystem<?>, CompletionStage<T>> call) {
-CompletionStage<T> answer = cluster.on(process, call);
-return cluster.await("an answer at " + process, LIMIT, answer);
-}
+  <T> T ask(String process, Function<ActorSystem<?>, CompletionStage<T>> call) {
+    CompletionStage<T> answer = cluster.on(process, call);
+    return cluster.await("an answer at " + process, LIMIT, answer);
+  }
 
-void handOver(String from, String to) {
+  void handOver(String from, String to) {
     for (String group : ledBy(from)) {
       ask(from, system -> member(from, group).transferLeadership(NodeId.of(to), LIMIT));
     }

@@ -1,25 +1,26 @@
 package io.pekkoraft.simulated;
 
-import io.micrometer.core.instrument.Gauge;
-import io.pekkoraft.cluster.PekkoRaft;
-import ch.qos.logback.core.read.ListAppender;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.pekkoraft.testkit.fullstack.ApplicationCluster;
-import org.junit.jupiter.api.Test;
-import io.pekkoraft.api.RaftHealth;
-import io.pekkoraft.metrics.RaftMetrics;
-import io.micrometer.core.instrument.MeterRegistry;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.util.Objects;
-import java.time.Duration;
-import java.util.List;
-import io.pekkoraft.testkit.fullstack.QuietLog;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import org.slf4j.LoggerFactory;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.pekkoraft.simulated.ManyGroups.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.metrics.RaftMetrics;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.slf4j.LoggerFactory;
 
 /** What operators read of many groups. {@code -Draft.groups=1000} runs it at full size. */
 @ExtendWith(QuietLog.class)
@@ -60,7 +61,9 @@ class ManyGroupsOutputTest {
 
   @Test
   void ten_groups_log_everything() {
-    assertThat(logOf(10, "")).isNotEmpty().hasSameSizeAs(logOf(10, "pekko-raft.max-logged-groups = off"));
+    assertThat(logOf(10, ""))
+        .isNotEmpty()
+        .hasSameSizeAs(logOf(10, "pekko-raft.max-logged-groups = off"));
   }
 
   @Test
@@ -82,10 +85,17 @@ class ManyGroupsOutputTest {
   @Test
   void groups_without_meters_of_their_own_are_counted_together() {
     MeterRegistry registry = new SimpleMeterRegistry();
-    try (ManyGroups groups = new ManyGroups(GROUPS, "pekko-raft.metered-groups = [g1]", system -> RaftMetrics.bind(system, registry))) {
+    try (ManyGroups groups =
+        new ManyGroups(
+            GROUPS,
+            "pekko-raft.metered-groups = [g1]",
+            system -> RaftMetrics.bind(system, registry))) {
       ApplicationCluster cluster = groups.cluster;
       cluster.elapse(PERIOD);
-      assertThat(registry.getMeters().stream().map(meter -> meter.getId().getTag("group")).filter(Objects::nonNull))
+      assertThat(
+              registry.getMeters().stream()
+                  .map(meter -> meter.getId().getTag("group"))
+                  .filter(Objects::nonNull))
           .containsOnly("g1", "(other)");
       assertThat(sum(registry, "groups.led")).isEqualTo(GROUPS);
       assertThat(sum(registry, "groups.asleep")).isEqualTo(3 * GROUPS);
@@ -102,6 +112,9 @@ class ManyGroupsOutputTest {
   }
 
   private static int sum(MeterRegistry registry, String name, String... tags) {
-    return (int) registry.get("pekko.raft." + name).tags(tags).gauges().stream().mapToDouble(Gauge::value).sum();
+    return (int)
+        registry.get("pekko.raft." + name).tags(tags).gauges().stream()
+            .mapToDouble(Gauge::value)
+            .sum();
   }
 }

@@ -1,37 +1,39 @@
 package io.pekkoraft.simulated;
 
-import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.log.Configuration;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.pekkoraft.api.ReadConsistency;
-import com.typesafe.config.Config;
-import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.testkit.fullstack.QuietLog;
-import java.util.Objects;
-import java.util.List;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.jspecify.annotations.Nullable;
-import io.pekkoraft.cluster.RaftMember;
-import io.pekkoraft.api.Leadership;
-import org.junit.jupiter.api.Test;
-import io.pekkoraft.testkit.fullstack.ApplicationCluster;
-import java.util.ArrayList;
-import org.junit.jupiter.api.AfterEach;
-import io.pekkoraft.log.NodeId;
-import java.util.concurrent.CompletionStage;
-import java.time.Duration;
-import io.pekkoraft.message.PeerMessage;
-import org.junit.jupiter.api.extension.ExtendWith;
-import io.pekkoraft.api.Outcome;
-import com.typesafe.config.ConfigFactory;
-import io.pekkoraft.host.SettingsReader;
-import io.pekkoraft.api.ReadOutcome;
+import static io.pekkoraft.simulated.ManyGroups.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.pekkoraft.simulated.ManyGroups.LIMIT;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.host.SettingsReader;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Six groups on three processes. At the start of each test, process a leads all of them. */
 @ExtendWith(QuietLog.class)
+@SuppressWarnings("NullAway.Init") // each test calls start with its own settings
 class SpreadLeadersTest {
   private static final String ON = "pekko-raft.spread-leaders { enabled = on, steady-for = 4 s }\n";
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(15);
@@ -45,18 +47,20 @@ class SpreadLeadersTest {
   private int wakeUps;
 
   private void start(String config) {
-    NodeObserver counting = new NodeObserver() {
-      @Override
-      public void leading(@Nullable Leadership leadership) {
-        transfers += leadership == null ? 1 : 0;
-      }
+    NodeObserver counting =
+        new NodeObserver() {
+          @Override
+          public void leading(@Nullable Leadership leadership) {
+            transfers += leadership == null ? 1 : 0;
+          }
 
-      @Override
-      public void sleeps(boolean asleep) {
-        wakeUps += asleep ? 0 : 1;
-      }
-    };
-    groups = new ManyGroups(6, config, system -> NodeObservers.add(system, (group, self) -> counting));
+          @Override
+          public void sleeps(boolean asleep) {
+            wakeUps += asleep ? 0 : 1;
+          }
+        };
+    groups =
+        new ManyGroups(6, config, system -> NodeObservers.add(system, (group, self) -> counting));
     cluster = groups.cluster;
     groups.handOver("b", "a");
     groups.handOver("c", "a");
@@ -72,7 +76,10 @@ class SpreadLeadersTest {
   }
 
   private void awaitCounts(Integer... counts) {
-    cluster.await("the processes lead " + List.of(counts), LIMIT, () -> groups.counts().equals(List.of(counts)));
+    cluster.await(
+        "the processes lead " + List.of(counts),
+        LIMIT,
+        () -> groups.counts().equals(List.of(counts)));
   }
 
   @Test
@@ -105,7 +112,10 @@ class SpreadLeadersTest {
       for (String group : groups.names) {
         RaftMember member = groups.member(process, group);
         requests.add(cluster.on(process, system -> member.propose(new byte[1], LIMIT)));
-        requests.add(cluster.on(process, system -> member.read(new byte[1], ReadConsistency.linearizable(), LIMIT)));
+        requests.add(
+            cluster.on(
+                process,
+                system -> member.read(new byte[1], ReadConsistency.linearizable(), LIMIT)));
       }
       cluster.elapse(Duration.ofMillis(transfers == 0 ? 50 : 5));
     }
@@ -179,12 +189,32 @@ class SpreadLeadersTest {
   @Test
   void transfers_that_fail_become_rare() {
     start(ON);
-    cluster.delay(PeerMessage.TimeoutNow.class, Duration.ofHours(1));
+    cluster.hold(PeerMessage.TimeoutNow.class);
     cluster.elapse(Duration.ofSeconds(50));
     assertThat(transfers).isBetween(2, 6);
   }
 
   @Test
+void partitions_spread_among_themselves_and_the_coordination_group_stays() {
+start(ON + """
+    include classpath("pekko-raft-journal.conf")
+    pekko-raft.journal.partitions = 2
+    pekko-raft.coordination.start = at-once
+    pekko-raft.spread-leaders.except = [g1, g2, g3, g4, g5]
+    """);
+List<String> own = List.of("coordination", "journal-0-of-2", "journal-1-of-2");
+cluster.elapse(Duration.ofSeconds(1));
+for (String group : own) {
+for (String from : cluster.others("a")) {
+groups.ask(from, system -> groups.member(from, group).transferLeadership(NodeId.of("a"), LIMIT));
+}
+}
+cluster.elapse(LONG_ENOUGH);
+assertThat(own).filteredOn(group -> groups.member("a", group).leadership() != null).containsExactly("coordination", "journal-1-of-2");
+assertThat(groups.counts()).containsExactly(6, 0, 0);
+}
+
+@Test
   void nothing_moves_by_default() {
     assertNothingMoves("pekko-raft.spread-leaders.steady-for = 4 s");
   }
@@ -206,10 +236,18 @@ class SpreadLeadersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"spread-leaders.interval = 0", "spread-leaders.steady-for = 2 d", "max-logged-groups = 0"})
+  @ValueSource(
+      strings = {
+        "spread-leaders.interval = 0",
+        "spread-leaders.steady-for = 2 d",
+        "max-logged-groups = 0"
+      })
   void a_setting_out_of_range_is_refused_by_name(String setting) {
-    Config config = ConfigFactory.parseString(setting).withFallback(ConfigFactory.defaultReference().getConfig("pekko-raft"));
+    Config config =
+        ConfigFactory.parseString(setting)
+            .withFallback(ConfigFactory.defaultReference().getConfig("pekko-raft"));
     assertThatThrownBy(() -> SettingsReader.protocol(config))
-        .hasMessageContainingAll("pekko-raft." + setting.substring(0, setting.indexOf(' ')), "must be");
+        .hasMessageContainingAll(
+            "pekko-raft." + setting.substring(0, setting.indexOf(' ')), "must be");
   }
 }

@@ -1,6 +1,5 @@
 package io.pekkoraft.host;
 
-import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
@@ -24,6 +23,7 @@ import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.observe.DecisionHistory;
 import io.pekkoraft.observe.FlightRecorder;
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.observe.LoggingObserver;
 import io.pekkoraft.observe.RequestTracers;
 import io.pekkoraft.persistence.Journal;
@@ -163,7 +163,8 @@ public final class RaftNode {
     KeptProcesses kept = new KeptProcesses(book);
     NodeObserver all =
         NodeObservers.both(
-            new LoggingObserver(settings.group(), settings.self(), history, recorder, GroupLogs.of(system)),
+            new LoggingObserver(
+                settings.group(), settings.self(), history, recorder, GroupLogs.of(system)),
             NodeObservers.both(observer, listeners));
     MemberCleanup cleanup = new MemberCleanup(system, requestQueue, files);
     SenderCheck members = new SenderCheck(system, book, actorName(settings.group()));
@@ -358,7 +359,11 @@ public final class RaftNode {
             new JournalListener(self, snapshotParts, settings.protocol().snapshots().kept()));
     failWith(context, Adapter.toTyped(journal.actor()));
     NodeObserver all =
-        NodeObservers.of(context.getSystem(), settings.group(), settings.self(), Spreading.join(context, settings, cleanup.ended(), observer));
+        NodeObservers.of(
+            context.getSystem(),
+            settings.group(),
+            settings.self(),
+            Spreading.join(context, settings, cleanup.ended(), observer));
     requestQueue.tellFailures(all::requestFailed);
     requestQueue.tellTimes(all::commandAnswered);
     ActorPorts ports =

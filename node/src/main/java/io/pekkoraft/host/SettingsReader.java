@@ -1,14 +1,14 @@
 package io.pekkoraft.host;
 
-import io.pekkoraft.spread.SpreadSettings;
-import io.pekkoraft.observe.GroupLogs;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.SnapshotSettings;
 import io.pekkoraft.rules.AutopilotSettings;
+import io.pekkoraft.spread.SpreadSettings;
 import java.time.Duration;
 
 /** Reads the settings of the protocol from configuration; {@code reference.conf} explains each. */
@@ -27,8 +27,8 @@ public final class SettingsReader {
     SnapshotBudget unusedBudget = SnapshotBudget.from(full, 0); // checks its settings
     LogMemory unusedMemory = LogMemory.from(full);
     long unusedSleep = sleepAfterNanos(full, "");
-SpreadSettings unusedSpreading = SpreadSettings.from(full);
-int unusedLimit = GroupLogs.limit(full);
+    SpreadSettings unusedSpreading = SpreadSettings.from(full);
+    int unusedLimit = GroupLogs.limit(full);
     try {
       return new NodeSettings(
           full.getDuration(PREFIX + "heartbeat-interval"),

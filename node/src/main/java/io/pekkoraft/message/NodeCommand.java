@@ -1,6 +1,5 @@
 package io.pekkoraft.message;
 
-import java.util.Map;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
@@ -9,6 +8,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.RecoveredLog;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.DeadLetterSuppression;
@@ -433,9 +433,14 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *
    * @param awaited a description of what each request is waiting for. It is empty for a request
    *     that the member has not taken yet or has passed to the state machine
-   * @param fitNanos for how long each follower has been fit to take over; empty unless this member leads and could hand over without interrupting anything
+   * @param fitNanos for how long each follower has been fit to take over; empty unless this member
+   *     leads and could hand over without interrupting anything
    */
-  record Explained(RaftStatus status, List<String> awaited, List<Explanation.Queue> queues, Map<NodeId, Long> fitNanos) {}
+  record Explained(
+      RaftStatus status,
+      List<String> awaited,
+      List<Explanation.Queue> queues,
+      Map<NodeId, Long> fitNanos) {}
 
   /**
    * Asks for the member's status and for what its clients' requests are waiting for. The member

@@ -1,27 +1,28 @@
 package io.pekkoraft.observe;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.HashSet;
-import java.util.Set;
-import org.slf4j.LoggerFactory;
 import com.typesafe.config.Config;
-import org.slf4j.event.Level;
-import org.apache.pekko.Done;
-import io.pekkoraft.time.Deadlines;
-import java.util.EnumMap;
-import io.pekkoraft.time.TimeAndChance;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
-import org.slf4j.Logger;
-import java.util.function.LongSupplier;
 import com.typesafe.config.ConfigException;
-import org.apache.pekko.actor.typed.ActorSystem;
-import java.util.LinkedHashSet;
+import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
 /**
  * Keeps the log readable when the same thing happens to many groups at once. In each period, the
  * first few groups log as usual. The lines of the others are lowered to DEBUG, and one line counts
@@ -68,11 +69,11 @@ public final class GroupLogs implements Extension {
   }
 
   /** Returns an instance that lowers no line, for code without an actor system. */
-public static GroupLogs unlimited() {
-return new GroupLogs(Integer.MAX_VALUE, () -> 0, delay -> new CompletableFuture<>());
-}
+  public static GroupLogs unlimited() {
+    return new GroupLogs(Integer.MAX_VALUE, () -> 0, delay -> new CompletableFuture<>());
+  }
 
-public static GroupLogs of(ActorSystem<?> system) {
+  public static GroupLogs of(ActorSystem<?> system) {
     return ID.apply(system);
   }
 
@@ -84,7 +85,8 @@ public static GroupLogs of(ActorSystem<?> system) {
   public static int limit(Config config) {
     int limit = config.getString(LIMIT).equals("off") ? Integer.MAX_VALUE : config.getInt(LIMIT);
     if (limit < 1) {
-      throw new ConfigException.BadValue(config.getValue(LIMIT).origin(), LIMIT, "must be at least 1, or off");
+      throw new ConfigException.BadValue(
+          config.getValue(LIMIT).origin(), LIMIT, "must be at least 1, or off");
     }
     return limit;
   }
@@ -93,14 +95,23 @@ public static GroupLogs of(ActorSystem<?> system) {
     log(logger, level, group, line, null);
   }
 
-  public void log(Logger logger, Level level, String group, String line, @Nullable Throwable cause) {
-    logger.atLevel(admits(level, group, line) ? level : Level.DEBUG).setCause(cause).log("{}", line);
+  public void log(
+      Logger logger, Level level, String group, String line, @Nullable Throwable cause) {
+    logger
+        .atLevel(admits(level, group, line) ? level : Level.DEBUG)
+        .setCause(cause)
+        .log("{}", line);
   }
 
   private synchronized boolean admits(Level level, String group, String line) {
     long now = clock.getAsLong();
-    Period period = periods.compute(level,
-        (same, last) -> last == null || now - last.endNanos >= 0 ? new Period(now + PERIOD.toNanos()) : last);
+    Period period =
+        periods.compute(
+            level,
+            (same, last) ->
+                last == null || now - last.endNanos >= 0
+                    ? new Period(now + PERIOD.toNanos())
+                    : last);
     if (period.shown.size() < limit || period.shown.contains(group)) {
       period.shown.add(group);
       return true;
@@ -108,14 +119,21 @@ public static GroupLogs of(ActorSystem<?> system) {
     period.lowered.add(group);
     period.lastLine = line;
     if (++period.loweredLines == 1) {
-      var unused = timer.apply(Duration.ofNanos(period.endNanos - now))
-          .thenRun(() -> LOG.atLevel(level).log("{}", summary(period)));
+      var unused =
+          timer
+              .apply(Duration.ofNanos(period.endNanos - now))
+              .thenRun(() -> LOG.atLevel(level).log("{}", summary(period)));
     }
     return false;
   }
 
   private synchronized String summary(Period period) {
     return "%s more lines of %s groups (%s) were logged at DEBUG because of %s. The last one was: %s"
-        .formatted(period.loweredLines, period.lowered.size(), GroupNames.brief(period.lowered), LIMIT, period.lastLine);
+        .formatted(
+            period.loweredLines,
+            period.lowered.size(),
+            GroupNames.brief(period.lowered),
+            LIMIT,
+            period.lastLine);
   }
 }

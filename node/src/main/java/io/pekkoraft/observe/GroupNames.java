@@ -1,8 +1,9 @@
 package io.pekkoraft.observe;
 
 import java.util.Collection;
-import java.util.stream.Collectors;
 import java.util.List;
+import java.util.stream.Collectors;
+
 /** Lists of groups in settings and in messages. */
 public final class GroupNames {
   /** Up to this many groups are named one by one. More are summarized. */
@@ -18,8 +19,11 @@ public final class GroupNames {
 
   /** A pattern is a name, or the beginning of a name followed by {@code *}. */
   public static boolean matches(List<String> patterns, String group) {
-    return patterns.stream().anyMatch(pattern -> pattern.endsWith("*")
-        ? group.startsWith(pattern.substring(0, pattern.length() - 1))
-        : group.equals(pattern));
+    return patterns.stream()
+        .anyMatch(
+            pattern ->
+                pattern.endsWith("*")
+                    ? group.startsWith(pattern.substring(0, pattern.length() - 1))
+                    : group.equals(pattern));
   }
 }

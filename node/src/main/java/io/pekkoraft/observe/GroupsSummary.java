@@ -1,15 +1,16 @@
 package io.pekkoraft.observe;
 
-import io.pekkoraft.log.NodeId;
-import java.util.Comparator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.Locale;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.NodeId;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /**
  * Many groups at a glance, as the members in one process see them.
  *
@@ -51,7 +52,8 @@ public record GroupsSummary(List<Row> groups) {
       } else {
         condition = problem.isEmpty() ? Condition.HEALTHY : Condition.DEGRADED;
       }
-      return new Row(status.group().group(), condition, leader == null ? "" : leader.value(), problem);
+      return new Row(
+          status.group().group(), condition, leader == null ? "" : leader.value(), problem);
     }
 
     /** A witness has no state that could lag. */
@@ -59,21 +61,29 @@ public record GroupsSummary(List<Row> groups) {
       if (!status.reason().isEmpty() || status.configuration().isWitness(status.node())) {
         return status.reason();
       }
-      List<String> silent = status.progress().stream()
-          .filter(member -> !member.answers())
-          .map(member -> member.member().value())
-          .toList();
-      return silent.isEmpty() ? RaftHealth.of(status).reason() : "no answer from " + String.join(", ", silent);
+      List<String> silent =
+          status.progress().stream()
+              .filter(member -> !member.answers())
+              .map(member -> member.member().value())
+              .toList();
+      return silent.isEmpty()
+          ? RaftHealth.of(status).reason()
+          : "no answer from " + String.join(", ", silent);
     }
 
     /** Returns the fields of the JSON form. */
     public Map<String, String> fields() {
-      return new TreeMap<>(Map.of("name", name, "condition", condition.label(), "leader", leader, "problem", problem));
+      return new TreeMap<>(
+          Map.of(
+              "name", name, "condition", condition.label(), "leader", leader, "problem", problem));
     }
   }
 
   public GroupsSummary {
-    groups = groups.stream().sorted(Comparator.comparing(Row::condition).thenComparing(Row::name)).toList();
+    groups =
+        groups.stream()
+            .sorted(Comparator.comparing(Row::condition).thenComparing(Row::name))
+            .toList();
   }
 
   public long count(Condition condition) {
@@ -94,9 +104,13 @@ public record GroupsSummary(List<Row> groups) {
 
   /** Returns a line such as {@code 1000 groups: 2 leaderless, 998 healthy}. */
   public String headline() {
-    return groups.isEmpty() ? "No groups" : Stream.of(Condition.values())
-        .filter(condition -> count(condition) > 0)
-        .map(condition -> count(condition) + " " + condition.label())
-        .collect(Collectors.joining(", ", groups.size() == 1 ? "1 group: " : groups.size() + " groups: ", ""));
+    return groups.isEmpty()
+        ? "No groups"
+        : Stream.of(Condition.values())
+            .filter(condition -> count(condition) > 0)
+            .map(condition -> count(condition) + " " + condition.label())
+            .collect(
+                Collectors.joining(
+                    ", ", groups.size() == 1 ? "1 group: " : groups.size() + " groups: ", ""));
   }
 }

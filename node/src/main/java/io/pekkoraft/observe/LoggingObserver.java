@@ -30,16 +30,20 @@ public final class LoggingObserver implements NodeObserver {
   private static final Logger LOG = LoggerFactory.getLogger("io.pekkoraft.node");
 
   private final GroupLogs logs;
-private final String group;
-private final String name;
+  private final String group;
+  private final String name;
   private final NodeId self;
   private final DecisionHistory history;
   private final FlightRecorder recorder;
 
   public LoggingObserver(
-      GroupIdentity group, NodeId self, DecisionHistory history, FlightRecorder recorder, GroupLogs logs) {
-this.logs = logs;
-this.group = group.group();
+      GroupIdentity group,
+      NodeId self,
+      DecisionHistory history,
+      FlightRecorder recorder,
+      GroupLogs logs) {
+    this.logs = logs;
+    this.group = group.group();
     this.name = group.group() + "/" + self;
     this.self = self;
     this.history = history;
@@ -52,12 +56,12 @@ this.group = group.group();
   }
 
   private void say(Level level, String what) {
-say(level, what, null);
-}
+    say(level, what, null);
+  }
 
-private void say(Level level, String what, @Nullable Throwable cause) {
-keep(what);
-logs.log(LOG, level, group, name + ": " + what, cause);
+  private void say(Level level, String what, @Nullable Throwable cause) {
+    keep(what);
+    logs.log(LOG, level, group, name + ": " + what, cause);
   }
 
   @Override
@@ -174,7 +178,7 @@ logs.log(LOG, level, group, name + ": " + what, cause);
             || Readmission.isNeededAfter(cause);
     String what = "has stopped taking part in the group: " + reason;
     say(Level.ERROR, what, isRefused ? null : cause);
-if (isRefused) {
+    if (isRefused) {
       LOG.debug("{}: that was found out here", name, cause);
     }
   }

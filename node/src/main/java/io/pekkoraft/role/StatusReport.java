@@ -1,6 +1,5 @@
 package io.pekkoraft.role;
 
-import java.util.Map;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
@@ -12,6 +11,7 @@ import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.state.NodeState;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,15 +71,19 @@ record StatusReport(Role role, Subsystems subsystems) {
                 "log",
                 role.state().log().retainedBytes(),
                 subsystems.compaction.budget().mostBytes())),
-role instanceof Leader leader && isSettled(leader.parts) ? leader.parts.liveness.fitNanos() : Map.of());
-}
+        role instanceof Leader leader && isSettled(leader.parts)
+            ? leader.parts.liveness.fitNanos()
+            : Map.of());
+  }
 
-/** A change of leader would interrupt each of these. */
-private static boolean isSettled(LeaderParts parts) {
-return !parts.transfer.isUnderWay()
-&& !parts.membership.isUnderWay()
-&& parts.replication.followers().stream().noneMatch(follower -> follower.delivery() != null && parts.quorum.hears(follower.follower));
-}
+  /** A change of leader would interrupt each of these. */
+  private static boolean isSettled(LeaderParts parts) {
+    return !parts.transfer.isUnderWay()
+        && !parts.membership.isUnderWay()
+        && parts.replication.followers().stream()
+            .noneMatch(
+                follower -> follower.delivery() != null && parts.quorum.hears(follower.follower));
+  }
 
   private String awaited(ClientRequest request) {
     return Stream.of(

@@ -1,32 +1,33 @@
 package io.pekkoraft.spread;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.HashSet;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.observe.GroupLogs;
+import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.observe.StatusTexts;
-import java.util.HashMap;
-import java.util.Set;
-import org.slf4j.LoggerFactory;
-import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.slf4j.event.Level;
-import java.util.Objects;
+import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
-import java.util.List;
-import io.pekkoraft.observe.GroupLogs;
-import org.slf4j.Logger;
-import io.pekkoraft.api.TransferOutcome;
-import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.observe.GroupNames;
-import org.apache.pekko.actor.typed.ActorSystem;
-import io.pekkoraft.log.NodeId;
 import java.time.Duration;
-import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
 /**
  * Makes the transfers that {@link SpreadRule} proposes for this process, one at a time. It sends
  * nothing to other processes itself. There is one for each actor system, and it is safe to use from
@@ -64,6 +65,7 @@ public final class LeaderSpreader implements Extension {
 
   /** Counted apart, or one process could lead all busy partitions and another only idle groups. */
   private final Pool partitions = new Pool();
+
   private final Pool applicationGroups = new Pool();
   private final List<Pool> pools = List.of(partitions, applicationGroups);
 
@@ -99,15 +101,22 @@ public final class LeaderSpreader implements Extension {
    * @return an observer that has to hear the member's decisions
    */
   public synchronized NodeObserver add(
-      String group, NodeId self, boolean isPartition, ActorRef<NodeCommand> actor, CompletionStage<?> ended) {
+      String group,
+      NodeId self,
+      boolean isPartition,
+      ActorRef<NodeCommand> actor,
+      CompletionStage<?> ended) {
     Pool pool = isPartition ? partitions : applicationGroups;
     SpreadMember member = new SpreadMember(group, self, actor, this::leaderReplaced);
     pool.members.put(group, member);
     var unused = ended.thenRun(() -> remove(pool, group, member));
     if (!isScheduled) {
       isScheduled = true;
-      var unusedTimer = system.scheduler()
-          .scheduleWithFixedDelay(settings.interval(), settings.interval(), this::tick, system.executionContext());
+      var unusedTimer =
+          system
+              .scheduler()
+              .scheduleWithFixedDelay(
+                  settings.interval(), settings.interval(), this::tick, system.executionContext());
     }
     return member;
   }
@@ -129,7 +138,9 @@ public final class LeaderSpreader implements Extension {
 
   private void pause(NodeId target, Duration length) {
     pausedUntilNanos.merge(
-        target, time.monotonicNanos() + length.toNanos(), (one, other) -> one - other > 0 ? one : other);
+        target,
+        time.monotonicNanos() + length.toNanos(),
+        (one, other) -> one - other > 0 ? one : other);
   }
 
   private synchronized void tick() {
@@ -150,12 +161,14 @@ public final class LeaderSpreader implements Extension {
 
   /** Returns false if the rule proposes nothing. */
   private boolean beginMove(Pool pool) {
-    List<SpreadRule.Led> groups = pool.members.values().stream()
-        .flatMap(member -> member.view(id -> !pausedUntilNanos.containsKey(id)).stream())
-        .toList();
-    Optional<SpreadRule.Move> move = pool.members.values().stream()
-        .findFirst()
-        .flatMap(any -> SpreadRule.decide(any.self(), groups, pool.guessed));
+    List<SpreadRule.Led> groups =
+        pool.members.values().stream()
+            .flatMap(member -> member.view(id -> !pausedUntilNanos.containsKey(id)).stream())
+            .toList();
+    Optional<SpreadRule.Move> move =
+        pool.members.values().stream()
+            .findFirst()
+            .flatMap(any -> SpreadRule.decide(any.self(), groups, pool.guessed));
     move.ifPresent(next -> begin(pool, next));
     return move.isPresent();
   }
@@ -167,15 +180,22 @@ public final class LeaderSpreader implements Extension {
     long deadline = time.monotonicNanos() + TRANSFER_TIMEOUT.toNanos();
     CompletableFuture<TransferOutcome> outcome = new CompletableFuture<>();
     isTransferring = true;
-    member.askForSuccessors(settings.steadyFor(), fit -> {
-      if (fit.contains(to)) {
-        member.transfer(to, deadline, outcome::complete);
-      } else {
-        outcome.complete(new TransferOutcome.Refused(to + " is no longer fit to lead"));
-      }
-    });
-    var unused = Deadlines.complete(system, outcome, TRANSFER_TIMEOUT, () -> new TransferOutcome.Aborted("the member did not answer"))
-        .thenAccept(result -> ended(pool, move, result));
+    member.askForSuccessors(
+        settings.steadyFor(),
+        fit -> {
+          if (fit.contains(to)) {
+            member.transfer(to, deadline, outcome::complete);
+          } else {
+            outcome.complete(new TransferOutcome.Refused(to + " is no longer fit to lead"));
+          }
+        });
+    var unused =
+        Deadlines.complete(
+                system,
+                outcome,
+                TRANSFER_TIMEOUT,
+                () -> new TransferOutcome.Aborted("the member did not answer"))
+            .thenAccept(result -> ended(pool, move, result));
   }
 
   /** Requests have waited in vain during an aborted transfer, so those must become rare. */
@@ -192,7 +212,10 @@ public final class LeaderSpreader implements Extension {
       int doublings = Math.min(failures.merge(to, 1, Integer::sum), MOST_DOUBLINGS);
       Duration length = settings.steadyFor().multipliedBy(1L << doublings);
       pause(to, length);
-      log(move, "%s did not take the leadership, and is offered none for %s: %s".formatted(to, StatusTexts.duration(length), outcome));
+      log(
+          move,
+          "%s did not take the leadership, and is offered none for %s: %s"
+              .formatted(to, StatusTexts.duration(length), outcome));
     }
   }
 

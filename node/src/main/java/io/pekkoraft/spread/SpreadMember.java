@@ -1,18 +1,19 @@
 package io.pekkoraft.spread;
 
+import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.role.NodeObserver;
 import java.time.Duration;
 import java.util.List;
-import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.log.Member;
-import io.pekkoraft.api.TransferOutcome;
-import java.util.function.Consumer;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.log.Configuration;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import io.pekkoraft.log.NodeId;
+
 /** What the {@link LeaderSpreader} knows of one local member. Safe to use from any thread. */
 final class SpreadMember implements NodeObserver {
   private final String group;
@@ -26,7 +27,8 @@ final class SpreadMember implements NodeObserver {
   /** The last known leader. It still counts while its successor is being elected. */
   private volatile @Nullable NodeId leader;
 
-  SpreadMember(String group, NodeId self, ActorRef<NodeCommand> actor, Consumer<NodeId> onLeaderReplaced) {
+  SpreadMember(
+      String group, NodeId self, ActorRef<NodeCommand> actor, Consumer<NodeId> onLeaderReplaced) {
     this.group = group;
     this.self = self;
     this.actor = actor;
@@ -47,17 +49,22 @@ final class SpreadMember implements NodeObserver {
     List<NodeId> all = candidates;
     return known == null || !all.contains(self)
         ? Optional.empty()
-        : Optional.of(new SpreadRule.Led(group, all, known, successors.stream().filter(mayReceive).toList()));
+        : Optional.of(
+            new SpreadRule.Led(group, all, known, successors.stream().filter(mayReceive).toList()));
   }
 
   /** Asks the member who is fit to take over from it. That does not wake a sleeping member. */
   void askForSuccessors(Duration steadyFor, Consumer<List<NodeId>> then) {
-    actor.tell(new NodeCommand.Explain(List.of(), answer -> {
-      successors = candidates.stream()
-          .filter(id -> answer.fitNanos().getOrDefault(id, 0L) >= steadyFor.toNanos())
-          .toList();
-      then.accept(successors);
-    }));
+    actor.tell(
+        new NodeCommand.Explain(
+            List.of(),
+            answer -> {
+              successors =
+                  candidates.stream()
+                      .filter(id -> answer.fitNanos().getOrDefault(id, 0L) >= steadyFor.toNanos())
+                      .toList();
+              then.accept(successors);
+            }));
   }
 
   void transfer(NodeId to, long deadlineNanos, Consumer<TransferOutcome> replyTo) {
@@ -67,11 +74,12 @@ final class SpreadMember implements NodeObserver {
 
   @Override
   public void membersChanged(Configuration members) {
-    candidates = members.members().stream()
-        .map(Member::id)
-        .filter(id -> members.isStayingVoter(id) && !members.isWitness(id))
-        .sorted()
-        .toList();
+    candidates =
+        members.members().stream()
+            .map(Member::id)
+            .filter(id -> members.isStayingVoter(id) && !members.isWitness(id))
+            .sorted()
+            .toList();
   }
 
   @Override

@@ -1,15 +1,16 @@
 package io.pekkoraft.spread;
 
-import java.util.Comparator;
-import java.util.Map;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.util.Set;
-import java.util.Optional;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
-import java.util.List;
 import io.pekkoraft.log.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
 /**
  * Decides which leadership a process hands to which other process. A process knows only the groups
  * that it hosts, so it cannot compare its total load with that of another. It uses two kinds of
@@ -73,8 +74,9 @@ final class SpreadRule {
     return sets.values().stream()
         .flatMap(set -> set.get(0).candidates().stream().flatMap(to -> move(set, to).stream()))
         .filter(move -> !move.isGuess() || (leadsTooMany && !guessed.contains(move.target())))
-        .max(Comparator.comparingLong(Move::gap)
-            .thenComparingDouble(move -> -surplus.getOrDefault(move.target().node(), 0.0)));
+        .max(
+            Comparator.comparingLong(Move::gap)
+                .thenComparingDouble(move -> -surplus.getOrDefault(move.target().node(), 0.0)));
   }
 
   /**

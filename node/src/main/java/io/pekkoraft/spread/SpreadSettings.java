@@ -1,11 +1,13 @@
 package io.pekkoraft.spread;
 
-import java.time.Duration;
-import com.typesafe.config.ConfigException;
-import java.util.List;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.time.Duration;
+import java.util.List;
+
 /** The settings below {@code pekko-raft.spread-leaders}, which {@code reference.conf} explains. */
-public record SpreadSettings(boolean enabled, Duration interval, Duration steadyFor, List<String> except) {
+public record SpreadSettings(
+    boolean enabled, Duration interval, Duration steadyFor, List<String> except) {
   private static final String BLOCK = "pekko-raft.spread-leaders.";
 
   /**
@@ -23,7 +25,9 @@ public record SpreadSettings(boolean enabled, Duration interval, Duration steady
     Duration value = config.getDuration(key);
     if (value.compareTo(least) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
       throw new ConfigException.BadValue(
-          config.getValue(key).origin(), key, "must be between " + least.toMillis() + " ms and 1 day");
+          config.getValue(key).origin(),
+          key,
+          "must be between " + least.toMillis() + " ms and 1 day");
     }
     return value;
   }

@@ -1,4 +1,7 @@
-/** Spreads the leaders of many groups over their processes. {@code SpreadRule} decides, and {@code LeaderSpreader} carries its decisions out as ordinary transfers of leadership. */
+/**
+ * Spreads the leaders of many groups over their processes. {@code SpreadRule} decides, and {@code
+ * LeaderSpreader} carries its decisions out as ordinary transfers of leadership.
+ */
 @InternalApi
 @NullMarked
 package io.pekkoraft.spread;

@@ -1,17 +1,18 @@
 package io.pekkoraft.observe;
 
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import org.junit.jupiter.api.BeforeEach;
-import ch.qos.logback.core.read.ListAppender;
-import java.util.concurrent.CompletableFuture;
-import org.slf4j.LoggerFactory;
-import org.apache.pekko.Done;
-import org.slf4j.event.Level;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 class GroupLogsTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft.node");
@@ -46,7 +47,16 @@ class GroupLogsTest {
     periodEnds.complete(Done.done());
     logs.log(logger, Level.INFO, "c", "six");
 
-    assertThat(written.list).map(Object::toString).containsExactly("[INFO] one", "[DEBUG] two", "[DEBUG] three", "[INFO] four", "[ERROR] five",
-        "[INFO] 2 more lines of 2 groups (b, c) were logged at DEBUG because of pekko-raft.max-logged-groups. The last one was: three", "[INFO] six");
+    assertThat(written.list)
+        .map(Object::toString)
+        .containsExactly(
+            "[INFO] one",
+            "[DEBUG] two",
+            "[DEBUG] three",
+            "[INFO] four",
+            "[ERROR] five",
+            "[INFO] 2 more lines of 2 groups (b, c) were logged at DEBUG because of"
+                + " pekko-raft.max-logged-groups. The last one was: three",
+            "[INFO] six");
   }
 }

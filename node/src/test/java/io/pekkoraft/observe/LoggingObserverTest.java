@@ -1,6 +1,5 @@
 package io.pekkoraft.observe;
 
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -31,7 +30,11 @@ class LoggingObserverTest {
       NodeId self = NodeId.of("a");
       TimeAndChance time = new TimeAndChance(() -> 0, new SplittableRandom(1));
       new LoggingObserver(
-              group, self, new DecisionHistory(() -> 0), new FlightRecorder(time, group, self), GroupLogs.unlimited())
+              group,
+              self,
+              new DecisionHistory(() -> 0),
+              new FlightRecorder(time, group, self),
+              GroupLogs.unlimited())
           .failed(String.valueOf(cause.getMessage()), cause);
     } finally {
       logger.detachAppender(said);

@@ -1,18 +1,20 @@
 package io.pekkoraft.spread;
 
-import java.util.Random;
+import java.util.stream.Stream;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.log.NodeId;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Set;
-import java.util.Optional;
-import java.util.List;
-import java.util.ArrayList;
-import io.pekkoraft.log.NodeId;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Processes that each see only their own groups apply the rule until none proposes a move. */
 class SpreadRuleTest {
@@ -45,7 +47,9 @@ class SpreadRuleTest {
         List<NodeId> others = new ArrayList<>(running.get(i));
         if (others.remove(self)) {
           NodeId leader = leaders.get(i);
-          seen.add(new SpreadRule.Led("" + i, candidates.get(i), leader, leader.equals(self) ? others : List.of()));
+          seen.add(
+              new SpreadRule.Led(
+                  "" + i, candidates.get(i), leader, leader.equals(self) ? others : List.of()));
         }
       }
       Set<SpreadRule.Target> own = guessed.computeIfAbsent(self, absent -> new HashSet<>());
@@ -116,6 +120,16 @@ class SpreadRuleTest {
   }
 
   @Test
+void a_guess_is_made_only_once() {
+NodeId a = NodeId.of("a");
+List<SpreadRule.Led> groups = Stream.of("b", "c").map(NodeId::of).map(other -> new SpreadRule.Led("with " + other, List.of(a, other), a, List.of(other))).toList();
+Set<SpreadRule.Target> guessed = new HashSet<>();
+guessed.add(SpreadRule.decide(a, groups, guessed).orElseThrow().target());
+guessed.add(SpreadRule.decide(a, groups, guessed).orElseThrow().target());
+assertThat(SpreadRule.decide(a, groups, guessed)).isEmpty();
+}
+
+@Test
   void the_odd_group_stays_where_it_is_while_a_process_is_away() {
     Model model = new Model(1, 3, 3, 9);
     model.running.forEach(running -> running.remove(2));

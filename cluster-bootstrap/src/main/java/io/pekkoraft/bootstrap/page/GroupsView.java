@@ -1,12 +1,11 @@
 package io.pekkoraft.bootstrap.page;
 
-import io.pekkoraft.observe.GroupsSummary;
-import io.pekkoraft.observe.GroupNames;
-import java.util.function.Predicate;
 import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.JournalPartition;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.config.ProductVersion;
+import io.pekkoraft.observe.GroupNames;
+import io.pekkoraft.observe.GroupsSummary;
 import io.pekkoraft.server.health.HealthVerdict;
 import io.pekkoraft.server.health.ServerFacts;
 import io.pekkoraft.server.health.Surveyor;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -44,54 +44,63 @@ final class GroupsView {
   private record Group(String name, HealthVerdict verdict, Map<String, Object> fields) {}
 
   /**
- * Of many groups, only one is surveyed: the chosen one, or else the worst. For the others, the
- * page has a summary of what the members in this process know.
- */
-CompletionStage<Map<String, Object>> look(String chosen) {
-if (groups.size() <= GroupNames.FEW) {
-return lookAt(name -> true);
-}
-List<CompletableFuture<GroupsSummary.Row>> rows = groups.entrySet().stream().map(group -> row(group.getKey(), group.getValue()).toCompletableFuture()).toList();
-return CompletableFuture.allOf(rows.toArray(CompletableFuture<?>[]::new))
-  .thenApply(done -> new GroupsSummary(rows.stream().map(CompletableFuture::join).toList()))
-  .thenCompose(summary -> {
-    String shown = groups.containsKey(chosen) ? chosen : summary.groups().get(0).name();
-    return lookAt(shown::equals).thenApply(page -> withSummary(page, summary));
-  });
-}
+   * Of many groups, only one is surveyed: the chosen one, or else the worst. For the others, the
+   * page has a summary of what the members in this process know.
+   */
+  CompletionStage<Map<String, Object>> look(String chosen) {
+    if (groups.size() <= GroupNames.FEW) {
+      return lookAt(name -> true);
+    }
+    List<CompletableFuture<GroupsSummary.Row>> rows =
+        groups.entrySet().stream()
+            .map(group -> row(group.getKey(), group.getValue()).toCompletableFuture())
+            .toList();
+    return CompletableFuture.allOf(rows.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> new GroupsSummary(rows.stream().map(CompletableFuture::join).toList()))
+        .thenCompose(
+            summary -> {
+              String shown = groups.containsKey(chosen) ? chosen : summary.groups().get(0).name();
+              return lookAt(shown::equals).thenApply(page -> withSummary(page, summary));
+            });
+  }
 
-private CompletionStage<GroupsSummary.Row> row(String name, Surveyor surveyor) {
-return PekkoRaft.get(system).group(name)
-  .map(member -> member.status().thenApply(GroupsSummary.Row::of))
-  .orElseGet(() -> look(name, surveyor, null).thenApply(GroupsView::rowWithoutMember));
-}
+  private CompletionStage<GroupsSummary.Row> row(String name, Surveyor surveyor) {
+    return PekkoRaft.get(system)
+        .group(name)
+        .map(member -> member.status().thenApply(GroupsSummary.Row::of))
+        .orElseGet(() -> look(name, surveyor, null).thenApply(GroupsView::rowWithoutMember));
+  }
 
-private static GroupsSummary.Row rowWithoutMember(Group group) {
-GroupsSummary.Condition condition = switch (group.verdict().level()) {
-case HEALTHY -> GroupsSummary.Condition.HEALTHY;
-case DEGRADED -> GroupsSummary.Condition.DEGRADED;
-case FAILING -> GroupsSummary.Condition.STOPPED;
-};
-String problem = condition == GroupsSummary.Condition.HEALTHY ? "" : group.verdict().detail();
-return new GroupsSummary.Row(group.name(), condition, "", problem);
-}
+  private static GroupsSummary.Row rowWithoutMember(Group group) {
+    GroupsSummary.Condition condition =
+        switch (group.verdict().level()) {
+          case HEALTHY -> GroupsSummary.Condition.HEALTHY;
+          case DEGRADED -> GroupsSummary.Condition.DEGRADED;
+          case FAILING -> GroupsSummary.Condition.STOPPED;
+        };
+    String problem = condition == GroupsSummary.Condition.HEALTHY ? "" : group.verdict().detail();
+    return new GroupsSummary.Row(group.name(), condition, "", problem);
+  }
 
-private static Map<String, Object> withSummary(Map<String, Object> page, GroupsSummary summary) {
-List<GroupsSummary.Row> troubled = summary.troubled();
-page.put("summary", Map.of(
-"headline", summary.headline(),
-"leaders", summary.leaders(),
-"troubled", troubled.stream().limit(GroupNames.FEW).map(GroupsSummary.Row::fields).toList(),
-"moreTroubled", Math.max(0, troubled.size() - GroupNames.FEW)));
-return page;
-}
+  private static Map<String, Object> withSummary(Map<String, Object> page, GroupsSummary summary) {
+    List<GroupsSummary.Row> troubled = summary.troubled();
+    page.put(
+        "summary",
+        Map.of(
+            "headline", summary.headline(),
+            "leaders", summary.leaders(),
+            "troubled",
+                troubled.stream().limit(GroupNames.FEW).map(GroupsSummary.Row::fields).toList(),
+            "moreTroubled", Math.max(0, troubled.size() - GroupNames.FEW)));
+    return page;
+  }
 
-private CompletionStage<Map<String, Object>> lookAt(Predicate<String> isShown) {
-ServerFacts facts = server == null ? null : server.get();
+  private CompletionStage<Map<String, Object>> lookAt(Predicate<String> isShown) {
+    ServerFacts facts = server == null ? null : server.get();
     List<CompletableFuture<Group>> all =
         groups.entrySet().stream()
             .filter(group -> isShown.test(group.getKey()))
-.map(group -> look(group.getKey(), group.getValue(), facts).toCompletableFuture())
+            .map(group -> look(group.getKey(), group.getValue(), facts).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> page(all.stream().map(CompletableFuture::join).toList(), facts));

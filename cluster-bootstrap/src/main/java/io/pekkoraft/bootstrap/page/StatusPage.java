@@ -49,7 +49,8 @@ public final class StatusPage {
   private final String policy;
 
   /**
-   * Creates a page for the given groups. With more than ten, it shows a summary and the details of one group at a time.
+   * Creates a page for the given groups. With more than ten, it shows a summary and the details of
+   * one group at a time.
    *
    * @param groups the names that were given to {@code PekkoRaft.start}
    */
@@ -101,8 +102,8 @@ public final class StatusPage {
    */
   public CompletionStage<HttpResponse> handle(HttpRequest request) {
     String[] query = request.getUri().rawQueryString().orElse("").split("=", 2);
-if (query[0].equals(GROUPS)) {
-return groups.look(query.length > 1 ? query[1] : "").thenApply(StatusPage::json);
+    if (query[0].equals(GROUPS)) {
+      return groups.look(query.length > 1 ? query[1] : "").thenApply(StatusPage::json);
     }
     return CompletableFuture.completedFuture(
         HttpResponse.create()

@@ -1,17 +1,15 @@
 package io.pekkoraft.cli.admin;
 
-import io.pekkoraft.observe.GroupsSummary;
-import java.util.NoSuchElementException;
-import io.pekkoraft.cluster.DistantMember;
-import io.pekkoraft.observe.GroupNames;
-import java.util.ArrayList;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
+import io.pekkoraft.cluster.DistantMember;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
+import io.pekkoraft.observe.GroupNames;
+import io.pekkoraft.observe.GroupsSummary;
 import io.pekkoraft.server.ConfigurationFile;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,7 +18,9 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -45,8 +45,8 @@ public final class ArteryConnection implements AutoCloseable {
   private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(10);
   private static final Duration ENDS_WITHIN = Duration.ofSeconds(3);
 
-/** Few enough for the queues of Artery. */
-private static final int ASKED_AT_ONCE = 50;
+  /** Few enough for the queues of Artery. */
+  private static final int ASKED_AT_ONCE = 50;
 
   /** What {@code run-cluster} and the runnable node call theirs. */
   private static final String USUAL_SYSTEM = "pekko-raft";
@@ -179,40 +179,47 @@ private static final int ASKED_AT_ONCE = 50;
    * @param group empty for the only one of the application
    */
   public Admin find(String member, String group) {
-Located found = locate(member);
-return new ArteryAdmin(system, found.process(), choose(found.groups(), group), patience);
-}
+    Located found = locate(member);
+    return new ArteryAdmin(system, found.process(), choose(found.groups(), group), patience);
+  }
 
-/**
- * Asks the process for the status of each of its members.
- *
- * @param member as for {@link #open}
- */
-public GroupsSummary summary(String member) {
-Located found = locate(member);
-DistantMember process = DistantMember.at(system, found.process());
-List<String> names = found.groups().all();
-List<GroupsSummary.Row> rows = new ArrayList<>();
-for (int from = 0; from < names.size(); from += ASKED_AT_ONCE) {
-names.stream().skip(from).limit(ASKED_AT_ONCE)
-  .map(name -> row(process, name))
-  .toList()
-  .forEach(answer -> await(answer).ifPresent(rows::add));
-}
-return new GroupsSummary(rows);
-}
+  /**
+   * Asks the process for the status of each of its members.
+   *
+   * @param member as for {@link #open}
+   */
+  public GroupsSummary summary(String member) {
+    Located found = locate(member);
+    DistantMember process = DistantMember.at(system, found.process());
+    List<String> names = found.groups().all();
+    List<GroupsSummary.Row> rows = new ArrayList<>();
+    for (int from = 0; from < names.size(); from += ASKED_AT_ONCE) {
+      names.stream()
+          .skip(from)
+          .limit(ASKED_AT_ONCE)
+          .map(name -> row(process, name))
+          .toList()
+          .forEach(answer -> await(answer).ifPresent(rows::add));
+    }
+    return new GroupsSummary(rows);
+  }
 
-/** The result is empty if the group has been deleted meanwhile. */
-private CompletableFuture<Optional<GroupsSummary.Row>> row(DistantMember process, String group) {
-return process.status(group, patience)
-  .thenApply(status -> Optional.of(GroupsSummary.Row.of(status)))
-  .exceptionallyCompose(failure -> failure.getCause() instanceof NoSuchElementException ? CompletableFuture.completedFuture(Optional.empty()) : CompletableFuture.failedFuture(failure))
-  .toCompletableFuture();
-}
+  /** The result is empty if the group has been deleted meanwhile. */
+  private CompletableFuture<Optional<GroupsSummary.Row>> row(DistantMember process, String group) {
+    return process
+        .status(group, patience)
+        .thenApply(status -> Optional.of(GroupsSummary.Row.of(status)))
+        .exceptionallyCompose(
+            failure ->
+                failure.getCause() instanceof NoSuchElementException
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : CompletableFuture.failedFuture(failure))
+        .toCompletableFuture();
+  }
 
-private record Located(String process, RemoteAnswer.Groups groups) {}
+  private record Located(String process, RemoteAnswer.Groups groups) {}
 
-private Located locate(String member) {
+  private Located locate(String member) {
     String name = Optional.ofNullable(parts(member).group("system")).orElse(USUAL_SYSTEM);
     String process = "pekko://" + name + '@' + hostAndPort;
     Object found = await(first(process));
@@ -296,8 +303,12 @@ private Located locate(String member) {
     if (there.all().isEmpty()) {
       throw notFound("the process at " + hostAndPort + " is a member of no group");
     }
-    String known = GroupNames.brief(there.all()) + (there.all().size() > GroupNames.FEW ? ". raft groups shows which need attention" : "");
-throw new IllegalArgumentException(
+    String known =
+        GroupNames.brief(there.all())
+            + (there.all().size() > GroupNames.FEW
+                ? ". raft groups shows which need attention"
+                : "");
+    throw new IllegalArgumentException(
         wanted.isEmpty()
             ? "say which group, by --group NAME; there are " + known
             : "there is no group " + wanted + ", but " + known);

@@ -1,19 +1,20 @@
 package io.pekkoraft.cli.group;
 
-import io.pekkoraft.observe.GroupsSummary;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import io.pekkoraft.cli.admin.ArteryConnection;
 import io.pekkoraft.cli.command.Console;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import io.pekkoraft.cli.command.Subcommand;
+import io.pekkoraft.observe.GroupNames;
+import io.pekkoraft.observe.GroupsSummary;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import io.pekkoraft.cli.admin.ArteryConnection;
-import java.util.Map;
-import io.pekkoraft.observe.GroupNames;
-import io.pekkoraft.cli.command.Subcommand;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
 /** {@code raft groups}. */
 @Command(
     name = "groups",
@@ -25,13 +26,23 @@ import java.util.ArrayList;
     footer = {"  raft groups --member 10.0.0.1:2551", "  raft groups --member 10.0.0.1:2551 --all"})
 public final class GroupsCommand extends Subcommand {
 
-  @Option(names = "--member", required = true, paramLabel = "HOST:PORT", description = "The Artery address of the process (pekko.remote.artery.canonical).")
+  @Option(
+      names = "--member",
+      required = true,
+      paramLabel = "HOST:PORT",
+      description = "The Artery address of the process (pekko.remote.artery.canonical).")
   String member = "";
 
-  @Option(names = "--config", paramLabel = "FILE", description = "The application's configuration, if its Artery uses TLS.")
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "The application's configuration, if its Artery uses TLS.")
   @Nullable Path config;
 
-  @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long to wait for each answer. Default and maximum: 10.")
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "How long to wait for each answer. Default and maximum: 10.")
   Duration timeout = Duration.ofSeconds(10);
 
   @Option(names = "--all", description = "List every group. So does --json.")
@@ -42,9 +53,15 @@ public final class GroupsCommand extends Subcommand {
     try (ArteryConnection connection = ArteryConnection.open(member, config, timeout)) {
       GroupsSummary summary = connection.summary(member);
       console.result(
-          Map.of("leaders", summary.leaders(), "groups", summary.groups().stream().map(GroupsSummary.Row::fields).toList()),
+          Map.of(
+              "leaders",
+              summary.leaders(),
+              "groups",
+              summary.groups().stream().map(GroupsSummary.Row::fields).toList()),
           lines(summary));
-      long failing = summary.count(GroupsSummary.Condition.STOPPED) + summary.count(GroupsSummary.Condition.LEADERLESS);
+      long failing =
+          summary.count(GroupsSummary.Condition.STOPPED)
+              + summary.count(GroupsSummary.Condition.LEADERLESS);
       return failing == 0 ? DONE : NOT_DONE;
     }
   }
@@ -52,9 +69,10 @@ public final class GroupsCommand extends Subcommand {
   private List<String> lines(GroupsSummary summary) {
     List<String> lines = new ArrayList<>(List.of(summary.headline()));
     if (!summary.leaders().isEmpty()) {
-      lines.add(summary.leaders().entrySet().stream()
-          .map(leader -> leader.getKey() + " leads " + leader.getValue())
-          .collect(Collectors.joining(", ")));
+      lines.add(
+          summary.leaders().entrySet().stream()
+              .map(leader -> leader.getKey() + " leads " + leader.getValue())
+              .collect(Collectors.joining(", ")));
     }
     boolean listsAll = all || summary.groups().size() <= GroupNames.FEW;
     List<GroupsSummary.Row> rows = listsAll ? summary.groups() : summary.troubled();
@@ -67,7 +85,11 @@ public final class GroupsCommand extends Subcommand {
   }
 
   private static String line(GroupsSummary.Row row) {
-    return "  %s  %s  leader %s%s".formatted(row.name(), row.condition().label(),
-        row.leader().isEmpty() ? "none" : row.leader(), row.problem().isEmpty() ? "" : "  (" + row.problem() + ")");
+    return "  %s  %s  leader %s%s"
+        .formatted(
+            row.name(),
+            row.condition().label(),
+            row.leader().isEmpty() ? "none" : row.leader(),
+            row.problem().isEmpty() ? "" : "  (" + row.problem() + ")");
   }
 }

@@ -1,13 +1,12 @@
 package io.pekkoraft.cluster.backup;
 
-import org.slf4j.event.Level;
-import io.pekkoraft.observe.GroupLogs;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.host.OptionalSetting;
 import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
@@ -37,6 +36,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Backs up the groups that this process leads, as {@code pekko-raft.backup} says. When the last
@@ -54,7 +54,7 @@ public final class BackupSchedule {
   private static final Pattern SCHEDULED = Pattern.compile(".+" + ENDING);
 
   private final GroupLogs logs;
-private final Settings settings;
+  private final Settings settings;
   private final Executor mayBlock;
   private final Map<String, String> told = new ConcurrentHashMap<>();
   private final Supplier<? extends Map<String, ? extends RaftGroup>> groups;
@@ -110,14 +110,16 @@ private final Settings settings;
   /**
    * @param groups those that have a member here, by name
    */
-  BackupSchedule(GroupLogs logs, Settings settings,
+  BackupSchedule(
+      GroupLogs logs,
+      Settings settings,
       Supplier<? extends Map<String, ? extends RaftGroup>> groups,
       Listener listener,
       LongSupplier timeOfDayMicros,
       Executor mayBlock) {
     this.mayBlock = mayBlock;
     this.logs = logs;
-this.settings = settings;
+    this.settings = settings;
     this.groups = groups;
     this.listener = listener;
     this.timeOfDayMicros = timeOfDayMicros;
@@ -134,8 +136,13 @@ this.settings = settings;
     }
     var mayBlock = system.dispatchers().lookup(DispatcherSelector.blocking());
     BackupSchedule schedule =
-        new BackupSchedule(GroupLogs.of(system), 
-            settings, groups, listener, TimeAndChance.of(system)::timeOfDayMicros, mayBlock);
+        new BackupSchedule(
+            GroupLogs.of(system),
+            settings,
+            groups,
+            listener,
+            TimeAndChance.of(system)::timeOfDayMicros,
+            mayBlock);
     Duration between = betweenLooks(settings);
     system.scheduler().scheduleWithFixedDelay(between, between, schedule::look, mayBlock);
   }
@@ -236,7 +243,8 @@ this.settings = settings;
           .whenComplete((index, failure) -> tried(name, failure == null))
           .thenApplyAsync(
               index -> {
-                logs.log(LOG, Level.INFO, name, name + ": " + file + " has all up to entry " + index);
+                logs.log(
+                    LOG, Level.INFO, name, name + ": " + file + " has all up to entry " + index);
                 deleteOld(identity);
                 return warning;
               },

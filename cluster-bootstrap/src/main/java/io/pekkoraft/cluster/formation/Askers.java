@@ -1,14 +1,14 @@
 package io.pekkoraft.cluster.formation;
 
-import org.slf4j.event.Level;
-import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.cluster.address.Incarnation;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.observe.GroupLogs;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** What a member remembers of those that ask it to join its group, or to form another one. */
 final class Askers {
@@ -21,10 +21,10 @@ final class Askers {
   private final Map<NodeId, Long> awaited = new HashMap<>();
 
   private final FormerMembers former;
-private final GroupLogs logs;
+  private final GroupLogs logs;
 
   Askers(FormerMembers former, GroupLogs logs) {
-this.logs = logs;
+    this.logs = logs;
     this.former = former;
   }
 
@@ -35,11 +35,13 @@ this.logs = logs;
     }
     Long before = strangers.put(asker.node(), asker.incarnation());
     if (before == null || !Incarnation.isSameDirectory(before, asker.incarnation())) {
-      logs.log(LOG, Level.INFO, asker.group(), ("'%s' looks for the group '%s', and is no member of it with its data directory"
-              + " (incarnation %s). It was told that the group exists.").formatted(
-          asker.node(),
+      logs.log(
+          LOG,
+          Level.INFO,
           asker.group(),
-          Long.toHexString(asker.incarnation())));
+          ("'%s' looks for the group '%s', and is no member of it with its data directory"
+                  + " (incarnation %s). It was told that the group exists.")
+              .formatted(asker.node(), asker.group(), Long.toHexString(asker.incarnation())));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster.formation;
 
-import io.pekkoraft.observe.GroupLogs;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.cluster.formation.Decision.AskMembers;
 import io.pekkoraft.cluster.formation.Decision.Form;
@@ -26,6 +25,7 @@ import io.pekkoraft.cluster.formation.FormationEvent.Joins;
 import io.pekkoraft.cluster.formation.FormationEvent.Promised;
 import io.pekkoraft.cluster.formation.FormationEvent.Started;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.persistence.wal.WalStores;
@@ -96,7 +96,9 @@ public final class FormationActor
     this.listener = listener;
     this.context = context;
     this.sender = new FormationSender(context.getSystem(), settings);
-    this.discovery = new MemberDiscovery(settings, listener, phase, sender, timers, GroupLogs.of(context.getSystem()));
+    this.discovery =
+        new MemberDiscovery(
+            settings, listener, phase, sender, timers, GroupLogs.of(context.getSystem()));
     this.conflicts = new GroupConflicts(settings, listener, phase, discovery);
     decider =
         new BootstrapDecider(

@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster.formation;
 
-import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.cluster.formation.Formation.Answer;
 import io.pekkoraft.cluster.formation.Formation.Command;
 import io.pekkoraft.cluster.formation.Formation.HeardOther;
@@ -10,6 +9,7 @@ import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.observe.GroupLogs;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,7 +37,8 @@ final class MemberDiscovery {
       FormationListener listener,
       FormationPhase phase,
       FormationSender sender,
-      TimerScheduler<Command> timers, GroupLogs logs) {
+      TimerScheduler<Command> timers,
+      GroupLogs logs) {
     this.settings = settings;
     this.listener = listener;
     this.phase = phase;

@@ -30,7 +30,6 @@ import org.slf4j.event.Level;
  */
 final class FormationHandler implements FormationListener {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
-  
 
   private static final String FORMATION_ENDED =
       "this member could not store a step of the group's formation, so it neither admits new"
@@ -69,7 +68,8 @@ final class FormationHandler implements FormationListener {
     this.runs = runs;
     NodeSettings protocol = here.configuration().protocol();
     this.newcomers =
-        new Newcomers(line -> lifecycle.log(Level.INFO, line),
+        new Newcomers(
+            line -> lifecycle.log(Level.INFO, line),
             protocol.autopilot(),
             protocol.electionTimeout(),
             membership.former(),
@@ -142,8 +142,12 @@ final class FormationHandler implements FormationListener {
       if (run == null) {
         return;
       }
-      lifecycle.log(Level.INFO, "the group " + proposal.group() + " is formed of " +
-          proposal.configuration().members().stream().map(Member::id).toList());
+      lifecycle.log(
+          Level.INFO,
+          "the group "
+              + proposal.group()
+              + " is formed of "
+              + proposal.configuration().members().stream().map(Member::id).toList());
       GroupDirectory directory = membership.directory();
       FoundedLog.await(
           here.system(),

@@ -1,7 +1,5 @@
 package io.pekkoraft.cluster.member;
 
-import io.pekkoraft.observe.GroupLogs;
-import org.slf4j.event.Level;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.DeletionFile;
@@ -12,6 +10,7 @@ import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.persistence.JournalEraser;
 import io.pekkoraft.persistence.JournalSettings;
 import java.io.IOException;
@@ -30,6 +29,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Deletes this process's data of stopped groups, one group at a time. A deletion first checks that
@@ -166,7 +166,8 @@ public final class GroupDeletions {
         erase(persistenceIds(data.identity(group), deletion.logsLeft())),
         () -> {
           data.logsErased(group, deletion);
-          GroupLogs.of(here.system()).log(LOG, Level.INFO, group, group + ": this process's data of the group is deleted");
+          GroupLogs.of(here.system())
+              .log(LOG, Level.INFO, group, group + ": this process's data of the group is deleted");
           return CompletableFuture.completedFuture(Done.done());
         });
   }

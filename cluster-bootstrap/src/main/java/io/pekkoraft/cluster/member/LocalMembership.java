@@ -1,7 +1,5 @@
 package io.pekkoraft.cluster.member;
 
-import org.slf4j.event.Level;
-import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.directory.DataDirectory;
@@ -15,6 +13,7 @@ import io.pekkoraft.host.RaftNodeSettings;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.util.List;
@@ -22,6 +21,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * What a process knows about its own place in one group, from its settings, its data directory and
@@ -161,7 +161,11 @@ final class LocalMembership {
         proposal.group(),
         identity().node(),
         identity().incarnation(),
-        PresentAddresses.of(proposal.configuration(), here.book(), line -> GroupLogs.of(here.system()).log(LOG, Level.INFO, proposal.group().group(), line)),
+        PresentAddresses.of(
+            proposal.configuration(),
+            here.book(),
+            line ->
+                GroupLogs.of(here.system()).log(LOG, Level.INFO, proposal.group().group(), line)),
         mayFound,
         stateMachine,
         directory.snapshots(),

@@ -1,7 +1,5 @@
 package io.pekkoraft.cluster.member;
 
-import io.pekkoraft.observe.GroupLogs;
-import org.slf4j.event.Level;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.formation.Formation;
@@ -14,6 +12,7 @@ import io.pekkoraft.cluster.member.MemberState.Stopped;
 import io.pekkoraft.cluster.member.MemberState.Suspended;
 import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.host.Listeners;
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
 import java.util.Objects;
@@ -29,6 +28,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Holds a member's {@link MemberState} and makes all transitions. They come from several threads,
@@ -194,11 +194,11 @@ final class MemberLifecycle {
   }
 
   /** Logs a line about this member, within the limit that all groups share. */
-void log(Level level, String line) {
-GroupLogs.of(here.system()).log(LOG, level, group, line);
-}
+  void log(Level level, String line) {
+    GroupLogs.of(here.system()).log(LOG, level, group, line);
+  }
 
-/** Tells the application of the first failure, on a thread where it may block or throw. */
+  /** Tells the application of the first failure, on a thread where it may block or throw. */
   void report(OperatorException why) {
     if (isStopping() || !toldOfFailure.compareAndSet(false, true)) {
       return;

@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster.member;
 
-import java.util.function.Consumer;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.MembershipOutcome.Changed;
 import io.pekkoraft.api.MembershipOutcome.Refusal;
@@ -19,9 +18,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Admits the processes that ask to join while this member leads. A newcomer asks all members until
@@ -29,7 +27,6 @@ import org.slf4j.LoggerFactory;
  * a standby.
  */
 final class Newcomers {
-  
 
   /** Who has not caught up by then asks again. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -41,7 +38,7 @@ final class Newcomers {
       "it was removed from the group; it can join again with an empty data directory";
 
   private final Consumer<String> log;
-private final AutopilotSettings autopilot;
+  private final AutopilotSettings autopilot;
   private final Duration patience;
   private final FormerMembers former;
   private final Listener listener;
@@ -57,12 +54,14 @@ private final AutopilotSettings autopilot;
     void answered(Member newcomer, String why, boolean isFinal);
   }
 
-  Newcomers(Consumer<String> log, AutopilotSettings autopilot,
+  Newcomers(
+      Consumer<String> log,
+      AutopilotSettings autopilot,
       Duration electionTimeout,
       FormerMembers former,
       Listener listener) {
     this.log = log;
-this.former = former;
+    this.former = former;
     this.autopilot = autopilot;
     Duration least = electionTimeout.multipliedBy(ELECTION_TIMEOUTS);
     this.patience = least.compareTo(PATIENCE) > 0 ? least : PATIENCE;

@@ -1,18 +1,15 @@
 package io.pekkoraft.cluster.member;
 
-import java.util.function.Consumer;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.transport.AddressBook;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
 
 /**
  * Gives the members of a formed group their current addresses. The address book has precedence, and
  * the address that the group has stored is used where the book has none.
  */
 final class PresentAddresses {
-  
 
   private PresentAddresses() {}
 

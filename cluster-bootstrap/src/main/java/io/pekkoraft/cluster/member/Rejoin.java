@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster.member;
 
-import org.slf4j.event.Level;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.MemberState.Rejoining;
@@ -9,8 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.pekko.Done;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Brings a member that has lost something it had promised back as a new member, with another
@@ -18,7 +16,6 @@ import org.slf4j.LoggerFactory;
  * readmit the member, or if it keeps happening. Safe to use from any thread.
  */
 final class Rejoin {
-  
 
   static final String REMOVE_AND_JOIN =
       " If another process runs under this name, stop this one. Otherwise put back what is missing,"

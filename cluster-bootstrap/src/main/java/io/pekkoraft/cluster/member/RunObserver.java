@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster.member;
 
-import org.slf4j.event.Level;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.cluster.OperatorException;
@@ -17,15 +16,13 @@ import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Hears what one run of a member decides, in the member's actor. Passes changes of members and
  * leader on to the formation, and turns failures into a rejoin or a report to the application.
  */
 final class RunObserver implements NodeObserver {
-  
 
   /** One in so many messages of another group is answered, since an answer may be lost. */
   private static final int ANSWERED = 20;
@@ -79,7 +76,10 @@ final class RunObserver implements NodeObserver {
 
   @Override
   public void removed() {
-    lifecycle.log(Level.INFO, membership.identity().group() + ": this member was removed from the group. To add it again, start it with"
+    lifecycle.log(
+        Level.INFO,
+        membership.identity().group()
+            + ": this member was removed from the group. To add it again, start it with"
             + " pekko-raft.node.join = true and an empty data directory");
     formation.removed();
   }

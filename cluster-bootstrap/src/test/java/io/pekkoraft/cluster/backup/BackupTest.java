@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster.backup;
 
-import io.pekkoraft.observe.GroupLogs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +18,7 @@ import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.recovery.FormedGroups;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.server.Page;
 import java.io.ByteArrayOutputStream;
@@ -188,7 +188,8 @@ class BackupTest {
       Systems.count(a, "order 1");
       Systems.await("it leads", () -> a.leadership() != null);
       BackupSchedule schedule =
-          new BackupSchedule(GroupLogs.unlimited(), 
+          new BackupSchedule(
+              GroupLogs.unlimited(),
               new BackupSchedule.Settings(Duration.ofHours(1), backups, 2),
               () -> Map.of("counter", a),
               (group, reason) -> {},
@@ -221,7 +222,8 @@ class BackupTest {
       List<Path> own = files(backups);
       Systems.await("it leads", () -> trial.leadership() != null);
       var same = new BackupSchedule.Settings(Duration.ofHours(1), backups, 2);
-      new BackupSchedule(GroupLogs.unlimited(), 
+      new BackupSchedule(
+              GroupLogs.unlimited(),
               same,
               () -> Map.of("counter", trial),
               (group, reason) -> {},
@@ -271,7 +273,8 @@ class BackupTest {
               Proxy.newProxyInstance(
                   getClass().getClassLoader(), new Class<?>[] {RaftGroup.class}, fullDisk);
       BackupSchedule schedule =
-          new BackupSchedule(GroupLogs.unlimited(), 
+          new BackupSchedule(
+              GroupLogs.unlimited(),
               new BackupSchedule.Settings(Duration.ofMinutes(10), backups, 2),
               () -> Map.of("counter", failing),
               (group, reason) -> assertThat(reason).contains("No space left"),
@@ -291,7 +294,8 @@ class BackupTest {
     AtomicLong hours = new AtomicLong(firstHour);
     List<String> said = new ArrayList<>();
     BackupSchedule schedule =
-        new BackupSchedule(GroupLogs.unlimited(), 
+        new BackupSchedule(
+            GroupLogs.unlimited(),
             new BackupSchedule.Settings(Duration.ofHours(1), backups, 2),
             () -> Map.of("counter", group),
             (name, reason) -> said.add(reason),

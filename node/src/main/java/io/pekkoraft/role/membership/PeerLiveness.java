@@ -25,8 +25,8 @@ public final class PeerLiveness {
     long answeredNanos;
     @Nullable Long steadyNanos;
 
-/** Since when it has also kept up with applying, by the monotonic clock, so sleep counts. */
-@Nullable Long fitSinceNanos;
+    /** Since when it has also kept up with applying, by the monotonic clock, so sleep counts. */
+    @Nullable Long fitSinceNanos;
 
     Seen(Progress progress, long nowNanos) {
       this.progress = progress;
@@ -46,10 +46,10 @@ public final class PeerLiveness {
   private long roundNanos;
   private @Nullable Long asleepSinceNanos;
 
-/** The commit index when this round began, and when the one before it began. */
-private long roundCommitIndex;
+  /** The commit index when this round began, and when the one before it began. */
+  private long roundCommitIndex;
 
-private long dueAppliedIndex;
+  private long dueAppliedIndex;
 
   public PeerLiveness(
       NodeContext node, PeerCheck peers, Replication replication, QuorumWatch quorum) {
@@ -76,39 +76,39 @@ private long dueAppliedIndex;
       } else if (roundOver && member.steadyNanos == null) {
         member.steadyNanos = now;
       }
-if (!keepsUp(progress)) {
-member.fitSinceNanos = null;
-} else if (member.fitSinceNanos == null) {
-member.fitSinceNanos = node.monotonicNanos();
-}
+      if (!keepsUp(progress)) {
+        member.fitSinceNanos = null;
+      } else if (member.fitSinceNanos == null) {
+        member.fitSinceNanos = node.monotonicNanos();
+      }
     }
     if (roundOver) {
       roundIndex = node.state().log().lastIndex();
       roundNanos = now;
-dueAppliedIndex = roundCommitIndex;
-roundCommitIndex = node.state().commitIndex();
-}
-}
+      dueAppliedIndex = roundCommitIndex;
+      roundCommitIndex = node.state().commitIndex();
+    }
+  }
 
-private boolean keepsUp(Progress progress) {
-return answers(progress.follower)
-&& progress.matchIndex() >= dueAppliedIndex
-&& progress.appliedIndex() >= dueAppliedIndex;
-}
+  private boolean keepsUp(Progress progress) {
+    return answers(progress.follower)
+        && progress.matchIndex() >= dueAppliedIndex
+        && progress.appliedIndex() >= dueAppliedIndex;
+  }
 
-/**
- * For how long each follower has answered, and has stored and applied the committed entries
- * within about an election timeout. Followers that do not are left out.
- */
-public Map<NodeId, Long> fitNanos() {
-Map<NodeId, Long> fit = new HashMap<>();
-for (Seen known : seen.values()) {
-if (known.fitSinceNanos != null && isPresent(known)) {
-fit.put(known.progress.follower, node.monotonicNanos() - known.fitSinceNanos);
-}
-}
-return fit;
-}
+  /**
+   * For how long each follower has answered, and has stored and applied the committed entries
+   * within about an election timeout. Followers that do not are left out.
+   */
+  public Map<NodeId, Long> fitNanos() {
+    Map<NodeId, Long> fit = new HashMap<>();
+    for (Seen known : seen.values()) {
+      if (known.fitSinceNanos != null && isPresent(known)) {
+        fit.put(known.progress.follower, node.monotonicNanos() - known.fitSinceNanos);
+      }
+    }
+    return fit;
+  }
 
   /** A sleeping leader would be woken by a member that returns, so an absent one stays silent. */
   public void fallAsleep() {
@@ -138,7 +138,7 @@ return fit;
     Seen known = seen.get(member);
     if (known != null) {
       known.steadyNanos = null;
-known.fitSinceNanos = null;
+      known.fitSinceNanos = null;
     }
   }
 
