@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
@@ -87,14 +88,15 @@ class StatusPageTest {
   @Test
   void of_many_groups_it_sends_a_summary_and_the_details_of_one() {
     ActorSystem<Void> a = systems.running("a");
-    List<String> names =
-        IntStream.range(0, 1000).mapToObj(i -> i == 0 ? "counter" : "g" + i).toList();
-    var bound = Http.get(a).newServerAt("127.0.0.1", 0).bind(new StatusPage(a, names)::handle);
+    List<String> names = new CopyOnWriteArrayList<>(List.of("counter"));
+    var bound = Http.get(a).newServerAt("127.0.0.1", 0).bind(StatusPage.of(a, () -> names)::handle);
     String data =
         "http://127.0.0.1:"
             + bound.toCompletableFuture().join().localAddress().getPort()
             + "/?groups";
 
+    assertThat(read(data)).doesNotContain("summary");
+    IntStream.range(1, 1000).forEach(i -> names.add("g" + i));
     Systems.await("the counts", () -> read(data).contains("1000 groups: 999 stopped, 1 healthy"));
     assertThat(read(data))
         .contains("\"worst\":\"g1\"", "\"moreTroubled\":989")

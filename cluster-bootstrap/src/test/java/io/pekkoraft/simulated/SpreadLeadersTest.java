@@ -195,26 +195,31 @@ class SpreadLeadersTest {
   }
 
   @Test
-void partitions_spread_among_themselves_and_the_coordination_group_stays() {
-start(ON + """
-    include classpath("pekko-raft-journal.conf")
-    pekko-raft.journal.partitions = 2
-    pekko-raft.coordination.start = at-once
-    pekko-raft.spread-leaders.except = [g1, g2, g3, g4, g5]
-    """);
-List<String> own = List.of("coordination", "journal-0-of-2", "journal-1-of-2");
-cluster.elapse(Duration.ofSeconds(1));
-for (String group : own) {
-for (String from : cluster.others("a")) {
-groups.ask(from, system -> groups.member(from, group).transferLeadership(NodeId.of("a"), LIMIT));
-}
-}
-cluster.elapse(LONG_ENOUGH);
-assertThat(own).filteredOn(group -> groups.member("a", group).leadership() != null).containsExactly("coordination", "journal-1-of-2");
-assertThat(groups.counts()).containsExactly(6, 0, 0);
-}
+  void partitions_spread_among_themselves_and_the_coordination_group_stays() {
+    start(
+        ON
+            + """
+            include classpath("pekko-raft-journal.conf")
+            pekko-raft.journal.partitions = 2
+            pekko-raft.coordination.start = at-once
+            pekko-raft.spread-leaders.except = [g1, g2, g3, g4, g5]
+            """);
+    List<String> own = List.of("coordination", "journal-0-of-2", "journal-1-of-2");
+    cluster.elapse(Duration.ofSeconds(1));
+    for (String group : own) {
+      for (String from : cluster.others("a")) {
+        groups.ask(
+            from, system -> groups.member(from, group).transferLeadership(NodeId.of("a"), LIMIT));
+      }
+    }
+    cluster.elapse(LONG_ENOUGH);
+    assertThat(own)
+        .filteredOn(group -> groups.member("a", group).leadership() != null)
+        .containsExactly("coordination", "journal-1-of-2");
+    assertThat(groups.counts()).containsExactly(6, 0, 0);
+  }
 
-@Test
+  @Test
   void nothing_moves_by_default() {
     assertNothingMoves("pekko-raft.spread-leaders.steady-for = 4 s");
   }

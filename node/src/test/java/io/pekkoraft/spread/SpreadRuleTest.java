@@ -1,6 +1,5 @@
 package io.pekkoraft.spread;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.log.NodeId;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Processes that each see only their own groups apply the rule until none proposes a move. */
@@ -120,16 +120,20 @@ class SpreadRuleTest {
   }
 
   @Test
-void a_guess_is_made_only_once() {
-NodeId a = NodeId.of("a");
-List<SpreadRule.Led> groups = Stream.of("b", "c").map(NodeId::of).map(other -> new SpreadRule.Led("with " + other, List.of(a, other), a, List.of(other))).toList();
-Set<SpreadRule.Target> guessed = new HashSet<>();
-guessed.add(SpreadRule.decide(a, groups, guessed).orElseThrow().target());
-guessed.add(SpreadRule.decide(a, groups, guessed).orElseThrow().target());
-assertThat(SpreadRule.decide(a, groups, guessed)).isEmpty();
-}
+  void a_guess_is_made_only_once() {
+    NodeId a = NodeId.of("a");
+    List<SpreadRule.Led> groups =
+        Stream.of("b", "c")
+            .map(NodeId::of)
+            .map(other -> new SpreadRule.Led("with " + other, List.of(a, other), a, List.of(other)))
+            .toList();
+    Set<SpreadRule.Target> guessed = new HashSet<>();
+    guessed.add(SpreadRule.decide(a, groups, guessed).orElseThrow().target());
+    guessed.add(SpreadRule.decide(a, groups, guessed).orElseThrow().target());
+    assertThat(SpreadRule.decide(a, groups, guessed)).isEmpty();
+  }
 
-@Test
+  @Test
   void the_odd_group_stays_where_it_is_while_a_process_is_away() {
     Model model = new Model(1, 3, 3, 9);
     model.running.forEach(running -> running.remove(2));

@@ -14,10 +14,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -29,16 +29,28 @@ final class GroupsView {
           HealthVerdict.Level.FAILING, "No leader: writes fail", "No member answers this process.");
 
   private final ActorSystem<?> system;
-  private final Map<String, Surveyor> groups = new LinkedHashMap<>();
+  private final Supplier<List<String>> names;
+  private Map<String, Surveyor> surveyors = Map.of();
   private final @Nullable Supplier<ServerFacts> server;
 
   /**
    * @param server null in an application
    */
-  GroupsView(ActorSystem<?> system, List<String> groups, @Nullable Supplier<ServerFacts> server) {
+  GroupsView(
+      ActorSystem<?> system, Supplier<List<String>> names, @Nullable Supplier<ServerFacts> server) {
     this.system = system;
     this.server = server;
-    groups.forEach(group -> this.groups.put(group, new Surveyor(system)));
+    this.names = names;
+  }
+
+  /** Each group keeps its surveyor for as long as it is listed. */
+  private synchronized Map<String, Surveyor> presentGroups() {
+    Map<String, Surveyor> present = new LinkedHashMap<>();
+    names
+        .get()
+        .forEach(name -> present.put(name, surveyors.getOrDefault(name, new Surveyor(system))));
+    surveyors = present;
+    return present;
   }
 
   private record Group(String name, HealthVerdict verdict, Map<String, Object> fields) {}
@@ -48,8 +60,9 @@ final class GroupsView {
    * page has a summary of what the members in this process know.
    */
   CompletionStage<Map<String, Object>> look(String chosen) {
+    Map<String, Surveyor> groups = presentGroups();
     if (groups.size() <= GroupNames.FEW) {
-      return lookAt(name -> true);
+      return lookAt(groups);
     }
     List<CompletableFuture<GroupsSummary.Row>> rows =
         groups.entrySet().stream()
@@ -60,7 +73,8 @@ final class GroupsView {
         .thenCompose(
             summary -> {
               String shown = groups.containsKey(chosen) ? chosen : summary.groups().get(0).name();
-              return lookAt(shown::equals).thenApply(page -> withSummary(page, summary));
+              return lookAt(Map.of(shown, Objects.requireNonNull(groups.get(shown))))
+                  .thenApply(page -> withSummary(page, summary));
             });
   }
 
@@ -95,11 +109,10 @@ final class GroupsView {
     return page;
   }
 
-  private CompletionStage<Map<String, Object>> lookAt(Predicate<String> isShown) {
+  private CompletionStage<Map<String, Object>> lookAt(Map<String, Surveyor> groups) {
     ServerFacts facts = server == null ? null : server.get();
     List<CompletableFuture<Group>> all =
         groups.entrySet().stream()
-            .filter(group -> isShown.test(group.getKey()))
             .map(group -> look(group.getKey(), group.getValue(), facts).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))

@@ -55,14 +55,29 @@ public final class StatusPage {
    * @param groups the names that were given to {@code PekkoRaft.start}
    */
   public StatusPage(ActorSystem<?> system, List<String> groups) {
-    this(new GroupsView(system, groups, null));
+    this(new GroupsView(system, fixed(groups), null));
+  }
+
+  /**
+   * Creates a page for groups that come and go.
+   *
+   * @param groups is asked each time the page refreshes, and must not block. An example is {@code
+   *     PekkoRaft.get(system)::groupNames}
+   */
+  public static StatusPage of(ActorSystem<?> system, Supplier<List<String>> groups) {
+    return new StatusPage(new GroupsView(system, groups, null));
+  }
+
+  private static Supplier<List<String>> fixed(List<String> groups) {
+    List<String> copy = List.copyOf(groups);
+    return () -> copy;
   }
 
   /** Returns the page of the runnable node, which also shows the size of its data. */
   @InternalApi
   public static StatusPage ofServer(
       ActorSystem<?> system, String group, Supplier<ServerFacts> facts) {
-    return new StatusPage(new GroupsView(system, List.of(group), facts));
+    return new StatusPage(new GroupsView(system, () -> List.of(group), facts));
   }
 
   private StatusPage(GroupsView groups) {

@@ -40,16 +40,16 @@ public final class PeerLiveness {
   private final QuorumWatch quorum;
   private final Map<NodeId, Seen> seen = new HashMap<>();
 
+  /** The commit index when this round began, and when the one before it began. */
+  private long roundCommitIndex;
+
+  private long dueAppliedIndex;
+
   /** Who lacks what was the end of the log an election timeout ago is behind (thesis 4.2.1). */
   private long roundIndex;
 
   private long roundNanos;
   private @Nullable Long asleepSinceNanos;
-
-  /** The commit index when this round began, and when the one before it began. */
-  private long roundCommitIndex;
-
-  private long dueAppliedIndex;
 
   public PeerLiveness(
       NodeContext node, PeerCheck peers, Replication replication, QuorumWatch quorum) {
@@ -90,26 +90,6 @@ public final class PeerLiveness {
     }
   }
 
-  private boolean keepsUp(Progress progress) {
-    return answers(progress.follower)
-        && progress.matchIndex() >= dueAppliedIndex
-        && progress.appliedIndex() >= dueAppliedIndex;
-  }
-
-  /**
-   * For how long each follower has answered, and has stored and applied the committed entries
-   * within about an election timeout. Followers that do not are left out.
-   */
-  public Map<NodeId, Long> fitNanos() {
-    Map<NodeId, Long> fit = new HashMap<>();
-    for (Seen known : seen.values()) {
-      if (known.fitSinceNanos != null && isPresent(known)) {
-        fit.put(known.progress.follower, node.monotonicNanos() - known.fitSinceNanos);
-      }
-    }
-    return fit;
-  }
-
   /** A sleeping leader would be woken by a member that returns, so an absent one stays silent. */
   public void fallAsleep() {
     asleepSinceNanos = node.monotonicNanos();
@@ -140,6 +120,26 @@ public final class PeerLiveness {
       known.steadyNanos = null;
       known.fitSinceNanos = null;
     }
+  }
+
+  private boolean keepsUp(Progress progress) {
+    return answers(progress.follower)
+        && progress.matchIndex() >= dueAppliedIndex
+        && progress.appliedIndex() >= dueAppliedIndex;
+  }
+
+  /**
+   * For how long each follower has answered, and has stored and applied the committed entries
+   * within about an election timeout. Followers that do not are left out.
+   */
+  public Map<NodeId, Long> fitNanos() {
+    Map<NodeId, Long> fit = new HashMap<>();
+    for (Seen known : seen.values()) {
+      if (known.fitSinceNanos != null && isPresent(known)) {
+        fit.put(known.progress.follower, node.monotonicNanos() - known.fitSinceNanos);
+      }
+    }
+    return fit;
   }
 
   boolean answers(NodeId member) {
