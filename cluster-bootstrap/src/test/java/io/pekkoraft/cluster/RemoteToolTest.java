@@ -102,23 +102,23 @@ class RemoteToolTest {
     try (Systems systems = new Systems(temp, "a")) {
       PekkoRaft raft = PekkoRaft.get(systems.start("a", USUAL));
       List<RaftMember> members =
-          IntStream.range(0, 60).mapToObj(i -> raft.start("g" + i, new Counter())).toList();
+          IntStream.range(0, 24).mapToObj(i -> raft.start("g" + i, new Counter())).toList();
       members.forEach(member -> Systems.count(member, "first"));
       assertThat(raft(systems, "a", "groups"))
-          .isEqualTo(new Said(0, "60 groups: 60 healthy\na leads 60\n"));
-      assertThat(raft(systems, "a", "why").text()).contains(" and 50 more. raft groups shows");
+          .isEqualTo(new Said(0, "24 groups: 24 healthy\na leads 24\n"));
+      assertThat(raft(systems, "a", "why").text()).contains(" and 14 more. raft groups shows");
 
       members
-          .subList(48, 60)
+          .subList(12, 24)
           .forEach(member -> member.stop(Duration.ofSeconds(20)).toCompletableFuture().join());
       Said troubled = raft(systems, "a", "groups");
       assertThat(troubled.code()).isEqualTo(1);
       assertThat(troubled.text())
-          .startsWith("60 groups: 12 stopped, 48 healthy\na leads 48\n  g48  stopped")
+          .startsWith("24 groups: 12 stopped, 12 healthy\na leads 12\n  g12  stopped")
           .endsWith("and 2 more; --all lists every group\n");
-      assertThat(raft(systems, "a", "groups", "--all").text()).hasLineCount(62);
+      assertThat(raft(systems, "a", "groups", "--all").text()).hasLineCount(26);
       assertThat(raft(systems, "a", "groups", "--json").text())
-          .contains("\"leaders\":{\"a\":48}", "\"name\":\"g0\"");
+          .contains("\"leaders\":{\"a\":12}", "\"name\":\"g0\"");
     }
   }
 

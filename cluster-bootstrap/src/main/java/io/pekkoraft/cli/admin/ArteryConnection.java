@@ -46,7 +46,7 @@ public final class ArteryConnection implements AutoCloseable {
   private static final Duration ENDS_WITHIN = Duration.ofSeconds(3);
 
   /** Few enough for the queues of Artery. */
-  private static final int ASKED_AT_ONCE = 50;
+  private static final int ASKED_AT_ONCE = 20;
 
   /** What {@code run-cluster} and the runnable node call theirs. */
   private static final String USUAL_SYSTEM = "pekko-raft";
