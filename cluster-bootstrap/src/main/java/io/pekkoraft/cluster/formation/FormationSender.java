@@ -3,6 +3,7 @@ package io.pekkoraft.cluster.formation;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.cluster.formation.MemberList.Entry;
 import io.pekkoraft.transport.Transport;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -20,6 +21,11 @@ final class FormationSender {
 
   static String actorName(String group) {
     return "raft-formation-" + group;
+  }
+
+  /** The pause between two rounds of questions while the group is being formed. */
+  Duration pauseOfForming() {
+    return StartQueue.of(system).pauseOfForming(settings.askAgainAfter());
   }
 
   void tell(String address, FormationMessage message) {

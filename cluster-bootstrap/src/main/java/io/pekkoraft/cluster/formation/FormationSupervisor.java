@@ -5,6 +5,7 @@ import io.pekkoraft.cluster.formation.Formation.Restart;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -15,18 +16,34 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stands at the path where other nodes look for the {@link FormationActor}, and forwards their
  * messages. When the node rejoins as a new member, it replaces the actor by one with another
- * persistence id. It reports an actor that ends by itself, as one does after a failed write.
+ * persistence id. It reports an actor that ends by itself, as one does after a failed write. The
+ * first actor waits for its turn in the {@link StartQueue}.
  */
 final class FormationSupervisor extends AbstractBehavior<Command> {
   private final FormationListener listener;
   private @Nullable ActorRef<Command> present;
   private @Nullable Settings next;
+  private final StartQueue queue;
+  private final Runnable turn;
+
+  /** The settings of the first actor, while that waits for its turn. */
+  private @Nullable Settings queued;
 
   private FormationSupervisor(
       ActorContext<Command> context, Settings settings, FormationListener listener) {
     super(context);
     this.listener = listener;
-    start(settings);
+    ActorRef<Command> self = context.getSelf();
+    queue = StartQueue.of(context.getSystem());
+    turn = () -> self.tell(Formation.Internal.DECIDE);
+    String coordination =
+        context.getSystem().settings().config().getString("pekko-raft.coordination.group");
+    // Leases and singletons must not wait for the application's groups.
+    if (settings.identity().group().equals(coordination) || queue.enter(turn)) {
+      start(settings);
+    } else {
+      queued = settings;
+    }
   }
 
   static Behavior<Command> create(Settings settings, FormationListener listener) {
@@ -34,6 +51,7 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
   }
 
   private void start(Settings settings) {
+    queued = null;
     ActorRef<Command> started =
         getContext().spawnAnonymous(FormationActor.create(settings, listener));
     getContext().watch(started);
@@ -46,6 +64,7 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
         .onMessage(Restart.class, this::onRestart)
         .onMessage(Command.class, this::onOther)
         .onSignal(Terminated.class, ended -> onEnded())
+        .onSignal(PostStop.class, stopped -> onStop())
         .build();
   }
 
@@ -72,7 +91,20 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
     return this;
   }
 
+  private Behavior<Command> onStop() {
+    queue.leave(turn);
+    return this;
+  }
+
   private Behavior<Command> onOther(Command command) {
+    // Other nodes repeat their messages. What this process says must not be lost, so it ends the
+    // wait.
+    if (queued != null && !(command instanceof FormationMessage)) {
+      start(queued);
+    }
+    if (command instanceof Formation.Hears hears && hears.leader() != null) {
+      queue.leave(turn);
+    }
     ActorRef<Command> to = present;
     if (to != null && next == null) {
       to.tell(command);

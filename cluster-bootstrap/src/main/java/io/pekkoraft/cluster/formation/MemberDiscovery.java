@@ -62,8 +62,9 @@ final class MemberDiscovery {
   // --- asking in rounds
 
   void startAsking() {
-    timers.startTimerWithFixedDelay(
-        Internal.ASK, Internal.ASK, Duration.ZERO, settings.askAgainAfter());
+    boolean forms = phase.isDeciding() && !settings.joins() && !settings.returns();
+    Duration pause = forms ? sender.pauseOfForming() : settings.askAgainAfter();
+    timers.startTimerWithFixedDelay(Internal.ASK, Internal.ASK, Duration.ZERO, pause);
   }
 
   void stopAsking() {
