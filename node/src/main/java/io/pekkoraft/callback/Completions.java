@@ -75,4 +75,12 @@ public final class Completions implements Extension {
   public Executor executor() {
     return executor;
   }
+
+  /**
+   * Runs an action that blocks and depends on a stage of {@link #handOver}, with or without direct
+   * completion.
+   */
+  public Executor forBlocking() {
+    return isDirect ? executor : Runnable::run;
+  }
 }

@@ -3,6 +3,7 @@ package io.pekkoraft.cluster.member;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.callback.Completions;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -50,7 +51,11 @@ final class FoundedLog {
   }
 
   private void look(int failedLooks) {
-    member.status().thenAccept(status -> onStatus(status, failedLooks));
+    // A founded log is marked on disk, and the members' thread must not wait for that.
+    member
+        .status()
+        .thenAcceptAsync(
+            status -> onStatus(status, failedLooks), Completions.of(system).forBlocking());
   }
 
   private void onStatus(RaftStatus status, int failedLooks) {
