@@ -1,11 +1,13 @@
 package io.pekkoraft.transport;
 
+import com.typesafe.config.Config;
 import io.pekkoraft.message.Carried;
 import io.pekkoraft.transport.Transport.Recipient;
 import io.pekkoraft.transport.artery.Part;
 import io.pekkoraft.transport.artery.PartsActor;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An actor of another process, reached by Artery. What may not fit into a frame goes in parts to
@@ -17,11 +19,14 @@ final class ArteryActor implements Recipient {
 
   private final Recipient whole;
   private final Recipient parts;
-  private final Frame frame;
+  private final Config config;
   private final MessageFrames messages;
   private final String own;
   private final String actor;
   private final LongSupplier numbers;
+
+  /** Null until a message carries something, because reading the settings takes time. */
+  private volatile @Nullable Frame frame;
 
   /**
    * What Artery carries at once.
@@ -29,7 +34,7 @@ final class ArteryActor implements Recipient {
    * @param bytes to that actor
    * @param partBytes to a {@link PartsActor}
    */
-  record Frame(long bytes, long partBytes) {}
+  private record Frame(long bytes, long partBytes) {}
 
   /**
    * @param own address of this process
@@ -39,25 +44,38 @@ final class ArteryActor implements Recipient {
   ArteryActor(
       Recipient whole,
       Recipient parts,
-      Frame frame,
+      Config config,
       MessageFrames messages,
       String own,
       String actor,
       LongSupplier numbers) {
     this.whole = whole;
     this.parts = parts;
-    this.frame = frame;
+    this.config = config;
     this.messages = messages;
     this.own = own;
     this.actor = actor;
     this.numbers = numbers;
   }
 
+  private Frame frame() {
+    Frame known = frame;
+    if (known == null) {
+      known =
+          new Frame(
+              RemotingCheck.frameBytes(config, "/system/" + actor),
+              RemotingCheck.frameBytes(config, "/system/" + PartsActor.NAME));
+      frame = known;
+    }
+    return known;
+  }
+
   @Override
   public void tell(Object message) {
     boolean fits =
         !(message instanceof Carried carried)
-            || carried.carriedBytes() + BYTES_BESIDE <= frame.bytes();
+            || carried.carriedBytes() == 0
+            || carried.carriedBytes() + BYTES_BESIDE <= frame().bytes();
     if (fits || !tellInParts(messages.head(actor, message), messages.body(message).toArray())) {
       whole.tell(message);
     }
@@ -72,7 +90,7 @@ final class ArteryActor implements Recipient {
       return false;
     }
     ByteBuffer message = ByteBuffer.allocate(length).put(head).put(body).flip();
-    int most = (int) Math.min(length, frame.partBytes() - BYTES_BESIDE);
+    int most = (int) Math.min(length, frame().partBytes() - BYTES_BESIDE);
     int count = (length + most - 1) / most;
     long number = numbers.getAsLong();
     for (int place = 0; place < count; place++) {

@@ -393,13 +393,10 @@ final class TransportExtension implements Transport, Extension {
   }
 
   private Recipient byArtery(String process, String actor) {
-    Config config = system.settings().config();
     return new ArteryActor(
         OverArtery.recipient(system, process + "/system/" + actor),
-        OverArtery.recipient(system, process + "/system/" + PartsActor.NAME),
-        new ArteryActor.Frame(
-            RemotingCheck.frameBytes(config, "/system/" + actor),
-            RemotingCheck.frameBytes(config, "/system/" + PartsActor.NAME)),
+        part -> OverArtery.recipient(system, process + "/system/" + PartsActor.NAME).tell(part),
+        system.settings().config(),
         messages,
         own.toString(),
         actor,
