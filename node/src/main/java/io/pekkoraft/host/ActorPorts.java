@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** {@link NodePorts} on Pekko: every answer comes back as a message to the node's actor. */
 final class ActorPorts implements NodePorts {
   private final TimerScheduler<NodeCommand> timers;
+  private final WakeSlots wakeSlots;
   private final Peers peers;
   private final Journal journal;
   private final StateMachinePort stateMachine;
@@ -52,6 +53,7 @@ final class ActorPorts implements NodePorts {
 
   ActorPorts(
       TimerScheduler<NodeCommand> timers,
+      WakeSlots wakeSlots,
       Peers peers,
       Journal journal,
       StateMachinePort stateMachine,
@@ -70,6 +72,7 @@ final class ActorPorts implements NodePorts {
       AtomicReference<@Nullable Leadership> leadership,
       FlightRecorder recorder) {
     this.timers = timers;
+    this.wakeSlots = wakeSlots;
     this.peers = peers;
     this.journal = journal;
     this.stateMachine = stateMachine;
@@ -149,7 +152,11 @@ final class ActorPorts implements NodePorts {
 
   @Override
   public void arm(Timeout timer, long afterNanos) {
-    timers.startSingleTimer(timer, timer, Duration.ofNanos(afterNanos));
+    long nanos =
+        timer == Timeout.HEARTBEAT && sleepAfterNanos > 0
+            ? wakeSlots.align(time.monotonicNanos(), afterNanos)
+            : afterNanos;
+    timers.startSingleTimer(timer, timer, Duration.ofNanos(nanos));
   }
 
   @Override

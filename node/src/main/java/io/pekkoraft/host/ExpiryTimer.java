@@ -50,6 +50,10 @@ final class ExpiryTimer {
     return () -> remove(member);
   }
 
+  int memberCount() {
+    return members.size();
+  }
+
   private synchronized void remove(Entry member) {
     members.remove(member);
     watched.remove(member.number());

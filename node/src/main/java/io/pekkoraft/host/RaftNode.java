@@ -369,6 +369,9 @@ public final class RaftNode {
     ActorPorts ports =
         new ActorPorts(
             timers,
+            new WakeSlots(
+                settings.protocol().electionTimeoutNanos(),
+                Host.of(context.getSystem()).expiryTimer()::memberCount),
             new Peers(context.getSystem(), book, actorName(settings.group())),
             journal,
             new StateMachinePort(

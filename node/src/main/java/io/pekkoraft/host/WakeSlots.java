@@ -1,0 +1,26 @@
+package io.pekkoraft.host;
+
+import java.util.function.IntSupplier;
+
+/**
+ * Lets the sleeping leaders of a process wake together, by ending long sleeps a little early. Their
+ * heartbeats then share frames, and the threads of all processes wake once for many groups.
+ *
+ * @param members how many members the process has at present
+ */
+record WakeSlots(long electionTimeoutNanos, IntSupplier members) {
+  /** With fewer members, there is hardly anything to share. */
+  private static final int FEWEST_MEMBERS = 32;
+
+  private static final int TIMEOUTS_BETWEEN_SLOTS = 4;
+
+  /**
+   * Returns when a leader's next heartbeat is due. It is never later, and at most a tenth earlier.
+   */
+  long align(long nowNanos, long afterNanos) {
+    long slotNanos = TIMEOUTS_BETWEEN_SLOTS * electionTimeoutNanos;
+    return afterNanos / 10 < slotNanos || members.getAsInt() < FEWEST_MEMBERS
+        ? afterNanos
+        : afterNanos - Math.floorMod(nowNanos + afterNanos, slotNanos);
+  }
+}

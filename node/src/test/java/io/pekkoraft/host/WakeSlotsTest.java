@@ -1,0 +1,21 @@
+package io.pekkoraft.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class WakeSlotsTest {
+  private final WakeSlots slots = new WakeSlots(500, () -> 1000);
+
+  @Test
+  void long_sleeps_end_together_and_never_late() {
+    assertThat(-300 + slots.align(-300, 26_400)).isEqualTo(26_000);
+    assertThat(700 + slots.align(700, 27_299)).isEqualTo(26_000);
+  }
+
+  @Test
+  void short_waits_and_the_sleeps_of_few_members_stay_as_they_are() {
+    assertThat(slots.align(700, 50)).isEqualTo(50);
+    assertThat(new WakeSlots(500, () -> 3).align(700, 27_299)).isEqualTo(27_299);
+  }
+}
