@@ -1,15 +1,15 @@
 package io.pekkoraft.observe;
 
 /**
- * The heap that the flight recorders of a process share. Up to eight members keep full records,
- * which take about 5 MiB together. Each doubling of that number halves the records, down to a
+ * The heap that the flight recorders of a process share. Up to four members keep full records,
+ * which take about 3 MiB together. Each doubling of that number halves the records, down to a
  * minimum. Safe to use from any thread.
  */
 public final class FlightBudget {
-  private static final int FULL_RECORDS = 8;
+  private static final int FULL_RECORDS = 4;
 
   /** Enough for the last election, however many members there are. */
-  private static final int FEWEST_LINES = 32;
+  private static final int FEWEST_LINES = 16;
 
   private int members;
   private volatile int halvings;

@@ -45,16 +45,16 @@ class FlightRecorderTest {
 
   @Test
   void a_record_shrinks_and_grows_with_the_number_of_members_and_keeps_the_newest_messages() {
-    var unused = addMembers(8);
+    var unused = addMembers(4);
     send(10_000);
     assertHasNewest(8192);
 
-    List<Runnable> others = addMembers(992);
+    List<Runnable> others = addMembers(996);
     send(5);
-    assertHasNewest(64);
+    assertHasNewest(32);
 
     others.forEach(Runnable::run);
     send(100);
-    assertHasNewest(164);
+    assertHasNewest(132);
   }
 }
