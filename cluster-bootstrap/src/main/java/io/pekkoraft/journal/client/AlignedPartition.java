@@ -8,6 +8,7 @@ import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.MigrationOperation.ChangeLock;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.time.TimeAndChance;
@@ -25,7 +26,8 @@ import java.util.concurrent.CompletionStage;
  * time.
  *
  * <p>Every client holds its commands back until the partition has had a command that names the
- * present epoch. So only the first client needs the other partitions. Thread-safe.
+ * present epoch. So only the first client needs the other partitions. A change of the lock stores
+ * no item, and is sent at once. Thread-safe.
  */
 final class AlignedPartition implements RaftClient {
   private static final byte[] LAST_EPOCH = new PageQuery.LastEpoch().encode();
@@ -67,6 +69,11 @@ final class AlignedPartition implements RaftClient {
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
     if (isAligned) {
       return own.propose(command, timeout);
+    }
+    JournalBatch batch = JournalBatch.decode(command);
+    if (batch.operations().stream().allMatch(ChangeLock.class::isInstance)) {
+      // No clock may move until an import has all locks, or queries would pass its old stamps.
+      return own.propose(batch.withoutTime().encode(), timeout);
     }
     Attempt attempt = new Attempt(command, time.monotonicNanos() + timeout.toNanos());
     return own.read(LAST_EPOCH, ReadConsistency.linearizable(), timeout)

@@ -130,7 +130,7 @@ public final class JournalMachine
   private OperationResult apply(
       JournalBatch batch, JournalOperation operation, DeletionBudget budget) {
     if (operation instanceof MigrationOperation ofMigration) {
-      return migration.apply(batch.bootId(), ofMigration);
+      return migration.apply(batch, ofMigration);
     } else if (operation instanceof JournalOperation.Close close) {
       counters.close(close.micros());
       return OperationResult.DONE;

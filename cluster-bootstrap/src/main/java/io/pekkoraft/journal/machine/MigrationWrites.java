@@ -1,6 +1,7 @@
 package io.pekkoraft.journal.machine;
 
 import io.pekkoraft.journal.protocol.FieldOutput;
+import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.MigrationLock.Mode;
 import io.pekkoraft.journal.protocol.MigrationOperation;
@@ -48,10 +49,10 @@ final class MigrationWrites {
     return lock.mode() == Mode.IMPORT && lock.holder() == bootId;
   }
 
-  OperationResult apply(long bootId, MigrationOperation operation) {
+  OperationResult apply(JournalBatch batch, MigrationOperation operation) {
     if (operation instanceof MigrationOperation.ChangeLock change) {
-      return changeLock(bootId, change);
-    } else if (!isImporting(bootId)) {
+      return changeLock(batch, change);
+    } else if (!isImporting(batch.bootId())) {
       return LOCKED;
     } else if (operation instanceof MigrationOperation.ImportEvents imported) {
       imported.events().forEach(events::importEvent);
@@ -63,13 +64,15 @@ final class MigrationWrites {
     return OperationResult.DONE;
   }
 
-  private OperationResult changeLock(long bootId, MigrationOperation.ChangeLock change) {
+  private OperationResult changeLock(JournalBatch batch, MigrationOperation.ChangeLock change) {
     MigrationLock next =
-        new MigrationLock(change.mode(), change.generation() + 1, bootId, change.other());
+        new MigrationLock(change.mode(), change.generation() + 1, batch.bootId(), change.other());
     if (change.generation() != lock.generation()) {
       return next.equals(lock) ? OperationResult.DONE : LOCKED;
     }
-    if (next.mode() == Mode.IMPORT && lock.mode() != Mode.IMPORT && wasUsed()) {
+    // If an earlier command has moved the clock, a query may be past the imported stamps.
+    boolean hasMoved = batch.micros() == 0 && counters.micros > 0;
+    if (next.mode() == Mode.IMPORT && lock.mode() != Mode.IMPORT && (hasMoved || wasUsed())) {
       return new OperationResult(OperationResult.Code.CONFLICT, 0);
     }
     heads.flush(); // a scan reads them from the store

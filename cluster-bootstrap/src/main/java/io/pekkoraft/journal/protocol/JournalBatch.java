@@ -28,6 +28,11 @@ public record JournalBatch(
     JournalLimits.require(keyBytes <= JournalLimits.KEY_BYTES, "there are too many keys");
   }
 
+  /** Returns a copy whose header neither moves the clock nor begins an epoch. */
+  public JournalBatch withoutTime() {
+    return new JournalBatch(bootId, 0, 0, epochCount, operations);
+  }
+
   public byte[] encode() {
     return encode(
         bootId,

@@ -36,7 +36,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -57,16 +56,9 @@ import org.junit.jupiter.api.io.TempDir;
 class MergedQueriesTest {
   private static final Partitioning FOUR = new Partitioning("journal", 4);
   private static final String TAG = "all";
-  private static final String MEMBERS =
-      "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]\n";
 
   private final QueryCluster world =
-      new QueryCluster(
-          QueryCluster.kit()
-              .processes(2)
-              .config("pekko-raft.journal.partitions = 4")
-              .config("a", MEMBERS + "pekko-raft.journal.query.offsets = timestamp")
-              .config("b", MEMBERS + "pekko-raft.node { id = \"\", data-dir = \"\" }"));
+      new QueryCluster(QueryCluster.partitioned(4, "pekko-raft.journal.query.offsets = timestamp"));
   private final ApplicationCluster cluster = world.cluster;
   private final RaftReadJournal journal = world.journal("b");
 
@@ -332,10 +324,6 @@ class MergedQueriesTest {
   }
 
   private static String idIn(String type, int partition) {
-    return Stream.iterate(0, i -> i + 1)
-        .map(i -> type + "|" + i)
-        .filter(id -> FOUR.ofId(id) == partition)
-        .findFirst()
-        .orElseThrow();
+    return QueryCluster.idIn(FOUR, type, partition);
   }
 }

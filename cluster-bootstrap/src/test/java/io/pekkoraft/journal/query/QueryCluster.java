@@ -7,6 +7,7 @@ import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -51,6 +53,24 @@ final class QueryCluster implements AutoCloseable {
 
   static ApplicationTestKit kit() {
     return configured(ApplicationTestKit.of(system -> {}));
+  }
+
+  /** The only member of each partition is on a, and b has none. */
+  static ApplicationTestKit partitioned(int partitions, String settingsOfMember) {
+    String members = "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]\n";
+    return kit()
+        .processes(2)
+        .config("pekko-raft.journal.partitions = " + partitions)
+        .config("a", members + settingsOfMember)
+        .config("b", members + "pekko-raft.node { id = \"\", data-dir = \"\" }");
+  }
+
+  static String idIn(Partitioning partitioning, String type, int partition) {
+    return Stream.iterate(0, i -> i + 1)
+        .map(i -> type + "|" + i)
+        .filter(id -> partitioning.ofId(id) == partition)
+        .findFirst()
+        .orElseThrow();
   }
 
   <T> T ask(String at, Function<ActorSystem<?>, CompletionStage<T>> request) {

@@ -1,0 +1,137 @@
+package io.pekkoraft.journal.query;
+
+import static io.pekkoraft.journal.query.QueryCluster.LIMIT;
+import static org.apache.pekko.persistence.query.Offset.noOffset;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.journal.JournalQueryException;
+import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.client.JournalRequestException;
+import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.MigrationLock.Mode;
+import io.pekkoraft.journal.protocol.MigrationOperation;
+import io.pekkoraft.journal.protocol.MigrationOperation.ChangeLock;
+import io.pekkoraft.journal.protocol.MigrationOperation.ImportEvents;
+import io.pekkoraft.journal.protocol.Partitioning;
+import io.pekkoraft.journal.protocol.StampedEvent;
+import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.journal.query.QueryCluster.Running;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The application runs too early, while an import locks four partitions one after the other. */
+@ExtendWith(QuietLog.class)
+class QueriesDuringImportTest {
+  private static final Partitioning FOUR = new Partitioning("journal", 4);
+  private static final String TAG = "all";
+
+  private final QueryCluster world = new QueryCluster(QueryCluster.partitioned(4, ""));
+  private final JournalClients importer =
+      world.cluster.on("b", system -> JournalGroup.of(system).separateClients());
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  @Test
+  void a_live_query_that_was_open_before_gets_all_imported_events() {
+    Running<EventEnvelope> live = world.run("a", world.journal("a").eventsByTag(TAG, noOffset()));
+    world.cluster.elapse(Duration.ofSeconds(1));
+    changeLocks(0, Mode.IMPORT);
+    importEvent(2, 1);
+    importEvent(0, 2);
+    changeLocks(1, Mode.OPEN);
+    world.store(idIn(1), TAG, "new");
+    world.cluster.await(
+        "the new event",
+        LIMIT,
+        () -> live.items().stream().anyMatch(it -> it.event().equals("new")));
+
+    assertThat(live.items()).map(EventEnvelope::event).containsExactly("old 1", "old 2", "new");
+  }
+
+  @Test
+  void the_first_lock_does_not_make_an_old_offset_valid_in_another_partition() {
+    migrate(0, new ChangeLock(0, Mode.IMPORT, ""));
+    assertThat(world.failureOf(resumeLastPartition().ended()))
+        .isInstanceOfSatisfying(
+            JournalQueryException.class,
+            it -> assertThat(it.reason()).isEqualTo(JournalQueryException.Reason.UNKNOWN_OFFSET));
+
+    changeLocks(0, Mode.IMPORT);
+    importEvent(3, 1);
+    importEvent(3, 2);
+    changeLocks(1, Mode.OPEN);
+    assertThat(resumeLastPartition().items()).containsExactly("old 2");
+  }
+
+  @Test
+  void an_old_offset_is_valid_in_a_partition_that_has_imported_nothing() {
+    changeLocks(0, Mode.IMPORT);
+    importEvent(0, 1);
+    changeLocks(1, Mode.OPEN);
+    Running<Object> live = resumeLastPartition();
+    world.store(idIn(3), TAG, "new");
+    world.awaitSize(live.items(), 1);
+
+    assertThat(live.items()).containsExactly("new");
+  }
+
+  @Test
+  void a_partition_whose_clock_a_query_has_moved_refuses_the_import() {
+    migrate(0, new ChangeLock(0, Mode.IMPORT, ""));
+    // A refused recovery still moves the clock of its partition, and so makes the offset valid.
+    CompletionStage<Long> recovery =
+        world.cluster.on("a", system -> QueryCluster.client(system).open(idIn(0)));
+    assertThat(world.failureOf(recovery)).hasMessageContaining("locked");
+    assertThat(resumeLastPartition().ended()).isNotDone();
+
+    assertThat(world.failureOf(send(3, new ChangeLock(0, Mode.IMPORT, ""))))
+        .isInstanceOfSatisfying(
+            JournalRequestException.class,
+            it -> assertThat(it.reason()).isEqualTo(JournalRequestException.Reason.CONFLICT));
+  }
+
+  private Running<Object> resumeLastPartition() {
+    var events = world.journal("a").eventsBySlices("Order", 768, 1023, Offset.sequence(1));
+    Running<Object> live = world.run("a", events.map(next -> next.event()));
+    world.cluster.elapse(Duration.ofSeconds(1));
+    return live;
+  }
+
+  private void changeLocks(long generation, Mode mode) {
+    IntStream.range(0, 4).forEach(it -> migrate(it, new ChangeLock(generation, mode, "")));
+  }
+
+  private void importEvent(int partition, long ordering) {
+    String id = idIn(partition);
+    EntityEvent event =
+        new EntityEvent(
+            ordering, "w", "", world.serialize("old " + ordering), null, List.of(TAG), 7);
+    StampedEvent stamped = new StampedEvent(id, Stamps.ofOrdering(ordering, id), event);
+    migrate(partition, new ImportEvents(List.of(stamped)));
+  }
+
+  private void migrate(int partition, MigrationOperation operation) {
+    world.cluster.await("the import", LIMIT, send(partition, operation));
+  }
+
+  private CompletionStage<Boolean> send(int partition, MigrationOperation operation) {
+    return world.cluster.on(
+        "b", system -> importer.all().get(partition).migrate(operation).thenApply(done -> true));
+  }
+
+  private static String idIn(int partition) {
+    return QueryCluster.idIn(FOUR, "Order", partition);
+  }
+}
