@@ -95,13 +95,27 @@ public final class BackedUpGroups {
               ? "there is no whole backup (*" + StoredBackup.SUFFIX + ") in " + paths
               : "these are backups of several clusters: " + clusters);
     }
-    List<String> missing = Partitioning.missingBeside(groups.keySet());
+    List<String> missing = missingPartitions(groups);
     if (!missing.isEmpty() && paths.stream().anyMatch(Files::isDirectory)) {
       throw OperatorException.refused(
           "there is no whole backup of the partitions %s, whose entities would have no history. To restore without them, name the files of the others"
               .formatted(missing));
     }
     return new BackedUpGroups(groups);
+  }
+
+  /**
+   * The journal's backups are lists of files, so a stream is not a partition, whatever its name.
+   */
+  private static List<String> missingPartitions(Map<String, StoredBackup> groups) {
+    List<String> withFiles =
+        groups.values().stream()
+            .filter(backup -> FileList.isList(backup.header().contentHash()))
+            .map(backup -> backup.group().group())
+            .toList();
+    return Partitioning.missingBeside(withFiles).stream()
+        .filter(group -> !groups.containsKey(group))
+        .toList();
   }
 
   private static StoredBackup read(Path file) {
@@ -212,7 +226,7 @@ public final class BackedUpGroups {
                   version == 1 ? "" : ", version " + version + " of its state machine",
                   backup.file()));
     }
-    Partitioning.missingBeside(groups.keySet())
+    missingPartitions(groups)
         .forEach(
             group ->
                 lines.add("lost: all of the partition '" + group + "', which has no backup here"));

@@ -34,11 +34,15 @@ public record Partitioning(String journal, int count) {
         : new Partitioning(group, 1);
   }
 
-  /** Returns the missing groups of those journals that have other partitions among the groups. */
+  /**
+   * Returns the missing groups of those journals that have other partitions among the groups.
+   * Groups that end with {@code NAME-N-of-N} count from 1, so they are not a journal.
+   */
   public static List<String> missingBeside(Collection<String> groups) {
     return groups.stream()
         .map(Partitioning::ofGroup)
         .distinct()
+        .filter(it -> !groups.contains(it.group(it.count)))
         .flatMap(it -> it.groups().stream())
         .filter(group -> !groups.contains(group))
         .toList();

@@ -12,21 +12,25 @@ import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A script that copies only *.backup leaves the files of incremental backups behind. */
+/** A restore refuses a directory from which something is missing, and no other. */
 class IncompleteCopyTest {
   @TempDir Path backups;
   @TempDir Path elsewhere;
 
+  /** A script that copies only *.backup leaves the files of incremental backups behind. */
   @Test
   void a_restore_does_not_leave_that_group_out() throws IOException {
     Path whole = backUp("kv");
@@ -36,6 +40,27 @@ class IncompleteCopyTest {
     assertThatThrownBy(() -> BackedUpGroups.of(List.of(backups), why -> {}))
         .hasMessageContainingAll("journal", "*.files");
     assertThat(BackedUpGroups.of(List.of(whole), why -> {}).describe()).hasSize(1);
+  }
+
+  @Test
+  void groups_that_are_numbered_from_one_are_not_taken_for_partitions() throws IOException {
+    backUp("orders-1-of-2");
+    backUp("orders-2-of-2");
+
+    assertThat(BackedUpGroups.of(List.of(backups), why -> {}).describe()).hasSize(2);
+  }
+
+  @Test
+  void a_group_whose_snapshot_is_a_stream_is_not_taken_for_a_partition() throws Exception {
+    byte[] state = new byte[9];
+    String hash = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(state));
+    GroupIdentity group = new GroupIdentity("c", "orders-0-of-2", 1);
+    BackupHeader header =
+        new BackupHeader(group, new LogPosition(1, 1), 0, Instant.EPOCH, state.length, hash);
+    BackupFile.save(
+        BackupFile.of(header, new ByteArrayInputStream(state)), backups.resolve("orders.backup"));
+
+    assertThat(BackedUpGroups.of(List.of(backups), why -> {}).describe()).hasSize(1);
   }
 
   private Path backUp(String group) throws IOException {
