@@ -136,7 +136,9 @@ final class ChangeSender {
     // A failed write stops its entity and a failed snapshot does not, so snapshots give way first.
     boolean isSnapshot = change.lane.kind() == PendingChange.Kind.SNAPSHOTS;
     long limit = isSnapshot ? settings.maxWaitingBytes() / 2 : settings.maxWaitingBytes();
-    if (!queue.isEmpty() && queue.bytes() + bytes > limit) {
+    // Queries wait for a close, and there is only one at a time.
+    boolean isClose = change.lane.kind() == PendingChange.Kind.CLOCK;
+    if (!isClose && !queue.isEmpty() && queue.bytes() + bytes > limit) {
       return failure(
           change,
           Reason.OVERLOADED,

@@ -195,6 +195,21 @@ class BatchingJournalClientTest {
   }
 
   @Test
+  void waiting_writes_do_not_keep_a_query_from_moving_the_clock() {
+    Caller caller =
+        group
+        .new Caller(
+            group.leader(), new JournalClientSettings(TIMEOUT, COMMAND_BYTES, 2500, 1, true));
+    caller.call(c -> c.open("full"));
+    caller.call(
+        c ->
+            c.write("full", 0, event(1, 3000))
+                .thenCombine(c.passStamp(1), (stored, passed) -> true));
+
+    assertThat(numbers(caller, "full")).containsExactly(1L);
+  }
+
+  @Test
   void without_a_majority_requests_end_by_their_deadline_and_say_whether_they_may_be_done() {
     String leader = group.leader();
     Caller caller =
