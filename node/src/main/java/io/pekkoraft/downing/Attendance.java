@@ -48,7 +48,7 @@ final class Attendance {
   void hear(Report report, Roster roster, long nowNanos) {
     if (isIsolated(nowNanos)) {
       isolationEndNanos = nowNanos;
-      isolatedFrom = Set.copyOf(roster.admitted());
+      isolatedFrom = new HashSet<>(roster.admitted());
     }
     lastReportNanos = nowNanos;
     boolean isAdmitted = roster.isAdmitted(report.node());
