@@ -83,6 +83,9 @@ public final class FormationActor
   private List<String> waitingFor = List.of();
   private Runnable endWatch = () -> {};
 
+  /** Pekko asks for the handler at each command, and building it costs more than most commands. */
+  private final CommandHandler<Command, FormationEvent, FormationState> commandHandler;
+
   /** The group was formed without this node: its present members say whether it is one. */
   private boolean mayHaveJoined;
 
@@ -106,6 +109,7 @@ public final class FormationActor
             settings.list(),
             settings.drawnIncarnation(),
             settings.wasStarted());
+    commandHandler = buildCommandHandler();
   }
 
   static Behavior<Command> create(Settings settings, FormationListener listener) {
@@ -165,6 +169,10 @@ public final class FormationActor
 
   @Override
   public CommandHandler<Command, FormationEvent, FormationState> commandHandler() {
+    return commandHandler;
+  }
+
+  private CommandHandler<Command, FormationEvent, FormationState> buildCommandHandler() {
     return newCommandHandlerBuilder()
         .forAnyState()
         .onCommand(Statement.class, this::onStatement)

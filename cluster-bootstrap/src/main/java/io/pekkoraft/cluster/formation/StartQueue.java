@@ -95,7 +95,7 @@ final class StartQueue implements Extension {
   private void startTimer() {
     if (!isTimerRunning && !waiting.isEmpty()) {
       isTimerRunning = true;
-      Set<Runnable> present = Set.copyOf(batch);
+      Set<Runnable> present = new HashSet<>(batch);
       afterPatience.execute(() -> stopWaitingFor(present));
     }
   }
