@@ -336,16 +336,25 @@ public final class RequestQueue implements RequestChannel {
     return monotonicNanos.getAsLong() - createdNanos;
   }
 
-  /** Whether {@link #needsExpiry} can become true without a further request. */
+  /** Whether {@link #nanosUntilExpiry} can reach 0 without a further request. */
   public boolean hasDeadlines() {
     return slots.earliestDeadline() != Long.MAX_VALUE || draining != null;
   }
 
-  /** Whether {@link #expire} may have something to do. An idle queue does not read the clock. */
-  public boolean needsExpiry() {
+  /**
+   * Returns the time until {@link #expire} may have something to do, which is 0 if that is now, and
+   * {@link Long#MAX_VALUE} for an idle queue.
+   */
+  public long nanosUntilExpiry() {
+    if (draining != null && !drained.isDone()) {
+      return 0;
+    }
     long earliest = slots.earliestDeadline();
-    return (earliest != Long.MAX_VALUE && now() >= earliest)
-        || (draining != null && !drained.isDone());
+    if (earliest == Long.MAX_VALUE) {
+      return Long.MAX_VALUE;
+    }
+    long now = now();
+    return now >= earliest ? 0 : earliest - now;
   }
 
   /**

@@ -4,7 +4,9 @@ import io.pekkoraft.client.RequestQueue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 
@@ -17,11 +19,20 @@ import org.jspecify.annotations.Nullable;
 final class ExpiryTimer {
   private record Entry(long number, RequestQueue queue, Runnable tell) {}
 
+  private static final long LONGEST_REST_NANOS = TimeUnit.HOURS.toNanos(1);
+
   private final Function<Runnable, Cancellable> scheduler;
+  private final LongSupplier monotonicNanos;
   private final Set<Entry> members = ConcurrentHashMap.newKeySet();
 
   /** The members that may have deadlines, by their numbers. A tick visits only these. */
   private final ConcurrentSkipListMap<Long, Entry> watched = new ConcurrentSkipListMap<>();
+
+  /** Whether a member has got an earlier deadline since the last visit began. */
+  private volatile boolean hasNews;
+
+  /** Without news, no member needs a visit before this time. */
+  private long nextVisitNanos;
 
   private long added;
   private @Nullable Cancellable ticks;
@@ -29,7 +40,8 @@ final class ExpiryTimer {
   /**
    * @param scheduler runs a task at a fixed rate
    */
-  ExpiryTimer(Function<Runnable, Cancellable> scheduler) {
+  ExpiryTimer(Function<Runnable, Cancellable> scheduler, LongSupplier monotonicNanos) {
+    this.monotonicNanos = monotonicNanos;
     this.scheduler = scheduler;
   }
 
@@ -65,14 +77,27 @@ final class ExpiryTimer {
 
   private void watch(Entry member) {
     watched.put(member.number(), member);
+    hasNews = true;
     if (!members.contains(member)) {
       watched.remove(member.number());
     }
   }
 
-  private void tick() {
+  private synchronized void tick() {
+    long now = monotonicNanos.getAsLong();
+    if (hasNews || now - nextVisitNanos >= 0) {
+      hasNews = false;
+      nextVisitNanos = now + visit();
+    }
+  }
+
+  /** Returns the time until the next visit is due. */
+  private long visit() {
+    long restNanos = LONGEST_REST_NANOS;
     for (Entry member : watched.values()) {
-      if (member.queue().needsExpiry()) {
+      long dueNanos = member.queue().nanosUntilExpiry();
+      restNanos = Math.min(restNanos, dueNanos);
+      if (dueNanos == 0) {
         member.tell().run();
       } else if (!member.queue().hasDeadlines()) {
         watched.remove(member.number());
@@ -81,5 +106,6 @@ final class ExpiryTimer {
         }
       }
     }
+    return restNanos;
   }
 }

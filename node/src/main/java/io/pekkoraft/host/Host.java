@@ -45,7 +45,7 @@ public final class Host implements Extension {
 
   private final ActorSystem<?> system;
   private final TimeAndChance time;
-  private final ExpiryTimer expiryTimer = new ExpiryTimer(this::scheduleExpiry);
+  private final ExpiryTimer expiryTimer;
   private final FlightBudget flightBudget = new FlightBudget();
   private @Nullable SnapshotBudget snapshotBudget;
   private @Nullable LogMemory logMemory;
@@ -54,6 +54,7 @@ public final class Host implements Extension {
   private Host(ActorSystem<?> system) {
     this.system = system;
     this.time = TimeAndChance.of(system);
+    this.expiryTimer = new ExpiryTimer(this::scheduleExpiry, time::monotonicNanos);
   }
 
   public static Host of(ActorSystem<?> system) {

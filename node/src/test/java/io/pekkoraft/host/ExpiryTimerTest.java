@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class ExpiryTimerTest {
   private final List<Runnable> scheduled = new ArrayList<>();
-  private final ExpiryTimer timer = new ExpiryTimer(this::schedule);
+  private final ExpiryTimer timer = new ExpiryTimer(this::schedule, () -> this.nanos);
   private final List<String> told = new ArrayList<>();
   private long nanos;
 
@@ -64,6 +64,34 @@ class ExpiryTimerTest {
     assertThat(scheduled).isEmpty();
     add("third", queue());
     assertThat(scheduled).hasSize(1);
+  }
+
+  @Test
+  void a_member_is_not_visited_again_before_its_deadline_unless_it_gets_an_earlier_one() {
+    List<Long> clockReadings = new ArrayList<>();
+    RequestQueue queue =
+        new RequestQueue(
+            10,
+            () -> {
+              clockReadings.add(nanos);
+              return nanos;
+            },
+            Duration.ofMillis(1));
+    add("member", queue);
+    var unused = queue.submit(new byte[0], Duration.ofSeconds(20));
+    tickAt(10);
+    clockReadings.clear();
+    tickAt(20);
+    assertThat(clockReadings).isEmpty();
+
+    var unusedToo = queue.submit(new byte[0], Duration.ofMillis(15));
+    tickAt(30);
+    assertThat(told).isEmpty();
+    tickAt(40);
+    tickAt(50);
+    assertThat(told).hasSize(1);
+    tickAt(20_000);
+    assertThat(told).hasSize(2);
   }
 
   @Test
