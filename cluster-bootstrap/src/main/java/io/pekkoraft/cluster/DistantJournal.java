@@ -7,7 +7,6 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.cluster.config.AddressSettings;
 import io.pekkoraft.cluster.config.ContactPoints;
-import io.pekkoraft.cluster.config.OwnAddress;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.Partitioning;
@@ -104,8 +103,7 @@ public final class DistantJournal {
   private CompletionStage<? extends Collection<String>> addresses() {
     AddressSettings settings = here.configuration().addresses();
     if (settings.from() == AddressSettings.From.CONFIGURATION) {
-      return CompletableFuture.completedFuture(
-          OwnAddress.of(here.system()).known(here.configuration(), null).values());
+      return CompletableFuture.completedFuture(here.book().addresses().values());
     }
     return ContactPoints.of(here.system(), settings, here.address()).look();
   }

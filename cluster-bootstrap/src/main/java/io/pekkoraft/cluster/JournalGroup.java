@@ -3,14 +3,18 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.cluster.config.JournalConfiguration;
+import io.pekkoraft.cluster.config.PlacementSettings;
 import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.cluster.placement.TableClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
@@ -22,23 +26,38 @@ public final class JournalGroup {
   private final ProcessContext here;
   private final JournalConfiguration settings;
   private final List<JournalPartition> partitions;
+
+  /** Null if every member stores every partition. */
+  private final @Nullable PlacementGroup placement;
+
   private volatile @Nullable JournalClients clients;
 
   /**
-   * @throws OperatorException if the data directory has another number of partitions
+   * @param awaited null in a process without a member
+   * @throws OperatorException if the settings do not fit the data directory
    */
   JournalGroup(
       ProcessContext here,
       LocalGroups groups,
       JournalConfiguration settings,
-      List<String> heldGroups) {
+      @Nullable AwaitedGroups awaited) {
+    List<String> heldGroups = awaited == null ? List.of() : awaited.held();
     PartitionCountCheck.requireSame(settings.partitioning(), heldGroups);
     this.here = here;
     this.settings = settings;
     this.partitions =
         settings.partitioning().groups().stream()
-            .map(name -> new JournalPartition(here, groups, settings, name))
+            .map(name -> new JournalPartition(here, groups, settings, name, awaited))
             .toList();
+    String journal = settings.partitioning().journal();
+    PlacementSettings placing = settings.placement();
+    if (placing == null) {
+      PlacementGroup.requireNeverUsed(journal, heldGroups);
+    }
+    this.placement =
+        placing == null
+            ? null
+            : new PlacementGroup(here, groups, journal, placing, partitions, heldGroups);
   }
 
   /**
@@ -68,6 +87,34 @@ public final class JournalGroup {
   /** Returns the partitions in the order of their slices. */
   public List<JournalPartition> partitions() {
     return partitions;
+  }
+
+  List<SystemGroup> systemGroups() {
+    return Stream.<SystemGroup>concat(partitions.stream(), Stream.ofNullable(placement)).toList();
+  }
+
+  boolean isPlaced() {
+    return placement != null;
+  }
+
+  /**
+   * @throws IllegalStateException if every member stores every partition
+   */
+  public TableClient placementTable() {
+    if (placement == null) {
+      throw new IllegalStateException(
+          "every member stores all of the journal. To place its partitions, set "
+              + PlacementSettings.REPLICAS
+              + " to a number");
+    }
+    return placement.table();
+  }
+
+  /** Returns the health of the replicas here, and of the partitions that are elsewhere. */
+  CompletionStage<RaftHealth> healthOfPlacement() {
+    return Objects.requireNonNull(placement)
+        .healthOfReplicas()
+        .thenCombine(healthFromOutside(), (own, others) -> own.ready() ? others : own);
   }
 
   /** Returns the partition whose group has this name. */

@@ -8,15 +8,18 @@ import io.pekkoraft.cluster.config.JournalConfiguration;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.cluster.placement.LocalReplica;
 import io.pekkoraft.journal.client.BatchingJournalClient;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.MemberWithFallback;
+import io.pekkoraft.journal.client.PartitionRoute;
 import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.store.DamagedFiles;
 import io.pekkoraft.journal.store.MemoryStore;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.RocksStore;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
@@ -26,9 +29,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
@@ -37,32 +42,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * One group of the replicated journal, with this process's member, its store, and the way to the
  * group. A member's process uses its own member while that can serve. Any other process, and a
- * witness, asks the members of the others.
+ * witness, asks the members of the others. With placement, the member comes and goes.
  */
 @InternalApi
-public final class JournalPartition implements SystemGroup {
+public final class JournalPartition implements SystemGroup, LocalReplica {
   private static final Duration LONGEST_TIMER = Duration.ofDays(30);
 
-  /**
-   * @param group what the client sends its requests to
-   * @param member null in a process without one
-   * @param store null in a process without a member, and on a witness
-   */
-  private record Started(
-      RaftClient group, @Nullable LocalMember member, @Nullable MemberStore store) {}
+  /** The copy of the partition in this process. A witness never opens its store. */
+  private record Hosted(LocalMember member, MemberStore store) {}
 
   private final ProcessContext here;
   private final LocalGroups groups;
   private final JournalConfiguration settings;
   private final String name;
-  private volatile @Nullable Started started;
+
+  /** Null in a process without a member. */
+  private final @Nullable AwaitedGroups awaited;
+
+  private volatile @Nullable RaftClient route;
+  private volatile @Nullable Hosted hosted;
 
   JournalPartition(
-      ProcessContext here, LocalGroups groups, JournalConfiguration settings, String name) {
+      ProcessContext here,
+      LocalGroups groups,
+      JournalConfiguration settings,
+      String name,
+      @Nullable AwaitedGroups awaited) {
     this.here = here;
     this.groups = groups;
     this.settings = settings;
     this.name = name;
+    this.awaited = awaited;
   }
 
   @Override
@@ -89,7 +99,7 @@ public final class JournalPartition implements SystemGroup {
 
   @Override
   public void start() {
-    started();
+    group();
   }
 
   /** Entities go on writing until the members stop, since Sharding hands them over later. */
@@ -100,7 +110,8 @@ public final class JournalPartition implements SystemGroup {
 
   /** Returns what the journal's clients send their requests to. They keep it for good. */
   RaftClient group() {
-    return started().group();
+    RaftClient present = route;
+    return present == null ? startOnce() : present;
   }
 
   /** Empty unless this process stores the journal in real files. */
@@ -112,27 +123,27 @@ public final class JournalPartition implements SystemGroup {
 
   /** Returns how a process without a member sees the group. */
   public DistantJournal fromOutside() {
-    return new DistantJournal(here, name(), started().group());
+    return new DistantJournal(here, name(), group());
   }
 
   /** Empty in a process without a member. */
   public Optional<RaftMember> member() {
-    return Optional.ofNullable(started().member());
+    return Optional.ofNullable(hosted());
   }
 
   /** Completes when this process's member is ready or, without one, the leader is found. */
   CompletionStage<Done> whenReady(Duration timeout) {
-    return started().group().whenReady(timeout);
+    return group().whenReady(timeout);
   }
 
   /** Removes from this process's store and snapshots all that was deleted before this call. */
   CompletionStage<Done> purge(Duration timeout) {
-    Started present = started();
-    LocalMember member = present.member();
-    MemberStore store = present.store();
-    if (member == null || store == null) {
+    Hosted present = hosted;
+    if (present == null || Objects.requireNonNull(groups.data()).owner().witness()) {
       return CompletableFuture.completedFuture(Done.done());
     }
+    LocalMember member = present.member();
+    MemberStore store = present.store();
     // No other member may answer in its place.
     JournalClient ofMember = new BatchingJournalClient(here.system(), member, settings.client());
     TimeAndChance time = TimeAndChance.of(here.system());
@@ -153,44 +164,101 @@ public final class JournalPartition implements SystemGroup {
                     emptyBatch, timeout.minusNanos(time.monotonicNanos() - beganNanos)));
   }
 
-  private Started started() {
-    Started present = started;
-    return present == null ? startOnce() : present;
-  }
-
-  private synchronized Started startOnce() {
-    Started present = started;
+  private synchronized RaftClient startOnce() {
+    RaftClient present = route;
     if (present == null) {
       DataDirectory data = groups.data();
-      present = data == null ? connect(null) : host(data);
-      started = present;
+      present = data == null ? findMembers().withoutSession() : startInMemberProcess(data);
+      route = present;
     }
     return present;
   }
 
-  private Started connect(@Nullable LocalMember witness) {
-    RaftClient remote = findMembers().withoutSession();
-    return new Started(remote, witness, null);
+  private RaftClient startInMemberProcess(DataDirectory data) {
+    // These callbacks run in reverse order, so the store is closed before the directory is
+    // unlocked.
+    here.system().classicSystem().registerOnTermination(this::closeStore);
+    NodeObservers.startsEarly(here.system(), name());
+    if (isPlaced()) {
+      PartitionRoute moving =
+          new PartitionRoute(findMembers().withoutSession(), ClientScheduler.of(here.system()));
+      if (Objects.requireNonNull(awaited).held().contains(name)) {
+        moving.use(host(RaftGroupSetup::joiningAsLearner)); // it does not wait for the table
+      }
+      commitRegularly();
+      return moving;
+    }
+    LocalMember member = host(UnaryOperator.identity());
+    if (data.owner().witness()) {
+      return findMembers().withoutSession();
+    }
+    commitRegularly();
+    return new MemberWithFallback(member, this::findOthers, ClientScheduler.of(here.system()));
   }
 
-  private Started host(DataDirectory data) {
+  private synchronized LocalMember host(UnaryOperator<RaftGroupSetup> options) {
+    LocalMember before = hosted();
+    if (before != null && !before.isReleased()) {
+      throw new IllegalStateException("the member of '" + name + "' has not stopped yet");
+    }
+    closeStore();
+    DataDirectory data = Objects.requireNonNull(groups.data());
     MemberStore store =
         new MemberStore(() -> open(data.store(name())), () -> setAside(data.store(name())));
     data.beforeReplacing(name(), store::release);
-    // These callbacks run in reverse order, so the store is closed before the directory is
-    // unlocked.
-    here.system().classicSystem().registerOnTermination(store::close);
-    NodeObservers.startsEarly(here.system(), name());
-    LocalMember member =
-        groups.start(
-            RaftGroupSetup.of(name(), new JournalMachine(store, settings.partitioning().count())));
-    if (data.owner().witness()) {
-      return connect(member);
+    JournalMachine machine = new JournalMachine(store, settings.partitioning().count());
+    LocalMember member = groups.start(options.apply(RaftGroupSetup.of(name(), machine)));
+    hosted = new Hosted(member, store);
+    return member;
+  }
+
+  private synchronized void closeStore() {
+    Hosted present = hosted;
+    if (present != null) {
+      present.store().close();
     }
-    commitRegularly(member);
-    RaftClient group =
-        new MemberWithFallback(member, this::findOthers, ClientScheduler.of(here.system()));
-    return new Started(group, member, store);
+  }
+
+  /** The placement reports the health of a member that comes and goes. */
+  @Override
+  public boolean decidesReadiness() {
+    return !isPlaced();
+  }
+
+  private boolean isPlaced() {
+    return settings.placement() != null;
+  }
+
+  @Override
+  public @Nullable LocalMember hosted() {
+    Hosted present = hosted;
+    return present == null ? null : present.member();
+  }
+
+  @Override
+  public void form() {
+    host(setup -> setup.formedOn(here.list().ids().stream().map(NodeId::value).toList()));
+  }
+
+  @Override
+  public void join() {
+    host(RaftGroupSetup::joiningAsLearner);
+  }
+
+  @Override
+  public void useOwnMember(boolean uses) {
+    ((PartitionRoute) group()).use(uses ? hosted() : null);
+  }
+
+  @Override
+  public CompletionStage<Done> delete() {
+    closeStore();
+    return groups.delete(
+        name,
+        () -> {
+          hosted = null;
+          Objects.requireNonNull(awaited).forget(name);
+        });
   }
 
   /** A replay reads page after page, so one member that is behind would delay every long replay. */
@@ -226,7 +294,7 @@ public final class JournalPartition implements SystemGroup {
   }
 
   /** A quiet journal seldom fills its log, and files with deleted data go only at a commit. */
-  private void commitRegularly(LocalMember member) {
+  private void commitRegularly() {
     Duration wanted = settings.commitEvery();
     Duration every = wanted.compareTo(LONGEST_TIMER) < 0 ? wanted : LONGEST_TIMER;
     ActorSystem<?> system = here.system();
@@ -234,6 +302,9 @@ public final class JournalPartition implements SystemGroup {
         system
             .scheduler()
             .scheduleWithFixedDelay(
-                every, every, () -> member.snapshot(every), system.executionContext());
+                every,
+                every,
+                () -> member().ifPresent(member -> member.snapshot(every)),
+                system.executionContext());
   }
 }

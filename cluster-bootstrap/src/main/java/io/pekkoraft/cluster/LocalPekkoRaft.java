@@ -108,11 +108,11 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             () -> isEnding);
     groups = new LocalGroups(here, data);
     coordination = new CoordinationGroup(here, groups);
-    List<String> held = awaited == null ? List.of() : awaited.held();
-    journal = ofJournal == null ? null : new JournalGroup(here, groups, ofJournal, held);
+
+    journal = ofJournal == null ? null : new JournalGroup(here, groups, ofJournal, awaited);
     systemGroups = new ArrayList<>(List.of(coordination));
     if (journal != null) {
-      systemGroups.addAll(journal.partitions());
+      systemGroups.addAll(journal.systemGroups());
     }
     if (configuration.addresses().from() != From.CONFIGURATION) {
       // Last, because its listener needs the groups.
@@ -384,6 +384,9 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
         awaited == null
             ? healthOfClient()
             : new ProcessHealth(awaited, groups, systemGroups).check();
+    if (awaited != null && journal != null && journal.isPlaced()) {
+      ofGroups = ofGroups.thenCombine(journal.healthOfPlacement(), RaftHealth::and);
+    }
     return ofGroups.thenApply(health -> health.and(DowningStatus.of(here.system()).health()));
   }
 

@@ -104,7 +104,9 @@ public final class LostMajority implements AutoCloseable {
       }
     }
     List<LostGroup> groups =
-        parts.values().stream().map(ofGroup -> LostGroup.of(ofGroup, first)).toList();
+        parts.values().stream()
+            .map(ofGroup -> LostGroup.of(ofGroup, Survivor.withStoreOf(ofGroup, survivors).owner()))
+            .toList();
     if (groups.isEmpty()) {
       throw OperatorException.refused("nothing is left of any group in " + survivors.get(0).path());
     }
@@ -194,7 +196,7 @@ public final class LostMajority implements AutoCloseable {
         (data, log) -> {
           for (LostGroup group : groups) {
             group.recover(data.group(group.name()), log, time);
-            group.keepStore(directory(), data.group(group.name()));
+            group.keepStore(survivors, data.group(group.name()));
           }
           keepOthers(data.path(), log);
         });

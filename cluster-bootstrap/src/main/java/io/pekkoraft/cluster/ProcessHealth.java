@@ -33,8 +33,16 @@ final class ProcessHealth {
     RaftHealth start = ofStart();
     List<OfGroup> answers = new ArrayList<>();
     CompletionStage<?> all = CompletableFuture.completedFuture(Done.done());
+    List<String> exempt =
+        systemGroups.stream()
+            .filter(group -> !group.decidesReadiness())
+            .map(SystemGroup::name)
+            .toList();
     for (LocalMember member : groups.byName().values()) {
       String name = member.identity().group();
+      if (exempt.contains(name)) {
+        continue;
+      }
       CompletionStage<RaftHealth> own =
           member.isStopped()
               ? CompletableFuture.completedFuture(ofStopped(name))

@@ -24,6 +24,11 @@ interface SystemGroup {
   /** Whether it starts with the extension, and not on first use. */
   boolean startsAtOnce();
 
+  /** Whether the process is ready only while its member of this group is. */
+  default boolean decidesReadiness() {
+    return true;
+  }
+
   /**
    * Starts this process's part of it, unless that has started.
    *

@@ -2,8 +2,11 @@ package io.pekkoraft.journal;
 
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.cluster.JournalPartition;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.cluster.placement.PlacementTable;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.RequestTimeout;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -82,6 +86,7 @@ public final class RaftJournal implements Extension {
    * Waits until entities in this process can recover and persist. Entities may be started earlier,
    * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}. In a
    * member's process this waits for that member, although entities use the other members meanwhile.
+   * If {@code pekko-raft.journal.replicas} is a number, it waits for a leader of each partition.
    *
    * @return a stage that fails with the reason if the journal is not ready in time
    */
@@ -109,6 +114,49 @@ public final class RaftJournal implements Extension {
    */
   public List<RaftMember> members() {
     return group.members();
+  }
+
+  /**
+   * Returns where the partitions are stored, and how far the present move is. It works in any
+   * process, also in one without a member.
+   *
+   * @return a stage that fails with a {@link TimeoutException} if no majority of the storage nodes
+   *     answers in time
+   * @throws IllegalStateException unless {@code pekko-raft.journal.replicas} is a number
+   */
+  public CompletionStage<JournalPlacement> placement(Duration timeout) {
+    return changePlacement(UnaryOperator.identity(), timeout);
+  }
+
+  /**
+   * Begins to move all replicas away from a storage node, which may be down. Wait until the {@link
+   * #placement} is {@linkplain JournalPlacement#isSettled settled}, and then remove the node with
+   * {@code PekkoRaft.removeMember}. The call can safely be repeated.
+   *
+   * @param node its {@code pekko-raft.node.id}
+   * @return a stage that completes when the retirement is stored. It fails like that of {@link
+   *     #placement}, with an {@link IllegalArgumentException} if there is no such storage node, and
+   *     with an {@link IllegalStateException} if fewer nodes than replicas would remain
+   * @throws IllegalStateException unless {@code pekko-raft.journal.replicas} is a number
+   */
+  public CompletionStage<JournalPlacement> retire(String node, Duration timeout) {
+    NodeId id = NodeId.of(node);
+    return changePlacement(table -> table.withRetired(id, true), timeout);
+  }
+
+  /** Undoes {@link #retire}, so that the node gets its share of the replicas again. */
+  public CompletionStage<JournalPlacement> reinstate(String node, Duration timeout) {
+    NodeId id = NodeId.of(node);
+    return changePlacement(table -> table.withRetired(id, false), timeout);
+  }
+
+  private CompletionStage<JournalPlacement> changePlacement(
+      UnaryOperator<PlacementTable> change, Duration timeout) {
+    List<String> partitions = group.partitions().stream().map(JournalPartition::name).toList();
+    return group
+        .placementTable()
+        .update(change, Objects.requireNonNull(timeout, "timeout"))
+        .thenApply(table -> new JournalPlacement(table, partitions));
   }
 
   /**

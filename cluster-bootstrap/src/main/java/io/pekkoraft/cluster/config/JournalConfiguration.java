@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param client the settings of each partition's client
  * @param storageProvider the class that opens the data directory
+ * @param placement null if every member stores every partition
  */
 public record JournalConfiguration(
     Partitioning partitioning,
     JournalClientSettings client,
     RocksStore.Settings store,
     Duration commitEvery,
-    String storageProvider) {
+    String storageProvider,
+    @Nullable PlacementSettings placement) {
   public static final String ENABLED = "pekko-raft.journal.enabled";
 
   private static final String ROOT = "pekko-raft.journal.";
@@ -88,7 +90,8 @@ public record JournalConfiguration(
             duration(all, "store.rewrite-after"),
             partitions),
         duration(all, "store.commit-every"),
-        all.getString("pekko-raft.node.storage-provider"));
+        all.getString("pekko-raft.node.storage-provider"),
+        PlacementSettings.of(all, node, group));
   }
 
   private static long bytes(Config all, String key, int shares) {

@@ -156,6 +156,11 @@ public final class LocalMember extends MemberRequests {
     return membership.isAsConfigured();
   }
 
+  /** Whether the data directory holds a log of this member, whether it can be read or not. */
+  public boolean hasLog() {
+    return membership.directory().wasStarted();
+  }
+
   /** Whether this member was given this very state machine. */
   public boolean uses(StateMachine other) {
     return stateMachine == other;

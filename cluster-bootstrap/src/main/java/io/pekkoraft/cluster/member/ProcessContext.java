@@ -59,7 +59,7 @@ public record ProcessContext(
   }
 
   /** For work on files, and calls of a state machine. */
-  Executor mayBlock() {
+  public Executor mayBlock() {
     return system
         .dispatchers()
         .lookup(DispatcherSelector.fromConfig("pekko-raft.state-machine-dispatcher"));

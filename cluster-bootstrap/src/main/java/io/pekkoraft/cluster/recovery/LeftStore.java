@@ -28,14 +28,22 @@ final class LeftStore {
    * @param data the data directory that the part was read from
    */
   static void copy(Path data, Part part, GroupDirectory into) throws IOException {
-    String group = part.group().group();
-    Path setAside = data.resolve(DataDirectory.setAsideName(group, part.incarnation()));
-    Path member =
-        Files.isDirectory(setAside) ? setAside : data.resolve(DataDirectory.GROUP + group);
-    Path store = member.resolve(GroupDirectory.STORE);
+    Path store = path(data, part.group().group(), part.incarnation());
     if (Files.isDirectory(store)) {
       copyTree(store, into.store());
     }
+  }
+
+  /** Whether the member with this incarnation has a store in the data directory. Blocks. */
+  static boolean exists(Path data, String group, long incarnation) {
+    return Files.isDirectory(path(data, group, incarnation));
+  }
+
+  private static Path path(Path data, String group, long incarnation) {
+    Path setAside = data.resolve(DataDirectory.setAsideName(group, incarnation));
+    Path member =
+        Files.isDirectory(setAside) ? setAside : data.resolve(DataDirectory.GROUP + group);
+    return member.resolve(GroupDirectory.STORE);
   }
 
   private static void copyTree(Path from, Path to) throws IOException {

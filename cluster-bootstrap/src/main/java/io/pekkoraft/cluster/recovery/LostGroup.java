@@ -44,7 +44,7 @@ public final class LostGroup {
 
   /**
    * @param parts of the survivors, at least one
-   * @param first the process with which the group is recovered
+   * @param first the only process whose store can be used; see {@link Survivor#withStoreOf}
    * @throws OperatorException if the group cannot go on from any of them
    */
   public static LostGroup of(List<Part> parts, LocalNode first) {
@@ -218,12 +218,19 @@ public final class LostGroup {
 
   /**
    * Takes over the store from which the recovered log goes on, if that is in the data directory.
-   *
-   * @param first the present data directory of the process with which the group is recovered
    */
-  public void keepStore(Path first, GroupDirectory directory) throws IOException {
+  public void keepStore(List<Survivor> survivors, GroupDirectory directory) throws IOException {
     if (best.needsStore()) {
-      LeftStore.copy(first, best, directory);
+      // A joined log is none of the parts, but has the snapshots of the one at which it begins.
+      Survivor holder =
+          survivors.stream()
+              .filter(
+                  one ->
+                      one.parts().stream()
+                          .anyMatch(part -> part.snapshots().equals(best.snapshots())))
+              .findFirst()
+              .orElseThrow();
+      LeftStore.copy(holder.path(), best, directory);
     }
   }
 

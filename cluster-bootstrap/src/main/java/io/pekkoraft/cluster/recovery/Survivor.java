@@ -36,6 +36,7 @@ import java.io.PrintStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +96,10 @@ public final class Survivor implements AutoCloseable {
     /** Whether its log begins at a state that is in the member's own store. */
     boolean needsStore() {
       SnapshotDescriptor snapshot = state.snapshot();
-      return snapshot != null && isCommit(snapshot, id());
+      return snapshot != null
+          && !snapshot.hasState()
+          && !owner.witness()
+          && !snapshot.configuration().isWitness(id());
     }
 
     /** As it is to a process that has another store. */
@@ -240,8 +244,9 @@ public final class Survivor implements AutoCloseable {
       }
       NodeState state =
           stored.whole() ? LogRecovery.recover(stored.log()) : withoutLog(stored.log());
+      // A store may begin at a snapshot from before its member was admitted.
       String defect =
-          owner.witness() || isOfWitness(stored.log())
+          owner.witness() || (isOfWitness(stored.log()) && !LeftStore.exists(path, group, own))
               ? "a witness has no commands"
               : stored.whole() ? defect(state, snapshots) : "its log is damaged";
       parts.add(
@@ -263,6 +268,34 @@ public final class Survivor implements AutoCloseable {
               defect));
     }
     return parts;
+  }
+
+  /**
+   * Chooses the survivor whose store a group goes on with. That is the first one if it votes in the
+   * group. A partition of the journal may be on other nodes, and then the newest store is taken.
+   *
+   * @param ofGroup what all survivors have of one group
+   */
+  public static Survivor withStoreOf(List<Part> ofGroup, List<Survivor> survivors) {
+    Survivor first = survivors.get(0);
+    List<Part> newestFirst =
+        ofGroup.stream()
+            .filter(part -> part.defect() == null)
+            .sorted(Comparator.comparing(Part::last).reversed())
+            .toList();
+    for (Part part : newestFirst) {
+      if (part.state().configuration().isVoter(first.owner.id())
+          && newestFirst.stream().anyMatch(first.parts::contains)) {
+        return first;
+      }
+      for (Survivor survivor : survivors) {
+        if (survivor.parts.contains(part)
+            && LeftStore.exists(survivor.path, part.group().group(), part.incarnation())) {
+          return survivor;
+        }
+      }
+    }
+    return first;
   }
 
   /** Such a member refuses to start, though its log is intact. */

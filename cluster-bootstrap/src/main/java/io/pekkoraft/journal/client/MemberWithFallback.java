@@ -75,6 +75,7 @@ public final class MemberWithFallback implements RaftClient {
   private volatile RaftClient route;
   private boolean wasRefused;
   private boolean isWatching;
+  private boolean isRetired;
 
   /**
    * Creates a client, which sends nothing until it is used.
@@ -114,6 +115,11 @@ public final class MemberWithFallback implements RaftClient {
   @Override
   public CompletionStage<Done> whenReady(Duration timeout) {
     return member.whenReady(timeout);
+  }
+
+  /** Ends the checks of the member as soon as no request is unanswered. */
+  synchronized void retire() {
+    isRetired = true;
   }
 
   // --- requests
@@ -208,7 +214,7 @@ public final class MemberWithFallback implements RaftClient {
       isOnMember = route == member;
       isInDoubt = !isOnMember || wasRefused || hasSlowRequest();
       wasRefused = false;
-      if (!isInDoubt && unanswered.isEmpty() && remote == null) {
+      if (unanswered.isEmpty() && (isRetired || (!isInDoubt && remote == null))) {
         isWatching = false;
         return;
       }

@@ -1,0 +1,137 @@
+package io.pekkoraft.cluster;
+
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.cluster.config.PlacementSettings;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.cluster.placement.FounderMark;
+import io.pekkoraft.cluster.placement.PlacementAgent;
+import io.pekkoraft.cluster.placement.PlacementMachine;
+import io.pekkoraft.cluster.placement.PlacementTable;
+import io.pekkoraft.cluster.placement.TableClient;
+import io.pekkoraft.node.NodeObservers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+
+/** The system group with the journal's placement table. Every member process hosts it. */
+final class PlacementGroup implements SystemGroup {
+  private final ProcessContext here;
+  private final LocalGroups groups;
+  private final String journal;
+  private final PlacementSettings settings;
+  private final List<JournalPartition> partitions;
+  private final boolean isFirstStart;
+  private final boolean isBeingTurnedOn;
+  private @Nullable TableClient table;
+  private volatile @Nullable PlacementAgent agent;
+
+  /**
+   * @param held the groups in the data directory
+   */
+  PlacementGroup(
+      ProcessContext here,
+      LocalGroups groups,
+      String journal,
+      PlacementSettings settings,
+      List<JournalPartition> partitions,
+      List<String> held) {
+    this.here = here;
+    this.groups = groups;
+    this.journal = journal;
+    this.settings = settings;
+    this.partitions = partitions;
+    boolean hasData =
+        held.contains(name()) || partitions.stream().anyMatch(it -> held.contains(it.name()));
+    this.isFirstStart = !hasData && !here.joins();
+    this.isBeingTurnedOn = hasData && !held.contains(name());
+  }
+
+  /** Without placement, the listed members would form the partitions that have left them again. */
+  static void requireNeverUsed(String journal, List<String> held) {
+    if (held.contains(PlacementSettings.groupOf(journal))) {
+      throw OperatorException.configuration(
+          PlacementSettings.REPLICAS
+              + " is 'all', but the journal in this data directory has run with a number of"
+              + " replicas, so its partitions may be on other nodes. Set a number again.");
+    }
+  }
+
+  @Override
+  public String name() {
+    return PlacementSettings.groupOf(journal);
+  }
+
+  @Override
+  public String description() {
+    return "the group that places the journal's partitions (" + PlacementSettings.REPLICAS + ")";
+  }
+
+  /** A process without a member can retire nodes too. */
+  @Override
+  public boolean isWithheld() {
+    return false;
+  }
+
+  @Override
+  public boolean startsAtOnce() {
+    return true;
+  }
+
+  /** The group forms only at the end of the rolling restart that turns placement on. */
+  @Override
+  public boolean decidesReadiness() {
+    LocalMember member = groups.byName().get(name());
+    return !isBeingTurnedOn || member == null || member.epoch() != 0;
+  }
+
+  @Override
+  public void start() {
+    table();
+  }
+
+  @Override
+  public CompletionStage<Done> leave(Duration timeout) {
+    return CompletableFuture.completedFuture(Done.done());
+  }
+
+  synchronized TableClient table() {
+    if (table == null) {
+      DataDirectory data = groups.data();
+      RaftClient group =
+          data == null ? DistantGroup.find(here.system(), name()).withoutSession() : host(data);
+      table = new TableClient(group, ClientScheduler.of(here.system()));
+    }
+    return table;
+  }
+
+  private LocalMember host(DataDirectory data) {
+    FounderMark founder;
+    try {
+      founder = new FounderMark(data.files(), journal, isFirstStart);
+    } catch (IOException failed) {
+      throw OperatorException.configuration(
+          "the data directory " + data.path() + " cannot be used: " + failed);
+    }
+    NodeObservers.startsEarly(here.system(), name());
+    LocalMember member = groups.start(RaftGroupSetup.of(name(), new PlacementMachine()));
+    var node = new PlacementTable.StorageNode(settings.zone(), settings.replicas(), false);
+    PlacementAgent started = new PlacementAgent(here, member, node, founder, partitions);
+    started.start();
+    agent = started;
+    return member;
+  }
+
+  /** Returns the health of the replicas that this process should have. */
+  CompletionStage<RaftHealth> healthOfReplicas() {
+    PlacementAgent present = agent;
+    return present == null ? CompletableFuture.completedFuture(RaftHealth.GOOD) : present.health();
+  }
+}

@@ -1,0 +1,184 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.PlacedJournal.CLIENT;
+import static io.pekkoraft.journal.entities.PlacedJournal.each;
+import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.BackedUpGroups;
+import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.cluster.LostMajority;
+import io.pekkoraft.cluster.placement.PlacementTable;
+import io.pekkoraft.cluster.placement.PlacementTable.Replicas;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testkit.fullstack.Disk;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The table may be wrong or lost, but no partition is deleted or formed again because of it. */
+@ExtendWith(QuietLog.class)
+class PlacementAfterLossTest {
+  private static final Instant TIME = Instant.parse("2026-01-01T00:00:00Z");
+
+  @TempDir Path files;
+
+  private static void overwrite(PlacedJournal journal, Map<String, Replicas> partitions) {
+    journal.entities.await(
+        journal.cluster.on(
+            CLIENT,
+            system ->
+                JournalGroup.of(system)
+                    .placementTable()
+                    .update(
+                        table -> new PlacementTable(table.nodes(), partitions, null, null),
+                        LIMIT)));
+  }
+
+  @Test
+  void founders_form_no_partition_that_has_left_them() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append("a", "1");
+      journal.add("def");
+      journal.retire("abc");
+      journal.settle();
+      for (String id : each("abc")) {
+        journal.wipe(id);
+        journal.cluster.start(id);
+        journal.settle();
+      }
+
+      each("ef").forEach(journal.cluster::crash); // so no leader corrects the table
+      journal.cluster.elapse(Duration.ofSeconds(2));
+      overwrite(journal, Map.of());
+      each("abc").forEach(journal::restart);
+      journal.cluster.elapse(Duration.ofSeconds(6));
+      assertThat(each("abc")).flatMap(journal::onDisk).isEmpty();
+
+      each("ef").forEach(journal.cluster::start);
+      assertThat(journal.settle().replicas()).containsValue(each("def"));
+      assertThat(journal.append("a", "2")).containsOnly("12");
+    }
+  }
+
+  @Test
+  void a_wrong_table_deletes_nothing() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append("a", "1");
+      journal.add("def");
+      journal.settle();
+      each("bc").forEach(journal.cluster::crash);
+      journal.cluster.elapse(Duration.ofSeconds(2));
+      long epoch = journal.member("a", "journal").epoch();
+      overwrite(
+          journal,
+          Map.of("journal", new Replicas(epoch, each("def").stream().map(NodeId::of).toList())));
+      journal.cluster.elapse(Duration.ofSeconds(8));
+      assertThat(journal.onDisk("a")).containsExactly("journal");
+
+      each("bc").forEach(journal.cluster::start);
+      assertThat(journal.settle().replicas()).containsValue(each("abc"));
+      assertThat(journal.append("d", "2")).containsOnly("12");
+    }
+  }
+
+  @Test
+  void a_second_group_of_a_partitions_name_is_stopped_and_kept() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append("a", "1");
+      journal.settle();
+      journal.cluster.configure(
+          "d", PlacedJournal.settings("d", "d", false) + "pekko-raft.journal.replicas = all");
+      journal.cluster.start("d");
+      assertThat(journal.append("d", "other")).containsOnly("other");
+
+      journal.cluster.configure("d", PlacedJournal.settings("d", "ad", true));
+      journal.restart("d");
+      journal.await(now -> journal.health("d").reason().contains("The copy is kept and not used"));
+      journal.cluster.elapse(Duration.ofSeconds(5));
+      assertThat(journal.placement().replicas()).containsValue(each("abc"));
+      assertThat(journal.onDisk("d")).containsExactly("journal");
+      assertThat(journal.append("d", "2")).containsOnly("12");
+    }
+  }
+
+  @Test
+  void a_recovery_gathers_the_partitions_from_several_survivors() throws IOException {
+    try (PlacedJournal journal = new PlacedJournal(2)) {
+      journal.append("a", "1");
+      journal.add("d");
+      journal.settle();
+      assertThat(journal.onDisk("d")).hasSize(1);
+      journal.commit("ad");
+      each("abcd").forEach(journal.cluster::crash);
+
+      recover(journal, "da", files.resolve("first"));
+      assertThat(journal.append("d", "2")).containsOnly("12");
+      for (String id : each("ab")) {
+        journal.wipe(id);
+        journal.cluster.configure(id, PlacedJournal.settings(id, "abd", true));
+        journal.cluster.start(id);
+      }
+      journal.await(now -> now.replicas().values().stream().allMatch(each("abd")::equals));
+      assertThat(journal.append("a", "3")).containsOnly("123");
+
+      each("abd").forEach(journal.cluster::crash);
+      recover(journal, "a", files.resolve("second"));
+      assertThat(journal.append("a", "4")).containsOnly("1234");
+    }
+  }
+
+  private static void recover(PlacedJournal journal, String survivors, Path work)
+      throws IOException {
+    Path recovered = Files.createDirectories(work.resolve("recovered"));
+    List<Path> directories = new ArrayList<>();
+    for (String id : each(survivors)) {
+      Disk disk = journal.cluster.machine(id).disk();
+      disk.settle();
+      disk.copy().writeTo(work.resolve(id));
+      directories.add(work.resolve(id).resolve("data"));
+    }
+    try (LostMajority lost = LostMajority.of(directories, System.err)) {
+      lost.recoverInto(recovered.resolve("data"), new Random(survivors.hashCode())::nextLong, TIME);
+    }
+    startWith(journal, survivors.substring(0, 1), recovered);
+  }
+
+  private static void startWith(PlacedJournal journal, String id, Path disk) throws IOException {
+    journal.cluster.machine(id).disk().putBack(Disk.Copy.readFrom(disk));
+    journal.cluster.start(id);
+  }
+
+  @Test
+  void a_partition_without_a_backup_is_formed_again_only_if_the_operator_asks() throws IOException {
+    try (PlacedJournal journal = new PlacedJournal(2)) {
+      journal.append("a", "1");
+      Path backup = files.resolve("first.backup");
+      journal.ask("a", own -> own.members().get(0).backup(backup, LIMIT));
+      each("abc").forEach(journal::wipe);
+      Path disk = Files.createDirectory(files.resolve("disk"));
+      BackedUpGroups.of(List.of(backup), System.err::println)
+          .restore(NodeId.of("a"), "", disk.resolve("data"), false, new Random(1)::nextLong, TIME);
+      journal.cluster.configure("a", PlacedJournal.settings("a", "a", false));
+      startWith(journal, "a", disk);
+      journal.cluster.elapse(Duration.ofSeconds(5));
+      assertThat(journal.placement().toString())
+          .startsWith("Waiting for a leader of journal-1-of-2");
+
+      journal.cluster.crash("a");
+      Files.createFile(disk.resolve("data/FOUNDING-journal"));
+      startWith(journal, "a", disk);
+      assertThat(journal.append("a", "2")).containsExactly("12", "2");
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.PlacedJournal.CLIENT;
+import static io.pekkoraft.journal.entities.PlacedJournal.each;
+import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(QuietLog.class)
+class PlacementTest {
+  @Test
+  void from_three_to_six_nodes_and_back_no_write_fails_and_no_query_skips_an_event() {
+    try (PlacedJournal journal = new PlacedJournal(4)) {
+      ApplicationCluster cluster = journal.cluster;
+      List<SteadyDiaries> loads =
+          new ArrayList<>(List.of(load(cluster, "a"), load(cluster, CLIENT)));
+      journal.add("def");
+      loads.add(load(cluster, "d"));
+      assertThat(journal.settle().nodes())
+          .hasSize(6)
+          .allMatch(node -> node.partitions().size() == 2);
+
+      journal.retire("abc");
+      journal.await(
+          now -> {
+            each("ad").forEach(id -> assertThat(journal.health(id)).isEqualTo(RaftHealth.GOOD));
+            return now.isSettled();
+          });
+      assertThat(journal.settle().replicas().values()).containsOnly(each("def"));
+
+      loads.forEach(SteadyDiaries::endWrites);
+      cluster.await(
+          "the last writes", LIMIT, () -> loads.stream().noneMatch(SteadyDiaries::isWriting));
+      long events = loads.stream().mapToLong(SteadyDiaries::confirmed).sum();
+      cluster.await(
+          "all events", LIMIT, () -> loads.stream().allMatch(load -> load.delivered() == events));
+      assertThat(loads).flatMap(SteadyDiaries::problems).isEmpty();
+      assertThat(events).isGreaterThan(300);
+
+      journal.restart(CLIENT); // it lists only a, b and c
+      assertThat(journal.append(CLIENT, "1")).containsOnly("1");
+      for (String id : each("abc")) {
+        assertThat(
+                journal
+                    .entities
+                    .await(cluster.on("d", system -> PekkoRaft.get(system).removeMember(id)))
+                    .isDone())
+            .isTrue();
+        cluster.crash(id);
+      }
+      assertThat(journal.append(CLIENT, "2")).containsOnly("12");
+    }
+  }
+
+  private static SteadyDiaries load(ApplicationCluster cluster, String id) {
+    return cluster.on(id, system -> new SteadyDiaries(system, id, Duration.ofMillis(200)));
+  }
+
+  @Test
+  void a_dead_source_is_replaced_and_deletes_its_copy_when_it_returns() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append("a", "1");
+      journal.add("d");
+      journal.cluster.crash("a");
+      journal.retire("a");
+      assertThat(journal.settle().replicas()).containsValue(each("bcd"));
+
+      journal.cluster.start("a");
+      assertThat(journal.append("a", "2")).containsOnly("12");
+      journal.settle();
+      assertThat(journal.onDisk("a")).isEmpty();
+    }
+  }
+
+  @Test
+  void a_move_to_a_dead_target_is_given_up_and_made_when_that_returns() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append("a", "1");
+      journal.add("d");
+      journal.retire("a");
+      journal.cluster.await(
+          "a joined target",
+          LIMIT,
+          () ->
+              RaftJournal.get(journal.cluster.system("d")).members().stream()
+                  .anyMatch(it -> it.epoch() != 0));
+      while (!members(journal).contains("d (learns)")) {
+        journal.cluster.elapse(Duration.ofMillis(1));
+      }
+      journal.cluster.crash("d");
+      assertThat(journal.placement().toString()).startsWith("Moving journal from a to d");
+
+      journal.await(now -> now.move().isEmpty() && members(journal).equals("a, b, c"));
+      assertThat(journal.placement().isSettled()).isFalse();
+      journal.cluster.start("d");
+      assertThat(journal.settle().replicas()).containsValue(each("bcd"));
+      assertThat(journal.append("d", "2")).containsOnly("12");
+    }
+  }
+
+  private static String members(PlacedJournal journal) {
+    return journal.ask("b", own -> own.members().get(0).status()).configuration().describe();
+  }
+
+  @Test
+  void a_move_survives_a_power_loss_of_any_node_at_any_time() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.add("d");
+      for (int round = 0; round < 9; round++) {
+        String source = round % 2 == 0 ? "a" : "d";
+        journal.retire(source);
+        journal.cluster.await(
+            "a second copy", LIMIT, () -> journal.onDisk("a").equals(journal.onDisk("d")));
+        journal.cluster.elapse(Duration.ofMillis(150L * round));
+        List<String> victims = each(List.of("a", "d", "abcd").get(round % 3));
+        victims.forEach(journal.cluster::losePower);
+        victims.forEach(journal.cluster::start);
+
+        journal.settle();
+        assertThat(journal.onDisk(source)).isEmpty();
+        assertThat(journal.append(source, "x")).containsOnly("x".repeat(round + 1));
+        journal.ask("b", own -> own.reinstate(source, LIMIT));
+      }
+    }
+  }
+
+  @Test
+  void placement_is_turned_on_by_a_rolling_restart_and_cannot_be_turned_off() {
+    String off = "pekko-raft.journal.replicas = all";
+    try (PlacedJournal journal = new PlacedJournal(1, off)) {
+      assertThatThrownBy(() -> journal.ask("a", own -> own.placement(LIMIT)))
+          .hasMessageContaining("pekko-raft.journal.replicas");
+      for (String id : each("abc")) {
+        journal.cluster.configure(id, PlacedJournal.settings(id, "abc", false));
+        journal.restart(id);
+        journal.append(id, id);
+        journal.cluster.elapse(Duration.ofSeconds(3));
+        assertThat(journal.health(id)).isEqualTo(RaftHealth.GOOD);
+      }
+      journal.add("d");
+      journal.retire("a");
+      journal.settle();
+      assertThat(journal.append("d", "d")).containsOnly("abcd");
+
+      journal.cluster.configure("a", PlacedJournal.settings("a", "abc", false) + off);
+      assertThatThrownBy(() -> journal.restart("a")).hasStackTraceContaining("Set a number again");
+    }
+  }
+
+  @Test
+  void mistakes_are_refused_with_their_reason() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.settle();
+      assertThatThrownBy(() -> journal.retire("x"))
+          .hasMessageContaining("The storage nodes are [a, b, c]");
+      assertThatThrownBy(() -> journal.retire("a")).hasMessageContaining("Add a node first");
+
+      journal.cluster.configure(
+          "d", PlacedJournal.settings("d", "ad", true) + "pekko-raft.journal.partitions = 2");
+      journal.cluster.start("d");
+      journal.await(now -> journal.health("d").reason().contains("partitions is 2 here"));
+      assertThat(journal.placement().nodes()).hasSize(3);
+
+      each("bc").forEach(journal.cluster::crash);
+      assertThatThrownBy(() -> journal.ask("a", own -> own.placement(Duration.ofSeconds(1))))
+          .hasCauseInstanceOf(TimeoutException.class);
+
+      journal.cluster.configure(
+          "e", PlacedJournal.settings("e", "ae", true) + "pekko-raft.journal.replicas = 1");
+      assertThatThrownBy(() -> journal.cluster.start("e"))
+          .hasStackTraceContaining("a number from 3 to 9");
+    }
+  }
+}
