@@ -148,7 +148,10 @@ final class AppProcess {
         : PekkoRaft.get(system).group(group.id).orElseThrow();
   }
 
-  boolean isAlive() {
+  /** False for a partition that is placed on other nodes. */
+boolean hosts(Group group) { return run.mix.groups.contains(group) || PekkoRaft.get(system).group(group.id).isPresent(); }
+
+boolean isAlive() {
     return !isEnding && machine.isRunning() && machine.system() == system;
   }
 

@@ -57,13 +57,13 @@ final class RestoreOperation implements Operation {
   private static boolean hasOwnSchedule(Run run) throws IOException {
     String files = run.files.scheduledBackups().toString();
     return run.mix.operations.stream().noneMatch(SecondFormationOperation.class::isInstance)
-        && run.mix.groups.stream().allMatch(group -> files.contains(group.id + "-"));
+        && run.mix.groupsAndPartitions().stream().allMatch(group -> files.contains(group.id + "-"));
   }
 
   private static List<Path> backUp(Run run) {
     List<Path> files = new ArrayList<>();
-    for (Group group : run.mix.groups) {
-      AppProcess process = run.any(run.deployment.select(Node::hasState)).process();
+    for (Group group : run.mix.groupsAndPartitions()) {
+      AppProcess process = run.any(run.deployment.select(node -> node.hasState() && node.process().hosts(group))).process();
       Path file = run.files.newPath();
       long index = process.ask(() -> process.member(group).backup(file, Duration.ofSeconds(10)));
       run.story.tell(process.node + " backs up " + group.id + " to entry " + index);

@@ -9,7 +9,10 @@ import java.util.List;
 final class Service {
   private static final long LIMIT_NANOS = Duration.ofSeconds(25).toNanos();
 
-  private final Run run;
+  /** Further time for the moves of partitions, once all else is served. */
+private static final long MOVES_NANOS = Duration.ofSeconds(60).toNanos();
+
+private final Run run;
   private long checkBegan = -1;
   private boolean isDisturbed = true;
 
@@ -28,10 +31,10 @@ final class Service {
       if (missing.isEmpty() && wrong.isEmpty()) {
         break;
       }
-      if (run.now() - checkBegan > LIMIT_NANOS) {
+      if (run.now() - checkBegan > LIMIT_NANOS + (missing.equals(PlacementWorkload.UNSETTLED) ? MOVES_NANOS : 0)) {
         run.fail(
             missing.isEmpty() ? Invariant.MEMBERS_RETURN : Invariant.SERVICE_RETURNS,
-            (missing.isEmpty() ? wrong : missing) + Membership.describe(run));
+            (missing.isEmpty() ? wrong : missing) + Membership.describe(run) + PlacementWorkload.describe(run));
       }
     }
     run.deployment.present().forEach(node -> node.store.isForeign = false);
@@ -53,8 +56,9 @@ final class Service {
     if (node.kind == Node.Kind.CLIENT || !(process.hadFullDisk || node.store.isForeign)) {
       return;
     }
-    for (Group group : run.mix.groups) {
-      RaftStatus status = process.status(group);
+    for (Group group : run.mix.groupsAndPartitions()) {
+      if (!process.hosts(group)) { continue; }
+RaftStatus status = process.status(group);
       if (node.runs(group)
           && (status.role() == RaftStatus.Role.FAILED || status.stopped() != null)) {
         run.story.tell("the operator restarts " + node + ": " + status.reason());

@@ -29,7 +29,7 @@ final class Storm {
     if (free.isEmpty()) {
       return;
     }
-    Node leader = run.deployment.leader(run.any(run.mix.groups));
+    Node leader = run.deployment.leader(run.any(run.mix.groupsAndPartitions()));
     Node victim =
         leader != null && free.contains(leader) && run.chance(0.5) ? leader : run.any(free);
     int millis = duration();
