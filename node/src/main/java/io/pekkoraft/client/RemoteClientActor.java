@@ -203,6 +203,10 @@ final class RemoteClientActor {
       sender.onPart(from, part);
     } else if (message instanceof View view) {
       group.onView(from, view);
+      if (group.abandons(view) && !from.sent.isEmpty()) {
+        group.doesNotLead(from);
+        sender.giveUpAll(from, "takes no part in the group any more");
+      }
       sender.onUnknown(from, view.unknown());
       sender.send();
     }

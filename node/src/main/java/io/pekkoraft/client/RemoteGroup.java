@@ -217,6 +217,15 @@ final class RemoteGroup {
     forgetIfLeader(contact);
   }
 
+  /**
+   * Whether the requests at a member with this view should be sent elsewhere at once. A member that
+   * was removed has a log but names no term, and would hold them for an election timeout. Only the
+   * journal's clients, which read at the leader, do so, because they can repeat any request.
+   */
+  boolean abandons(View view) {
+    return weakReads == WeakReads.AT_LEADER && view.term() == 0 && view.commitIndex() > 0;
+  }
+
   /** The process has refused a request for lack of a leader. */
   void doesNotLead(RemoteMember contact) {
     if (contact.process.equals(leader)) {
