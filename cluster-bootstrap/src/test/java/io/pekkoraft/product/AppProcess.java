@@ -149,9 +149,11 @@ final class AppProcess {
   }
 
   /** False for a partition that is placed on other nodes. */
-boolean hosts(Group group) { return run.mix.groups.contains(group) || PekkoRaft.get(system).group(group.id).isPresent(); }
+  boolean hosts(Group group) {
+    return run.mix.groups.contains(group) || PekkoRaft.get(system).group(group.id).isPresent();
+  }
 
-boolean isAlive() {
+  boolean isAlive() {
     return !isEnding && machine.isRunning() && machine.system() == system;
   }
 

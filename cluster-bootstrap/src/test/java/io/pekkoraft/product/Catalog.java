@@ -84,16 +84,22 @@ final class Catalog {
           .toList();
 
   /** The first seed whose partitions have three replicas on four nodes, and move. */
-static final long FIRST_PLACEMENT_SEED = 70_001;
+  static final long FIRST_PLACEMENT_SEED = 70_001;
 
-static final Workload.Kind PLACEMENT = new Workload.Kind("placement", 1, Group.PLACEMENT, PlacementWorkload::new);
+  static final Workload.Kind PLACEMENT =
+      new Workload.Kind("placement", 1, Group.PLACEMENT, PlacementWorkload::new);
 
-/** Seeds with placement begin and end with this, and draw one of the next list in between. */
-static final Operation RETIREMENT = new RetirementOperation();
+  /** Seeds with placement begin and end with this, and draw one of the next list in between. */
+  static final Operation RETIREMENT = new RetirementOperation();
 
-static final List<Operation> PLACEMENT_OPERATIONS = List.of(new LostDiskOperation(), new OutageOperation(), new RecoveryOperation(), new RestoreOperation());
+  static final List<Operation> PLACEMENT_OPERATIONS =
+      List.of(
+          new LostDiskOperation(),
+          new OutageOperation(),
+          new RecoveryOperation(),
+          new RestoreOperation());
 
-/**
+  /**
    * The workloads of each range of seeds, by its first seed. A range ends where the next begins.
    */
   private static final NavigableMap<Long, List<Workload.Kind>> RANGES = new TreeMap<>();
@@ -105,7 +111,10 @@ static final List<Operation> PLACEMENT_OPERATIONS = List.of(new LostDiskOperatio
     RANGES.put(FIRST_STATE_SEED, besideLedger(STATE_WORKLOADS));
     RANGES.put(DowningWorkload.FIRST_SEED, besideAll(List.of(DowningWorkload.KIND)));
     RANGES.put(FIRST_SLEEP_SEED, besideLedger(IDLE_WORKLOADS));
-    RANGES.put(FIRST_PARTITION_SEED, besideLedger(PARTITION_WORKLOADS)); RANGES.put(FIRST_PLACEMENT_SEED, besideLedger(Stream.concat(PARTITION_WORKLOADS.stream(), Stream.of(PLACEMENT)).toList()));
+    RANGES.put(FIRST_PARTITION_SEED, besideLedger(PARTITION_WORKLOADS));
+    RANGES.put(
+        FIRST_PLACEMENT_SEED,
+        besideLedger(Stream.concat(PARTITION_WORKLOADS.stream(), Stream.of(PLACEMENT)).toList()));
   }
 
   static final String LARGE_LEDGER = "large ledger";

@@ -117,7 +117,10 @@ final class Deployment {
     Node leader = null;
     long term = 0;
     for (Node node : full()) {
-      Leadership own = node.process().isAlive() && node.process().hosts(group) ? node.process().member(group).leadership() : null;
+      Leadership own =
+          node.process().isAlive() && node.process().hosts(group)
+              ? node.process().member(group).leadership()
+              : null;
       if (own != null && own.term() > term) {
         leader = node;
         term = own.term();

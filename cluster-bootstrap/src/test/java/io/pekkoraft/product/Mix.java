@@ -64,13 +64,16 @@ final class Mix {
 
   Mix(long seed) {
     this.seed = seed;
-    
+
     workloads = Catalog.workloadsOf(seed).filter(one -> draws(one.name(), one.share())).toList();
     Founders first = Founders.values()[stream("founders").nextInt(Founders.values().length)];
-founders = first == Founders.TWO_AND_A_WITNESS && hasPlacement() ? Founders.THREE_MEMBERS : first;
-Fourth drawn = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)];
-    if (hasPlacement() && drawn != Fourth.STANDBY) { drawn = Fourth.VOTER; }
-// The autopilot, which comes with a standby, would keep all groups awake.
+    founders =
+        first == Founders.TWO_AND_A_WITNESS && hasPlacement() ? Founders.THREE_MEMBERS : first;
+    Fourth drawn = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)];
+    if (hasPlacement() && drawn != Fourth.STANDBY) {
+      drawn = Fourth.VOTER;
+    }
+    // The autopilot, which comes with a standby, would keep all groups awake.
     fourth = drawn == Fourth.STANDBY && hasSleep() ? Fourth.NO_FOURTH : drawn;
     slowness = stream("load").nextInt(5) == 0 ? 1 : 2;
     hasLargeLedger = Catalog.isStateSeed(seed) && draws(Catalog.LARGE_LEDGER, 0.6);
@@ -81,7 +84,8 @@ Fourth drawn = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)]
             .toList();
     groups =
         workloads.stream()
-            .map(Workload.Kind::group).filter(group -> group != Group.JOURNAL || !hasPlacement())
+            .map(Workload.Kind::group)
+            .filter(group -> group != Group.JOURNAL || !hasPlacement())
             .flatMap(
                 group ->
                     group == Group.JOURNAL && hasPartitions()
@@ -91,8 +95,13 @@ Fourth drawn = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)]
             .sorted()
             .toList();
     faults = Catalog.FAULTS.stream().filter(one -> draws(one.name(), 0.6)).toList();
-    if (hasPlacement()) { operations.add(Catalog.RETIREMENT); addRound(Catalog.PLACEMENT_OPERATIONS); operations.add(Catalog.RETIREMENT); return; }
-for (int round = 0; round < ROUNDS; round++) {
+    if (hasPlacement()) {
+      operations.add(Catalog.RETIREMENT);
+      addRound(Catalog.PLACEMENT_OPERATIONS);
+      operations.add(Catalog.RETIREMENT);
+      return;
+    }
+    for (int round = 0; round < ROUNDS; round++) {
       addRound(Catalog.OPERATIONS);
     }
     if (hasLargeLedger && !WITHOUT.contains(Catalog.ABSENCE.name())) {
@@ -133,11 +142,17 @@ for (int round = 0; round < ROUNDS; round++) {
     return workloads.contains(Catalog.PARTITIONED_ENTITIES);
   }
 
-  boolean hasPlacement() { return workloads.contains(Catalog.PLACEMENT); }
+  boolean hasPlacement() {
+    return workloads.contains(Catalog.PLACEMENT);
+  }
 
-List<Group> groupsAndPartitions() { return hasPlacement() ? Stream.concat(groups.stream(), Group.PARTITIONS.stream()).toList() : groups; }
+  List<Group> groupsAndPartitions() {
+    return hasPlacement()
+        ? Stream.concat(groups.stream(), Group.PARTITIONS.stream()).toList()
+        : groups;
+  }
 
-boolean hasSleep() {
+  boolean hasSleep() {
     return workloads.stream().anyMatch(Catalog.IDLE_WORKLOADS::contains);
   }
 

@@ -70,8 +70,10 @@ final class NodeConfig {
     if (mix.workloads.contains(DowningWorkload.KIND)) {
       text.append(DowningWorkload.CONFIG);
     }
-    if (mix.hasPlacement()) { text.append("journal.replicas = 3\n"); }
-if (mix.hasSleep()) {
+    if (mix.hasPlacement()) {
+      text.append("journal.replicas = 3\n");
+    }
+    if (mix.hasSleep()) {
       text.append("sleep.after = %d ms\n".formatted(mix.stream("sleep").nextInt(1, 600)));
     }
     if (mix.has(Mix.Feature.FREQUENT_SNAPSHOTS)) {

@@ -29,8 +29,10 @@ final class RecoveryOperation implements Operation {
   public void perform(Run run) throws IOException {
     Node first = run.any(run.deployment.full());
     // With placement, it takes two of the four nodes to have all partitions.
-List<Node> survivors =
-        run.chance(0.5) && !run.mix.hasPlacement() ? List.of(first) : List.of(first, run.deployment.anyMemberBut(first));
+    List<Node> survivors =
+        run.chance(0.5) && !run.mix.hasPlacement()
+            ? List.of(first)
+            : List.of(first, run.deployment.anyMemberBut(first));
     recover(run, survivors, plan -> {});
   }
 

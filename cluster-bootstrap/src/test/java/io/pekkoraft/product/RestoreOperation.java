@@ -63,7 +63,9 @@ final class RestoreOperation implements Operation {
   private static List<Path> backUp(Run run) {
     List<Path> files = new ArrayList<>();
     for (Group group : run.mix.groupsAndPartitions()) {
-      AppProcess process = run.any(run.deployment.select(node -> node.hasState() && node.process().hosts(group))).process();
+      AppProcess process =
+          run.any(run.deployment.select(node -> node.hasState() && node.process().hosts(group)))
+              .process();
       Path file = run.files.newPath();
       long index = process.ask(() -> process.member(group).backup(file, Duration.ofSeconds(10)));
       run.story.tell(process.node + " backs up " + group.id + " to entry " + index);

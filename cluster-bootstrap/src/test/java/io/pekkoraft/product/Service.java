@@ -10,9 +10,9 @@ final class Service {
   private static final long LIMIT_NANOS = Duration.ofSeconds(25).toNanos();
 
   /** Further time for the moves of partitions, once all else is served. */
-private static final long MOVES_NANOS = Duration.ofSeconds(60).toNanos();
+  private static final long MOVES_NANOS = Duration.ofSeconds(60).toNanos();
 
-private final Run run;
+  private final Run run;
   private long checkBegan = -1;
   private boolean isDisturbed = true;
 
@@ -31,10 +31,13 @@ private final Run run;
       if (missing.isEmpty() && wrong.isEmpty()) {
         break;
       }
-      if (run.now() - checkBegan > LIMIT_NANOS + (missing.equals(PlacementWorkload.UNSETTLED) ? MOVES_NANOS : 0)) {
+      if (run.now() - checkBegan
+          > LIMIT_NANOS + (missing.equals(PlacementWorkload.UNSETTLED) ? MOVES_NANOS : 0)) {
         run.fail(
             missing.isEmpty() ? Invariant.MEMBERS_RETURN : Invariant.SERVICE_RETURNS,
-            (missing.isEmpty() ? wrong : missing) + Membership.describe(run) + PlacementWorkload.describe(run));
+            (missing.isEmpty() ? wrong : missing)
+                + Membership.describe(run)
+                + PlacementWorkload.describe(run));
       }
     }
     run.deployment.present().forEach(node -> node.store.isForeign = false);
@@ -57,8 +60,10 @@ private final Run run;
       return;
     }
     for (Group group : run.mix.groupsAndPartitions()) {
-      if (!process.hosts(group)) { continue; }
-RaftStatus status = process.status(group);
+      if (!process.hosts(group)) {
+        continue;
+      }
+      RaftStatus status = process.status(group);
       if (node.runs(group)
           && (status.role() == RaftStatus.Role.FAILED || status.stopped() != null)) {
         run.story.tell("the operator restarts " + node + ": " + status.reason());

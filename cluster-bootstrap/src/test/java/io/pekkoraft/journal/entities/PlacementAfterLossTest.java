@@ -14,6 +14,8 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.testkit.fullstack.Disk;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,7 +150,8 @@ class PlacementAfterLossTest {
       disk.copy().writeTo(work.resolve(id));
       directories.add(work.resolve(id).resolve("data"));
     }
-    try (LostMajority lost = LostMajority.of(directories, System.err)) {
+    PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
+    try (LostMajority lost = LostMajority.of(directories, nowhere)) {
       lost.recoverInto(recovered.resolve("data"), new Random(survivors.hashCode())::nextLong, TIME);
     }
     startWith(journal, survivors.substring(0, 1), recovered);
