@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.cluster.config.PlacementSettings;
 import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.directory.LocalDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
@@ -22,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.InternalApi;
@@ -105,7 +107,11 @@ public final class LostMajority implements AutoCloseable {
     }
     List<LostGroup> groups =
         parts.values().stream()
-            .map(ofGroup -> LostGroup.of(ofGroup, Survivor.withStoreOf(ofGroup, survivors).owner()))
+            .map(
+                ofGroup ->
+                    isPlaced(ofGroup.get(0).group().group(), parts.keySet())
+                        ? LostGroup.withBestStore(ofGroup, survivors)
+                        : LostGroup.of(ofGroup, first))
             .toList();
     if (groups.isEmpty()) {
       throw OperatorException.refused("nothing is left of any group in " + survivors.get(0).path());
@@ -117,6 +123,12 @@ public final class LostMajority implements AutoCloseable {
               + " here");
     }
     return groups;
+  }
+
+  /** Whether the group is a partition of a journal that has a placement group. */
+  private static boolean isPlaced(String group, Set<String> all) {
+    String journal = group.replaceFirst("-\\d+-of-\\d+$", "");
+    return all.contains(PlacementSettings.groupOf(journal));
   }
 
   /** What is left of each group, and what may be lost, line by line. */

@@ -53,6 +53,8 @@ final class FormationHandler implements FormationListener {
   /** Waiting is normal at first, and worth a warning later. */
   private volatile Level levelOfWaiting = Level.INFO;
 
+  private volatile boolean isReplaced;
+
   FormationHandler(
       ProcessContext here,
       MemberLifecycle lifecycle,
@@ -77,6 +79,10 @@ final class FormationHandler implements FormationListener {
     this.secondGroup =
         new SecondGroup(
             TimeAndChance.of(here.system())::monotonicNanos, here.configuration().askAgainAfter());
+  }
+
+  boolean isReplaced() {
+    return isReplaced;
   }
 
   private String group() {
@@ -225,6 +231,7 @@ final class FormationHandler implements FormationListener {
 
   @Override
   public void replaced(String reason) {
+    isReplaced = true;
     lifecycle.endRunAndFail(reason);
   }
 

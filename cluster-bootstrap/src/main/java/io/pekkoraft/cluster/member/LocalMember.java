@@ -198,6 +198,11 @@ public final class LocalMember extends MemberRequests {
     return lifecycle.state() instanceof Stopped;
   }
 
+  /** Whether it has ended because its group was recovered or restored without it. */
+  public boolean isReplaced() {
+    return handler.isReplaced();
+  }
+
   /** Whether it has failed or still has to join its group, and was not stopped on purpose. */
   public boolean isOutOfService() {
     return !lifecycle.state().isRunning() && !isStopped();

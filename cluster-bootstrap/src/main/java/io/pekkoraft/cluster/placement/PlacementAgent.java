@@ -67,13 +67,17 @@ public final class PlacementAgent {
             .toList();
   }
 
-  /** Takes rounds until the actor system ends. */
+  /** Takes rounds until the actor system ends, or the journal is recovered without this node. */
   public void start() {
     scheduler.schedule(BUSY_PAUSE, this::round);
   }
 
   private void round() {
     if (here.isEnding().getAsBoolean()) {
+      return;
+    }
+    if (member.isReplaced()) {
+      keepers.forEach(ReplicaKeeper::stopForGood);
       return;
     }
     var unused =

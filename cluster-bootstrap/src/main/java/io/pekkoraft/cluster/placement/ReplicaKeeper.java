@@ -84,6 +84,24 @@ final class ReplicaKeeper {
     }
   }
 
+  /**
+   * Stops and keeps the copy after the present step, because the journal was recovered without this
+   * node. The copy may still have a majority, and would then never find that out by itself.
+   */
+  void stopForGood() {
+    work =
+        work.thenCompose(finished -> status())
+            .thenComposeAsync(
+                own -> {
+                  LocalMember member = replica.hosted();
+                  return member == null || own.isEmpty()
+                      ? done()
+                      : stopForeign(member, own.get().group());
+                },
+                mayBlock)
+            .exceptionally(this::failed);
+  }
+
   private CompletionStage<Done> step(
       PlacementTable table, @Nullable RaftStatus own, boolean isFounding) {
     LocalMember member = replica.hosted();

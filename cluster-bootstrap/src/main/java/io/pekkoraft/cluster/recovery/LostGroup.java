@@ -44,7 +44,7 @@ public final class LostGroup {
 
   /**
    * @param parts of the survivors, at least one
-   * @param first the only process whose store can be used; see {@link Survivor#withStoreOf}
+   * @param first the only process whose store can be used
    * @throws OperatorException if the group cannot go on from any of them
    */
   public static LostGroup of(List<Part> parts, LocalNode first) {
@@ -70,6 +70,28 @@ public final class LostGroup {
             .formatted(
                 newest.group(),
                 ranked.stream().map(part -> part.id() + ": " + part.defect()).toList()));
+  }
+
+  /**
+   * Recovers a placed partition with the store that leads to the newest log. Of equally good ones,
+   * the earliest survivor's is taken.
+   *
+   * @throws OperatorException if the group cannot go on with any store
+   */
+  public static LostGroup withBestStore(List<Part> parts, List<Survivor> survivors) {
+    List<LostGroup> possible = new ArrayList<>();
+    for (Survivor survivor : survivors) {
+      if (survivor.hasStoreOf(parts)) {
+        try {
+          possible.add(of(parts, survivor.owner()));
+        } catch (OperatorException unusable) {
+          // Another store may do. If none does, the refusal is repeated below.
+        }
+      }
+    }
+    return possible.stream()
+        .reduce((one, next) -> next.best.last().compareTo(one.best.last()) > 0 ? next : one)
+        .orElseGet(() -> of(parts, survivors.get(0).owner()));
   }
 
   /**

@@ -36,7 +36,6 @@ import java.io.PrintStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +49,8 @@ import org.jspecify.annotations.Nullable;
 public final class Survivor implements AutoCloseable {
   /** In the place of an incarnation that no file says any more. */
   private static final long UNKNOWN = 0;
+
+  private static final String NO_COMMANDS = "a witness has no commands";
 
   private final Path path;
   private final DirectoryStorage files;
@@ -96,10 +97,11 @@ public final class Survivor implements AutoCloseable {
     /** Whether its log begins at a state that is in the member's own store. */
     boolean needsStore() {
       SnapshotDescriptor snapshot = state.snapshot();
-      return snapshot != null
-          && !snapshot.hasState()
-          && !owner.witness()
-          && !snapshot.configuration().isWitness(id());
+      if (snapshot == null || snapshot.hasState()) {
+        return false;
+      }
+      boolean isBeforeAdmission = snapshot.configuration().member(id()) == null;
+      return isBeforeAdmission ? !NO_COMMANDS.equals(defect) : isCommit(snapshot, id());
     }
 
     /** As it is to a process that has another store. */
@@ -247,7 +249,7 @@ public final class Survivor implements AutoCloseable {
       // A store may begin at a snapshot from before its member was admitted.
       String defect =
           owner.witness() || (isOfWitness(stored.log()) && !LeftStore.exists(path, group, own))
-              ? "a witness has no commands"
+              ? NO_COMMANDS
               : stored.whole() ? defect(state, snapshots) : "its log is damaged";
       parts.add(
           new Part(
@@ -270,32 +272,11 @@ public final class Survivor implements AutoCloseable {
     return parts;
   }
 
-  /**
-   * Chooses the survivor whose store a group goes on with. That is the first one if it votes in the
-   * group. A partition of the journal may be on other nodes, and then the newest store is taken.
-   *
-   * @param ofGroup what all survivors have of one group
-   */
-  public static Survivor withStoreOf(List<Part> ofGroup, List<Survivor> survivors) {
-    Survivor first = survivors.get(0);
-    List<Part> newestFirst =
-        ofGroup.stream()
-            .filter(part -> part.defect() == null)
-            .sorted(Comparator.comparing(Part::last).reversed())
-            .toList();
-    for (Part part : newestFirst) {
-      if (part.state().configuration().isVoter(first.owner.id())
-          && newestFirst.stream().anyMatch(first.parts::contains)) {
-        return first;
-      }
-      for (Survivor survivor : survivors) {
-        if (survivor.parts.contains(part)
-            && LeftStore.exists(survivor.path, part.group().group(), part.incarnation())) {
-          return survivor;
-        }
-      }
-    }
-    return first;
+  /** Whether this directory has the store of one of these parts. Blocks. */
+  boolean hasStoreOf(List<Part> ofGroup) {
+    return ofGroup.stream()
+        .filter(parts::contains)
+        .anyMatch(part -> LeftStore.exists(path, part.group().group(), part.incarnation()));
   }
 
   /** Such a member refuses to start, though its log is intact. */

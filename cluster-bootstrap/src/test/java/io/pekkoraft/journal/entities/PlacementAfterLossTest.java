@@ -3,14 +3,17 @@ package io.pekkoraft.journal.entities;
 import static io.pekkoraft.journal.entities.PlacedJournal.CLIENT;
 import static io.pekkoraft.journal.entities.PlacedJournal.each;
 import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.LostMajority;
+import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.placement.PlacementTable;
 import io.pekkoraft.cluster.placement.PlacementTable.Replicas;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.file.StoreDirectories;
 import io.pekkoraft.testkit.fullstack.Disk;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
@@ -24,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(QuietLog.class)
 class PlacementAfterLossTest {
   private static final Instant TIME = Instant.parse("2026-01-01T00:00:00Z");
+
+  /** An event whose log entries are damaged before a recovery. */
+  private static final String DAMAGED = "damaged-event";
 
   @TempDir Path files;
 
@@ -140,6 +147,60 @@ class PlacementAfterLossTest {
     }
   }
 
+  @Test
+  void recovering_without_placement_uses_the_first_store_beside_a_damaged_log() throws IOException {
+    recoverWithDamagedLog("all", "ab");
+  }
+
+  @Test
+  void recovering_with_placement_uses_the_newest_store_beside_a_damaged_log() throws IOException {
+    recoverWithDamagedLog("3", "ba");
+  }
+
+  private void recoverWithDamagedLog(String replicas, String survivors) throws IOException {
+    try (PlacedJournal journal =
+        new PlacedJournal(1, "pekko-raft.journal.replicas = " + replicas)) {
+      journal.append("b", "1");
+      journal.commit("ab");
+      journal.cluster.crash("b");
+      journal.append("a", DAMAGED);
+      journal.commit("a");
+      List.of(DAMAGED, "3", "4").forEach(event -> journal.append("a", event));
+      each("ac").forEach(journal.cluster::crash);
+
+      recover(journal, survivors, files);
+      assertThat(journal.append(survivors.substring(0, 1), "5")).containsOnly("1" + DAMAGED + "5");
+    }
+  }
+
+  @Test
+  void recovering_stops_the_copies_of_nodes_that_still_run() throws IOException {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append("a", "1");
+      journal.add("def");
+      journal.retire("abc");
+      journal.settle();
+      List<LocalMember> old =
+          each("de").stream().map(id -> (LocalMember) journal.member(id, "journal")).toList();
+      each("abcf").forEach(journal.cluster::crash);
+
+      recover(journal, "af", files);
+      journal.cluster.elapse(Duration.ofSeconds(15));
+      assertThat(old).allMatch(LocalMember::isStopped);
+      assertThat(each("de")).flatMap(journal::onDisk).containsExactly("journal", "journal");
+      assertThat(journal.append("a", "2")).containsOnly("12");
+    }
+  }
+
+  private static void damageMarkedEntries(Path data) throws IOException {
+    try (Stream<Path> log = Files.walk(data.resolve(StoreDirectories.JOURNAL))) {
+      for (Path file : log.filter(Files::isRegularFile).toList()) {
+        String bytes = Files.readString(file, ISO_8859_1);
+        Files.writeString(file, bytes.replace(DAMAGED, "?".repeat(DAMAGED.length())), ISO_8859_1);
+      }
+    }
+  }
+
   private static void recover(PlacedJournal journal, String survivors, Path work)
       throws IOException {
     Path recovered = Files.createDirectories(work.resolve("recovered"));
@@ -148,6 +209,7 @@ class PlacementAfterLossTest {
       Disk disk = journal.cluster.machine(id).disk();
       disk.settle();
       disk.copy().writeTo(work.resolve(id));
+      damageMarkedEntries(work.resolve(id).resolve("data"));
       directories.add(work.resolve(id).resolve("data"));
     }
     PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
