@@ -88,12 +88,14 @@ class PlacementAfterLossTest {
       journal.settle();
       each("bc").forEach(journal.cluster::crash);
       journal.cluster.elapse(Duration.ofSeconds(2));
-      long epoch = journal.member("a", "journal").epoch();
+      LocalMember member = (LocalMember) journal.member("a", "journal");
+      long epoch = member.epoch();
       overwrite(
           journal,
           Map.of("journal", new Replicas(epoch, each("def").stream().map(NodeId::of).toList())));
       journal.cluster.elapse(Duration.ofSeconds(8));
       assertThat(journal.onDisk("a")).containsExactly("journal");
+      assertThat(member.isStopped()).as("a deletion has begun").isFalse();
 
       each("bc").forEach(journal.cluster::start);
       assertThat(journal.settle().replicas()).containsValue(each("abc"));
