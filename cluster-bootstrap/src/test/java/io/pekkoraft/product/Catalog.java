@@ -83,6 +83,13 @@ final class Catalog {
                   .filter(kind -> !kind.name().equals("entities")))
           .toList();
 
+  /** The first seed whose processes spread the leaders of the ledger and the idle groups. */
+  static final long FIRST_SPREAD_SEED = 80_001;
+
+  /** It makes no requests. {@link IdleGroups} checks its result. */
+  static final Workload.Kind SPREADING =
+      new Workload.Kind("spreading", 1, Group.LEDGER, run -> process -> {});
+
   /**
    * The workloads of each range of seeds, by its first seed. A range ends where the next begins.
    */
@@ -96,6 +103,9 @@ final class Catalog {
     RANGES.put(DowningWorkload.FIRST_SEED, besideAll(List.of(DowningWorkload.KIND)));
     RANGES.put(FIRST_SLEEP_SEED, besideLedger(IDLE_WORKLOADS));
     RANGES.put(FIRST_PARTITION_SEED, besideLedger(PARTITION_WORKLOADS));
+    RANGES.put(
+        FIRST_SPREAD_SEED,
+        besideLedger(Stream.concat(IDLE_WORKLOADS.stream(), Stream.of(SPREADING)).toList()));
   }
 
   static final String LARGE_LEDGER = "large ledger";

@@ -5,6 +5,8 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,17 +15,22 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks between the rounds what the groups of the {@link IdleWorkload}s do without requests. All
- * limits are far below the 25 s after which a sleeping group wakes by itself.
+ * Checks between the rounds what the groups of the {@link IdleWorkload}s do without requests. The
+ * limits on sleep are far below the 25 s after which a sleeping group wakes by itself.
  */
 final class IdleGroups {
   static final String FAULT_IN_SLEEP = "a fault at a sleeping member";
   static final String LEADER_LOST = "a sleeping leader is lost";
+  static final String UNEVEN_LEADERS = "the leaders have to spread";
 
   private static final int LIMIT_MILLIS = 6_000;
   private static final int STEP_MILLIS = 50;
+
+  /** After failed transfers, a process is offered nothing for up to 64 s. */
+  private static final int SPREAD_LIMIT_MILLIS = 64_000 + LIMIT_MILLIS;
 
   private static final List<Fault> LOSSES =
       List.of(
@@ -98,6 +105,9 @@ final class IdleGroups {
       return;
     }
     isChecking = true;
+    if (run.mix.hasSpreading()) {
+      awaitEvenLeaders();
+    }
     awaitSleep();
     run.elapse(run.random.nextInt(1_000));
     all().forEach(this::requireServiceWithoutElection);
@@ -108,6 +118,34 @@ final class IdleGroups {
     await(Invariant.TIMERS_FIRE, IdleWorkload::haveTimersFired);
     awaitSleep();
     isChecking = false;
+  }
+
+  /** Even leaders rest, so no transfer may change a term during the checks that follow. */
+  private void awaitEvenLeaders() {
+    if (!isEven(leaderships())) {
+      run.story.count(UNEVEN_LEADERS);
+    }
+    for (int waited = 0; !isEven(leaderships()); waited += STEP_MILLIS) {
+      if (waited > SPREAD_LIMIT_MILLIS) {
+        run.fail(
+            Invariant.LEADERS_SPREAD,
+            "the voters lead " + leaderships() + Membership.describe(run));
+      }
+      run.elapse(STEP_MILLIS);
+    }
+  }
+
+  private List<Integer> leaderships() {
+    List<@Nullable Node> leaders = new ArrayList<>();
+    run.mix.groups.forEach(group -> leaders.add(run.deployment.leader(group)));
+    return run.deployment.full().stream()
+        .map(node -> Collections.frequency(leaders, node))
+        .toList();
+  }
+
+  private boolean isEven(List<Integer> counts) {
+    return counts.stream().mapToInt(count -> count).sum() == run.mix.groups.size()
+        && Collections.max(counts) - Collections.min(counts) <= 1;
   }
 
   private void requireServiceWithoutElection(IdleWorkload one) {

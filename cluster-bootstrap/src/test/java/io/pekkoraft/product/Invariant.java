@@ -38,6 +38,7 @@ enum Invariant {
   TIMERS_FIRE("a timer fires without a request"),
   IDLE_GROUPS_SLEEP("an idle group falls asleep"),
   WAKES_AT_ONCE("a sleeping group serves without an election"),
+  LEADERS_SPREAD("the leaders spread evenly"),
   NOBODY_STARVES("nobody starves"),
   MEMBERS_RETURN("the intended members return"),
   SERVICE_RETURNS("service returns");

@@ -133,6 +133,10 @@ final class Mix {
     return workloads.stream().anyMatch(Catalog.IDLE_WORKLOADS::contains);
   }
 
+  boolean hasSpreading() {
+    return workloads.contains(Catalog.SPREADING);
+  }
+
   boolean hasAutopilot() {
     return fourth == Fourth.STANDBY;
   }

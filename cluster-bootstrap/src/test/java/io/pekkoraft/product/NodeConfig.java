@@ -73,6 +73,9 @@ final class NodeConfig {
     if (mix.hasSleep()) {
       text.append("sleep.after = %d ms\n".formatted(mix.stream("sleep").nextInt(1, 600)));
     }
+    if (mix.hasSpreading()) {
+      text.append("spread-leaders { enabled = on, steady-for = 1 s }\n");
+    }
     if (mix.has(Mix.Feature.FREQUENT_SNAPSHOTS)) {
       text.append("snapshots.every-entries = 60\n");
     }

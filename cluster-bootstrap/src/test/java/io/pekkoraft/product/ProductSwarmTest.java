@@ -85,6 +85,14 @@ class ProductSwarmTest {
 
   @Test
   @Tag("sweep")
+  void spreading_leaders_keeps_all_promises() throws Exception {
+    Sweep sweep = Sweep.of(Catalog.FIRST_SPREAD_SEED, 1, THREADS, false);
+    sweep.requirePassed();
+    assertThat(sweep.counts()).containsKey(IdleGroups.UNEVEN_LEADERS);
+  }
+
+  @Test
+  @Tag("sweep")
   void a_journal_with_partitions_keeps_all_promises() throws Exception {
     Sweep sweep = Sweep.of(Catalog.FIRST_PARTITION_SEED, 1, THREADS, false);
     sweep.requirePassed();
