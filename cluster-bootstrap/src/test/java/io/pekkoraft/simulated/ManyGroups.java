@@ -55,11 +55,14 @@ final class ManyGroups implements AutoCloseable {
    */
   ManyGroups(int count, String config, Consumer<ActorSystem<?>> first) {
     names = IntStream.range(0, count).mapToObj(i -> "g" + i).toList();
+    String all =
+        "include classpath(\"pekko-raft-application.conf\")\npekko-raft.sleep.after = 1 s\n"
+            + config;
     cluster =
         ApplicationTestKit.of(first.andThen(this::startGroups))
-            .config(
-                "include classpath(\"pekko-raft-application.conf\")\npekko-raft.sleep.after = 1 s\n"
-                    + config)
+            .config("a", all)
+            .config("b", all)
+            .config("c", all)
             .start();
     awaitLeaders();
   }

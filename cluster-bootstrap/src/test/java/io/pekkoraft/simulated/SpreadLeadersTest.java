@@ -162,6 +162,22 @@ class SpreadLeadersTest {
   }
 
   @Test
+  void a_witness_is_offered_nothing() {
+    start(
+        ON
+            + """
+            pekko-raft.node.members = [
+              { id = a, host = a, port = 2551 }
+              { id = b, host = b, port = 2551 }
+              { id = c, host = c, port = 2551, witness = true }
+            ]
+            """);
+    cluster.elapse(LONG_ENOUGH);
+    assertThat(groups.counts()).containsExactly(3, 3, 0);
+    assertThat(transfers).isEqualTo(3);
+  }
+
+  @Test
   void a_learner_is_offered_nothing() {
     start(ON);
     for (String group : groups.names) {
@@ -192,6 +208,26 @@ class SpreadLeadersTest {
     cluster.hold(PeerMessage.TimeoutNow.class);
     cluster.elapse(Duration.ofSeconds(50));
     assertThat(transfers).isBetween(2, 6);
+  }
+
+  @Test
+  void a_process_that_keeps_losing_its_new_leaderships_gets_them_ever_more_rarely() {
+    start(ON);
+    cluster.crash("b");
+    for (int pauseSeconds : List.of(8, 16)) {
+      awaitCounts(3, 0, 3);
+      groups.handOver("c", "a");
+      cluster.elapse(Duration.ofSeconds(pauseSeconds - 1));
+      assertThat(groups.ledBy("c")).isEmpty();
+    }
+    awaitCounts(3, 0, 3);
+
+    // Once it has kept them, the next pause is short again.
+    cluster.elapse(LONG_ENOUGH);
+    for (int i = 0; i < 2; i++) {
+      groups.handOver("c", "a");
+      cluster.await("c leads again", LONG_ENOUGH, () -> groups.ledBy("c").size() == 3);
+    }
   }
 
   @Test

@@ -10,12 +10,14 @@ import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +61,9 @@ public final class LeaderSpreader implements Extension {
     final Set<SpreadRule.Target> guessed = new HashSet<>();
   }
 
+  /** A transfer that succeeded less than {@code steady-for} ago. */
+  private record Handover(String group, NodeId to, long atNanos) {}
+
   private final ActorSystem<?> system;
   private final SpreadSettings settings;
   private final TimeAndChance time;
@@ -71,6 +76,7 @@ public final class LeaderSpreader implements Extension {
 
   private final Map<NodeId, Long> pausedUntilNanos = new HashMap<>();
   private final Map<NodeId, Integer> failures = new HashMap<>();
+  private final Queue<Handover> recent = new ArrayDeque<>();
   private long surveyedNanos;
   private long leaderChangedNanos;
   private boolean mayHaveWork;
@@ -107,7 +113,8 @@ public final class LeaderSpreader implements Extension {
       ActorRef<NodeCommand> actor,
       CompletionStage<?> ended) {
     Pool pool = isPartition ? partitions : applicationGroups;
-    SpreadMember member = new SpreadMember(group, self, actor, this::leaderReplaced);
+    SpreadMember member =
+        new SpreadMember(group, self, actor, former -> leaderReplaced(group, former));
     pool.members.put(group, member);
     var unused = ended.thenRun(() -> remove(pool, group, member));
     if (!isScheduled) {
@@ -126,7 +133,7 @@ public final class LeaderSpreader implements Extension {
   }
 
   /** A process that gives up or loses a leadership may be shutting down, or in trouble. */
-  private synchronized void leaderReplaced(NodeId former) {
+  private synchronized void leaderReplaced(String group, NodeId former) {
     long now = time.monotonicNanos();
     Duration period = settings.steadyFor().plus(settings.interval());
     if (now - leaderChangedNanos > RESTING_PERIODS * period.toNanos()) {
@@ -134,6 +141,32 @@ public final class LeaderSpreader implements Extension {
     }
     leaderChangedNanos = now;
     pause(former, settings.steadyFor());
+    forgetOldHandovers(now);
+    // Spreading never moves a leadership that is this new, so the process could not keep it.
+    if (recent.stream().anyMatch(one -> one.group().equals(group) && one.to().equals(former))) {
+      backOff(group, former, "did not keep the leadership");
+    }
+  }
+
+  /** The failures of a process are forgotten when it has kept all that it was handed. */
+  private void forgetOldHandovers(long now) {
+    while (!recent.isEmpty()
+        && now - recent.element().atNanos() >= settings.steadyFor().toNanos()) {
+      NodeId to = recent.remove().to();
+      if (recent.stream().noneMatch(one -> one.to().equals(to))) {
+        failures.remove(to);
+      }
+    }
+  }
+
+  private void backOff(String group, NodeId target, String why) {
+    recent.removeIf(one -> one.to().equals(target)); // losing many at once is one failure
+    int doublings = Math.min(failures.merge(target, 1, Integer::sum), MOST_DOUBLINGS);
+    Duration length = settings.steadyFor().multipliedBy(1L << doublings);
+    pause(target, length);
+    log(
+        group,
+        "%s %s, and is offered none for %s".formatted(target, why, StatusTexts.duration(length)));
   }
 
   private void pause(NodeId target, Duration length) {
@@ -145,6 +178,7 @@ public final class LeaderSpreader implements Extension {
 
   private synchronized void tick() {
     long now = time.monotonicNanos();
+    forgetOldHandovers(now);
     if (mayHaveWork && !isTransferring) {
       pausedUntilNanos.values().removeIf(until -> now - until >= 0);
       mayHaveWork = beginMove(partitions) || beginMove(applicationGroups);
@@ -203,23 +237,19 @@ public final class LeaderSpreader implements Extension {
     isTransferring = false;
     NodeId to = move.target().node();
     if (outcome instanceof TransferOutcome.Transferred done && done.leader().equals(to)) {
-      failures.remove(to);
+      recent.add(new Handover(move.group(), to, time.monotonicNanos()));
       if (move.isGuess()) {
         pool.guessed.add(move.target());
       }
-      log(move, "handed the leadership to " + to + " to spread the leaders");
+      log(move.group(), "handed the leadership to " + to + " to spread the leaders");
     } else if (outcome.mayBeDone()) {
-      int doublings = Math.min(failures.merge(to, 1, Integer::sum), MOST_DOUBLINGS);
-      Duration length = settings.steadyFor().multipliedBy(1L << doublings);
-      pause(to, length);
-      log(
-          move,
-          "%s did not take the leadership, and is offered none for %s: %s"
-              .formatted(to, StatusTexts.duration(length), outcome));
+      backOff(move.group(), to, "did not take the leadership (" + outcome + ")");
+    } else {
+      LOG.debug("{}: no transfer to {} was begun: {}", move.group(), to, outcome);
     }
   }
 
-  private void log(SpreadRule.Move move, String what) {
-    GroupLogs.of(system).log(LOG, Level.INFO, move.group(), move.group() + ": " + what);
+  private void log(String group, String what) {
+    GroupLogs.of(system).log(LOG, Level.INFO, group, group + ": " + what);
   }
 }
