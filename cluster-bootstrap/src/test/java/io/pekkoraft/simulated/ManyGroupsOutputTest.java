@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.bootstrap.page.StatusPage;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -18,6 +19,9 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
@@ -60,10 +64,27 @@ class ManyGroupsOutputTest {
   }
 
   @Test
-  void ten_groups_log_everything() {
-    assertThat(logOf(10, ""))
-        .isNotEmpty()
-        .hasSameSizeAs(logOf(10, "pekko-raft.max-logged-groups = off"));
+  void all_groups_log_everything_by_default() {
+    assertThat(logOf(12, "")).isNotEmpty().noneMatch(line -> line.contains("max-logged-groups"));
+  }
+
+  @Test
+  void a_page_that_follows_the_groups_shows_those_of_the_library_too() {
+    String config =
+        """
+        include classpath("pekko-raft-journal.conf")
+        pekko-raft.coordination.start = at-once
+        """;
+    try (ManyGroups groups = new ManyGroups(1, config, system -> {})) {
+      HttpResponse page =
+          groups.ask(
+              "a",
+              system ->
+                  StatusPage.of(system, PekkoRaft.get(system)::groupNames)
+                      .handle(HttpRequest.create("/?groups")));
+      assertThat(((HttpEntity.Strict) page.entity()).getData().utf8String())
+          .contains("\"name\":\"g0\"", "\"name\":\"journal\"", "\"name\":\"coordination\"");
+    }
   }
 
   @Test

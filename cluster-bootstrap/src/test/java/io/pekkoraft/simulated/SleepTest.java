@@ -91,6 +91,7 @@ class SleepTest extends SleepFixture {
       strings = {
         "pekko-raft.sleep.after = off",
         "pekko-raft.sleep.except = [counts]",
+        "pekko-raft.sleep.except = [\"cou*\"]",
         "pekko-raft.lane.enabled = off",
         "pekko-raft.autopilot.replace-after = 10 s"
       })

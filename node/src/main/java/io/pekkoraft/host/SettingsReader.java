@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.observe.GroupLogs;
+import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.SnapshotSettings;
 import io.pekkoraft.rules.AutopilotSettings;
@@ -65,7 +66,7 @@ public final class SettingsReader {
       throw new ConfigException.BadValue(
           full.getValue(key).origin(), key, "must be positive, or off");
     }
-    boolean isExcepted = full.getStringList(PREFIX + "sleep.except").contains(group);
+    boolean isExcepted = GroupNames.matches(full.getStringList(PREFIX + "sleep.except"), group);
     return after == null || isExcepted ? 0 : after.toNanos();
   }
 

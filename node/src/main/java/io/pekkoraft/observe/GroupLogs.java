@@ -27,7 +27,7 @@ import org.slf4j.event.Level;
  * Keeps the log readable when the same thing happens to many groups at once. In each period, the
  * first few groups log as usual. The lines of the others are lowered to DEBUG, and one line counts
  * them at the end of the period. Each level has its own limit, so routine lines never hide an
- * error. Safe to use from any thread.
+ * error. A line with a stack trace is never lowered. Safe to use from any thread.
  */
 public final class GroupLogs implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger("io.pekkoraft.node");
@@ -98,7 +98,7 @@ public final class GroupLogs implements Extension {
   public void log(
       Logger logger, Level level, String group, String line, @Nullable Throwable cause) {
     logger
-        .atLevel(admits(level, group, line) ? level : Level.DEBUG)
+        .atLevel(cause != null || admits(level, group, line) ? level : Level.DEBUG)
         .setCause(cause)
         .log("{}", line);
   }

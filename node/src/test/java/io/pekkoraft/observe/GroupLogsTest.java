@@ -37,6 +37,15 @@ class GroupLogsTest {
   }
 
   @Test
+  void a_line_with_a_stack_trace_is_never_lowered() {
+    logs.log(logger, Level.ERROR, "a", "one");
+    logs.log(logger, Level.ERROR, "b", "two", new IllegalStateException("broken"));
+
+    assertThat(written.list).map(Object::toString).containsExactly("[ERROR] one", "[ERROR] two");
+    assertThat(written.list.get(1).getThrowableProxy().getMessage()).isEqualTo("broken");
+  }
+
+  @Test
   void lines_beyond_the_limit_of_their_level_are_lowered_and_counted_until_the_period_ends() {
     logs.log(logger, Level.INFO, "a", "one");
     logs.log(logger, Level.INFO, "b", "two");

@@ -2,6 +2,8 @@ package io.pekkoraft.bootstrap.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.server.health.ServerFacts;
 import io.pekkoraft.server.json.Json;
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -59,13 +62,26 @@ public final class StatusPage {
   }
 
   /**
-   * Creates a page for groups that come and go.
+   * Creates a page for groups that come and go. It also shows the groups of the replicated journal,
+   * and the coordination group if that runs in this process.
    *
    * @param groups is asked each time the page refreshes, and must not block. An example is {@code
    *     PekkoRaft.get(system)::groupNames}
    */
   public static StatusPage of(ActorSystem<?> system, Supplier<List<String>> groups) {
-    return new StatusPage(new GroupsView(system, groups, null));
+    return new StatusPage(
+        new GroupsView(system, () -> withSystemGroups(system, groups.get()), null));
+  }
+
+  private static List<String> withSystemGroups(ActorSystem<?> system, List<String> groups) {
+    List<String> all = new ArrayList<>(groups);
+    JournalGroup.ifEnabled(system)
+        .ifPresent(journal -> journal.partitions().forEach(one -> all.add(one.name())));
+    String coordination = system.settings().config().getString("pekko-raft.coordination.group");
+    if (PekkoRaft.get(system).group(coordination).isPresent()) {
+      all.add(coordination);
+    }
+    return all;
   }
 
   private static Supplier<List<String>> fixed(List<String> groups) {
