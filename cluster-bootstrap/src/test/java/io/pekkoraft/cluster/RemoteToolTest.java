@@ -53,6 +53,20 @@ class RemoteToolTest {
     return raft("127.0.0.1:" + systems.port(id), words);
   }
 
+  /**
+   * Asks process a until the output has the text. On a busy machine, an answer can miss the
+   * timeout, and a member that was held up for two seconds is not healthy.
+   */
+  private static Said awaitText(String text, Systems systems, String... words) {
+    long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+    Said said;
+    do {
+      said = raft(systems, "a", words);
+    } while (!said.text().contains(text) && System.nanoTime() - end < 0);
+    assertThat(said.text()).contains(text);
+    return said;
+  }
+
   private static void assertDone(String text, Said said) {
     assertThat(said.text()).contains(text);
     assertThat(said.code()).as(said.text()).isZero();
@@ -102,23 +116,23 @@ class RemoteToolTest {
     try (Systems systems = new Systems(temp, "a")) {
       PekkoRaft raft = PekkoRaft.get(systems.start("a", USUAL));
       List<RaftMember> members =
-          IntStream.range(0, 24).mapToObj(i -> raft.start("g" + i, new Counter())).toList();
+          IntStream.range(0, 60).mapToObj(i -> raft.start("g" + i, new Counter())).toList();
       members.forEach(member -> Systems.count(member, "first"));
-      assertThat(raft(systems, "a", "groups"))
-          .isEqualTo(new Said(0, "24 groups: 24 healthy\na leads 24\n"));
-      assertThat(raft(systems, "a", "why").text()).contains(" and 14 more. raft groups shows");
+      assertThat(awaitText("60 healthy", systems, "groups"))
+          .isEqualTo(new Said(0, "60 groups: 60 healthy\na leads 60\n"));
+      awaitText(" and 50 more. raft groups shows", systems, "why");
 
       members
-          .subList(12, 24)
+          .subList(48, 60)
           .forEach(member -> member.stop(Duration.ofSeconds(20)).toCompletableFuture().join());
-      Said troubled = raft(systems, "a", "groups");
+      Said troubled = awaitText("48 healthy", systems, "groups");
       assertThat(troubled.code()).isEqualTo(1);
       assertThat(troubled.text())
-          .startsWith("24 groups: 12 stopped, 12 healthy\na leads 12\n  g12  stopped")
+          .startsWith("60 groups: 12 stopped, 48 healthy\na leads 48\n  g48  stopped")
           .endsWith("and 2 more; --all lists every group\n");
-      assertThat(raft(systems, "a", "groups", "--all").text()).hasLineCount(26);
-      assertThat(raft(systems, "a", "groups", "--json").text())
-          .contains("\"leaders\":{\"a\":12}", "\"name\":\"g0\"");
+      assertThat(awaitText("48 healthy", systems, "groups", "--all").text()).hasLineCount(62);
+      assertThat(awaitText("\"leaders\":{\"a\":48}", systems, "groups", "--json").text())
+          .contains("\"name\":\"g0\"");
     }
   }
 
