@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Members of the previous release are upgraded one by one, while they and a client of each version
  * write, count, lock and watch ({@link UpgradedApplication}). Each version leads the other one for
  * a while. The log is short, so a member that returns needs a snapshot from the other version.
+ *
+ * <p>A second test upgrades an idle group ({@link IdleApplication}) to members that have sleep on.
  */
 @Tag("slow")
 class UpgradeIT {
@@ -45,6 +48,18 @@ class UpgradeIT {
 
   /** Of each process, between two steps. Together they fill the retained log. */
   private static final int ROUNDS = 10;
+
+  private static final String PRESENT = System.getProperty("java.class.path");
+
+  // The fields of a status report of IdleApplication.
+  private static final int LEADS = 0;
+  private static final int READY = 1;
+  private static final int ASLEEP = 2;
+
+  /** The directory and the class path of the previous release. */
+  private static String release = "";
+
+  private static String previous = "";
 
   /** Kept after a failure, with the logs of the processes. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -59,6 +74,9 @@ class UpgradeIT {
   private final List<Report> rounds = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
 
+  private Class<?> application = UpgradedApplication.class;
+  private int writes;
+
   private record Running(ChildProcess process, List<Report> reports) {
     List<Report> said(String kind) {
       return reports.stream().filter(report -> report.kind().equals(kind)).toList();
@@ -70,6 +88,12 @@ class UpgradeIT {
     }
   }
 
+  @BeforeAll
+  static void buildPreviousRelease(@TempDir Path built) throws Exception {
+    release = built.toString();
+    previous = Release.build(PREVIOUS, built);
+  }
+
   @AfterEach
   void endAll() {
     running.values().forEach(one -> one.process().end());
@@ -78,18 +102,16 @@ class UpgradeIT {
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES) // about a minute, unless the machine is busy
   void members_are_upgraded_one_by_one_and_nothing_is_lost() throws Exception {
-    String previous = Release.build(PREVIOUS, directory.resolve(PREVIOUS));
-    String present = System.getProperty("java.class.path");
     for (String id : ALL) {
-      start(id, id.equals("new-client") ? present : previous);
+      start(id, id.equals("new-client") ? PRESENT : previous);
     }
     letLead("b");
-    restart("a", present);
+    restart("a", PRESENT);
     letLead("a");
-    restart("b", present);
+    restart("b", PRESENT);
     restart("c", previous);
     letLead("c");
-    restart("c", present);
+    restart("c", PRESENT);
     int newest = new Structures().newestVersion();
     for (String id : MEMBERS) {
       await(id + " uses the newest version", () -> process(id).lastStatusHas(1, newest));
@@ -112,6 +134,86 @@ class UpgradeIT {
           .as("the log of %s", id)
           .noneMatch(line -> line.contains("is dropped") || line.contains("cannot be read"));
     }
+  }
+
+  @Test
+  void an_idle_group_sleeps_only_while_no_old_member_runs() throws Exception {
+    application = IdleApplication.class;
+    start("a", PRESENT);
+    start("b", PRESENT);
+    start("c", previous);
+    requireAwakeUnder("c");
+    requireAwakeUnder("a");
+
+    kill("c");
+    start("c", PRESENT);
+    awaitAll("sleep", ASLEEP);
+    write("c");
+    board.change(() -> running.values().forEach(one -> one.reports().clear()));
+    awaitAll("sleep again", ASLEEP);
+    await(
+        "a leads in its sleep",
+        () -> process("a").lastStatusHas(LEADS, true) && process("a").lastStatusHas(ASLEEP, true));
+
+    MEMBERS.forEach(id -> process(id).process().tell("leader any"));
+    kill("a");
+    // Followers that nothing wakes would sleep for 35 s.
+    assertThat(board.await(this::hasLeader, Duration.ofSeconds(20)))
+        .as("a leader is elected without a request; logs in %s", directory)
+        .isTrue();
+    write("b");
+    awaitAll("sleep without a", ASLEEP);
+
+    // The others remember that a could sleep, so it may get wake-ups that it cannot read.
+    start("a", previous);
+    requireAwakeUnder("b");
+    write("a");
+  }
+
+  private boolean hasLeader() {
+    return running.values().stream().anyMatch(one -> one.lastStatusHas(LEADS, true));
+  }
+
+  /** Nobody falls asleep during 40 status reports, which take ten times {@code sleep.after}. */
+  private void requireAwakeUnder(String leader) throws InterruptedException {
+    awaitAll("are ready", READY);
+    MEMBERS.forEach(id -> process(id).process().tell("leader " + leader));
+    await(leader + " leads", () -> process(leader).lastStatusHas(LEADS, true));
+    write(leader);
+    board.change(() -> running.values().forEach(one -> one.reports().clear()));
+    await("the group has been idle", () -> process(leader).said("status").size() >= 40);
+    awaitAll("are still ready", READY);
+    board.change(
+        () ->
+            assertThat(MEMBERS)
+                .as("the members stay awake")
+                .allMatch(
+                    id ->
+                        process(id).said("sleeps").isEmpty()
+                            && process(id).lastStatusHas(ASLEEP, false)));
+  }
+
+  private void awaitAll(String what, int field) throws InterruptedException {
+    await(
+        "all " + what,
+        () -> running.values().stream().allMatch(one -> one.lastStatusHas(field, true)));
+  }
+
+  private void write(String id) throws InterruptedException {
+    writes++;
+    String answer = "wrote-" + writes;
+    process(id).process().tell("write " + writes);
+    await(id + " writes", () -> !process(id).said(answer).isEmpty());
+    board.change(
+        () ->
+            assertThat(process(id).said(answer).get(0).number(0))
+                .as("the writes that are kept")
+                .isEqualTo(writes));
+  }
+
+  private void kill(String id) {
+    process(id).process().end();
+    running.remove(id);
   }
 
   /** Each addition took effect once, and the lock had one holder at a time. */
@@ -170,20 +272,21 @@ class UpgradeIT {
   }
 
   private void start(String id, String classPath) throws IOException, InterruptedException {
-    Path file = Files.writeString(directory.resolve(id + ".conf"), configuration(id));
+    boolean maySleep = application == IdleApplication.class && classPath.equals(PRESENT);
+    String sleep = maySleep ? "pekko-raft.sleep.after = 200 ms" : "";
+    Path file = Files.writeString(directory.resolve(id + ".conf"), configuration(id) + sleep);
     List<Report> reports = new ArrayList<>();
     ChildProcess process =
         ChildProcess.start(
             List.of(),
             Stream.concat(MemberProcesses.SHORT_LIVED.stream(), Stream.of("-cp", classPath))
                 .toList(),
-            UpgradedApplication.class,
+            application,
             List.of(id, file.toString()),
             log(id),
             report -> board.change(() -> note(id, report, reports)));
     running.put(id, new Running(process, reports));
     await(id + " starts", () -> !process(id).said("code").isEmpty());
-    String release = directory.resolve(PREVIOUS).toString();
     board.change(
         () ->
             assertThat(Path.of(URI.create(reports.get(0).text(0))).startsWith(release))
