@@ -22,16 +22,18 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * A member of {@link UpgradeIT} that makes no requests of its own. Its status reports say whether
- * it leads, is ready, and sleeps. It runs on the previous release too, so it may call only that
- * API.
+ * it leads, is ready, and sleeps, and how many of six further groups its process leads. It runs on
+ * the previous release too, so it may call only that API.
  *
  * <p>Its input has the commands {@code write NUMBER}, {@code leader ID} and {@code leader any}.
  */
@@ -84,8 +86,13 @@ final class IdleApplication implements NodeObserver {
 
   private void run(String id, ActorSystem<?> system) throws InterruptedException {
     new Thread(this::readCommands).start();
-    NodeObservers.add(system, (group, self) -> this);
+    NodeObservers.add(
+        system, (group, self) -> group.group().equals("idle") ? this : new NodeObserver() {});
     RaftGroup member = PekkoRaft.get(system).start("idle", new Numbers());
+    List<RaftGroup> further =
+        IntStream.range(0, 6)
+            .<RaftGroup>mapToObj(i -> PekkoRaft.get(system).start("further-" + i, new Numbers()))
+            .toList();
     String wantedLeader = "any";
     while (true) {
       String command = commands.poll(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -96,7 +103,8 @@ final class IdleApplication implements NodeObserver {
       }
       RaftStatus status = member.status().toCompletableFuture().join();
       boolean leads = status.role() == RaftStatus.Role.LEADER;
-      Report.say("status", leads, RaftHealth.of(status).ready(), asleep);
+      long led = further.stream().filter(group -> group.leadership() != null).count();
+      Report.say("status", leads, RaftHealth.of(status).ready(), asleep, led);
       if (leads && !wantedLeader.equals("any") && !wantedLeader.equals(id)) {
         member.transferLeadership(NodeId.of(wantedLeader), TIMEOUT).toCompletableFuture().join();
       }

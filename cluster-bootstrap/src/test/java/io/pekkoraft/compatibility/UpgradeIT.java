@@ -37,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
  * write, count, lock and watch ({@link UpgradedApplication}). Each version leads the other one for
  * a while. The log is short, so a member that returns needs a snapshot from the other version.
  *
- * <p>A second test upgrades an idle group ({@link IdleApplication}) to members that have sleep on.
+ * <p>A second test upgrades an idle group ({@link IdleApplication}) to members that have sleep on,
+ * and that spread the leaders of further groups.
  */
 @Tag("slow")
 class UpgradeIT {
@@ -55,6 +56,13 @@ class UpgradeIT {
   private static final int LEADS = 0;
   private static final int READY = 1;
   private static final int ASLEEP = 2;
+  private static final int FURTHER_LED = 3;
+
+  private static final String SLEEP_AND_SPREAD =
+      """
+      pekko-raft.sleep.after = 200 ms
+      pekko-raft.spread-leaders { enabled = on, steady-for = 1 s, except = [idle] }
+      """;
 
   /** The directory and the class path of the previous release. */
   private static String release = "";
@@ -147,6 +155,9 @@ class UpgradeIT {
 
     kill("c");
     start("c", PRESENT);
+    await(
+        "the leaders are even",
+        () -> MEMBERS.stream().allMatch(id -> process(id).lastStatusHas(FURTHER_LED, 2)));
     awaitAll("sleep", ASLEEP);
     write("c");
     board.change(() -> running.values().forEach(one -> one.reports().clear()));
@@ -168,6 +179,9 @@ class UpgradeIT {
     start("a", previous);
     requireAwakeUnder("b");
     write("a");
+    await(
+        "the old member is handed its share",
+        () -> process("a").said("status").stream().anyMatch(one -> one.number(FURTHER_LED) >= 2));
   }
 
   private boolean hasLeader() {
@@ -273,8 +287,8 @@ class UpgradeIT {
 
   private void start(String id, String classPath) throws IOException, InterruptedException {
     boolean maySleep = application == IdleApplication.class && classPath.equals(PRESENT);
-    String sleep = maySleep ? "pekko-raft.sleep.after = 200 ms" : "";
-    Path file = Files.writeString(directory.resolve(id + ".conf"), configuration(id) + sleep);
+    String more = maySleep ? SLEEP_AND_SPREAD : "";
+    Path file = Files.writeString(directory.resolve(id + ".conf"), configuration(id) + more);
     List<Report> reports = new ArrayList<>();
     ChildProcess process =
         ChildProcess.start(
