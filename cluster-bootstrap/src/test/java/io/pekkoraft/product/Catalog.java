@@ -99,6 +99,13 @@ final class Catalog {
           new RecoveryOperation(),
           new RestoreOperation());
 
+  /** The first seed whose processes spread the leaders of the ledger and the idle groups. */
+  static final long FIRST_SPREAD_SEED = 80_001;
+
+  /** It makes no requests. {@link IdleGroups} checks its result. */
+  static final Workload.Kind SPREADING =
+      new Workload.Kind("spreading", 1, Group.LEDGER, run -> process -> {});
+
   /**
    * The workloads of each range of seeds, by its first seed. A range ends where the next begins.
    */
@@ -115,6 +122,9 @@ final class Catalog {
     RANGES.put(
         FIRST_PLACEMENT_SEED,
         besideLedger(Stream.concat(PARTITION_WORKLOADS.stream(), Stream.of(PLACEMENT)).toList()));
+    RANGES.put(
+        FIRST_SPREAD_SEED,
+        besideLedger(Stream.concat(IDLE_WORKLOADS.stream(), Stream.of(SPREADING)).toList()));
   }
 
   static final String LARGE_LEDGER = "large ledger";
