@@ -51,6 +51,7 @@ final class MoveRule {
       return present; // the move was planned for other members
     }
     NodeId from = move.from();
+    NodeId dropped = move.to() == null ? from : null;
     for (Member learner : present.learners()) {
       if (learner.onlyLearns() && !learner.id().equals(move.to())) {
         return present.without(learner.id()); // its move was given up
@@ -62,6 +63,9 @@ final class MoveRule {
       }
       if (answers && !present.hasVoters(table.wantedReplicas())) {
         return present.withVoter(learner); // its return was interrupted
+      }
+      if (answers && dropped != null && !isSurplus(dropped, leader, table.wantedReplicas())) {
+        return present.withVoter(learner).without(dropped); // the surplus copy is a standby's
       }
     }
     return from != null && move.to() == null && isSurplus(from, leader, table.wantedReplicas())

@@ -98,6 +98,15 @@ class MoveStepsTest {
   }
 
   @Test
+  void a_standby_takes_the_place_of_a_voter_that_is_dropped() {
+    PlacementTable table =
+        TABLE.withReplicas("p", new Replicas(1, ids("abcd"))).withMove(new Move("p", A, null));
+    Configuration members = voters("abc").withLearner(new Member(D, 1, ""));
+    assertThat(MoveRule.next(table, leader(members, "abcd"))).isEqualTo(voters("bcd"));
+    assertThat(MoveRule.next(table, leader(members, "abc"))).isEqualTo(members);
+  }
+
+  @Test
   void a_move_that_never_begins_makes_way_for_another_but_a_slow_one_does_not() {
     Planner planner = new Planner(1);
     PlacementTable table = planner.plan(TABLE, answering("abcd"), 0);
