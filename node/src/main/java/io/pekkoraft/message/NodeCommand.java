@@ -440,7 +440,13 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
       RaftStatus status,
       List<String> awaited,
       List<Explanation.Queue> queues,
-      Map<NodeId, Long> fitNanos) {}
+      Map<NodeId, Long> fitNanos) {
+
+    /** Creates an answer that names no follower as fit. */
+    public Explained(RaftStatus status, List<String> awaited, List<Explanation.Queue> queues) {
+      this(status, awaited, queues, Map.of());
+    }
+  }
 
   /**
    * Asks for the member's status and for what its clients' requests are waiting for. The member
