@@ -73,6 +73,7 @@ class ManyGroupsOutputTest {
     String config =
         """
         include classpath("pekko-raft-journal.conf")
+        pekko-raft.journal.replicas = 3
         pekko-raft.coordination.start = at-once
         """;
     try (ManyGroups groups = new ManyGroups(1, config, system -> {})) {
@@ -83,7 +84,8 @@ class ManyGroupsOutputTest {
                   StatusPage.of(system, PekkoRaft.get(system)::groupNames)
                       .handle(HttpRequest.create("/?groups")));
       assertThat(((HttpEntity.Strict) page.entity()).getData().utf8String())
-          .contains("\"name\":\"g0\"", "\"name\":\"journal\"", "\"name\":\"coordination\"");
+          .contains("\"name\":\"g0\"", "\"name\":\"journal\"", "\"name\":\"coordination\"")
+          .contains("\"name\":\"journal-placement\"");
     }
   }
 
