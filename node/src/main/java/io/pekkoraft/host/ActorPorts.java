@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@link NodePorts} on Pekko: every answer comes back as a message to the node's actor. */
 final class ActorPorts implements NodePorts {
-  private final TimerScheduler<NodeCommand> timers;
-  private final WakeSlots wakeSlots;
+  private final MemberTimers timers;
   private final Peers peers;
   private final Journal journal;
   private final StateMachinePort stateMachine;
@@ -52,8 +51,7 @@ final class ActorPorts implements NodePorts {
   private final SnapshotsUnderWay snapshots;
 
   ActorPorts(
-      TimerScheduler<NodeCommand> timers,
-      WakeSlots wakeSlots,
+      MemberTimers timers,
       Peers peers,
       Journal journal,
       StateMachinePort stateMachine,
@@ -72,7 +70,6 @@ final class ActorPorts implements NodePorts {
       AtomicReference<@Nullable Leadership> leadership,
       FlightRecorder recorder) {
     this.timers = timers;
-    this.wakeSlots = wakeSlots;
     this.peers = peers;
     this.journal = journal;
     this.stateMachine = stateMachine;
@@ -152,11 +149,12 @@ final class ActorPorts implements NodePorts {
 
   @Override
   public void arm(Timeout timer, long afterNanos) {
-    long nanos =
-        timer == Timeout.HEARTBEAT && sleepAfterNanos > 0
-            ? wakeSlots.align(time.monotonicNanos(), afterNanos)
-            : afterNanos;
-    timers.startSingleTimer(timer, timer, Duration.ofNanos(nanos));
+    timers.arm(timer, afterNanos);
+  }
+
+  @Override
+  public boolean takeElectionTurn() {
+    return timers.takeElectionTurn();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pekkoraft.host;
 
+import org.apache.pekko.annotation.InternalApi;
 import io.pekkoraft.client.RequestCredits;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.observe.FlightBudget;
@@ -46,6 +47,7 @@ public final class Host implements Extension {
   private final ActorSystem<?> system;
   private final TimeAndChance time;
   private final ExpiryTimer expiryTimer;
+  private final Pacers pacers;
   private final FlightBudget flightBudget = new FlightBudget();
   private @Nullable SnapshotBudget snapshotBudget;
   private @Nullable LogMemory logMemory;
@@ -55,6 +57,7 @@ public final class Host implements Extension {
     this.system = system;
     this.time = TimeAndChance.of(system);
     this.expiryTimer = new ExpiryTimer(this::scheduleExpiry, time::monotonicNanos);
+    this.pacers = Pacers.create(system, time::monotonicNanos);
   }
 
   public static Host of(ActorSystem<?> system) {
@@ -121,6 +124,12 @@ public final class Host implements Extension {
             member.protocol().heartbeatInterval());
     queue.enterEpoch(member.group().incarnation());
     return queue;
+  }
+
+  /** Where the groups take turns at their starts and elections. */
+  @InternalApi
+  public Pacers pacers() {
+    return pacers;
   }
 
   FlightBudget flightBudget() {

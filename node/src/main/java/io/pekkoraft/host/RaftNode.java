@@ -368,10 +368,7 @@ public final class RaftNode {
     requestQueue.tellTimes(all::commandAnswered);
     ActorPorts ports =
         new ActorPorts(
-            timers,
-            new WakeSlots(
-                settings.protocol().electionTimeoutNanos(),
-                Host.of(context.getSystem()).expiryTimer()::memberCount),
+            MemberTimers.create(context, timers, settings),
             new Peers(context.getSystem(), book, actorName(settings.group())),
             journal,
             new StateMachinePort(

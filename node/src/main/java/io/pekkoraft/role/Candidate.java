@@ -70,7 +70,7 @@ public final class Candidate extends Role {
 
   @Override
   Role onTimeout(Timeout timeout) {
-    return timeout == Timeout.ELECTION
+    return timeout == Timeout.ELECTION && node.takeElectionTurn()
         ? become(
             new PreCandidate(subsystems),
             "the election of term " + state().term() + " was not won in time")

@@ -241,6 +241,9 @@ public final class Follower extends Role {
     if (!subsystems.ownMembership.mayStand()) {
       return waitOn();
     }
+    if (!node.takeElectionTurn()) {
+      return this;
+    }
     String reason = "no leader heard for " + timer.timeoutNanos() / 1_000_000 + " ms";
     return become(new PreCandidate(subsystems), reason);
   }

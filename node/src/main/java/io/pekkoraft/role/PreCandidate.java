@@ -70,7 +70,7 @@ public final class PreCandidate extends Role {
 
   @Override
   Role onTimeout(Timeout timeout) {
-    if (timeout != Timeout.ELECTION) {
+    if (timeout != Timeout.ELECTION || !node.takeElectionTurn()) {
       return this;
     }
     subsystems.requests.forwards().forgetDone();

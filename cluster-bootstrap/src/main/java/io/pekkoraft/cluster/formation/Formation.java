@@ -118,6 +118,11 @@ public final class Formation {
       boolean hasNamedFounders,
       FormerMembers former) {
 
+    /** That group takes no turns: leases and singletons must not wait for the other groups. */
+    boolean isCoordination(ActorSystem<?> system) {
+      return identity.group().equals(system.settings().config().getString("pekko-raft.coordination.group"));
+    }
+
     /** Whether the node has yet to find the group that it is to join, or to come back to. */
     boolean isToJoin(FormationState state) {
       return (joins || returns) && !wasStarted && state.step() == FormationState.Step.NEW;

@@ -98,7 +98,7 @@ public final class FormationActor
     this.settings = settings;
     this.listener = listener;
     this.context = context;
-    this.sender = new FormationSender(context.getSystem(), settings);
+    this.sender = new FormationSender(context.getSystem(), settings, context.getSelf());
     this.discovery =
         new MemberDiscovery(
             settings, listener, phase, sender, timers, GroupLogs.of(context.getSystem()));
@@ -299,11 +299,7 @@ public final class FormationActor
     return switch (command) {
       case ASK -> {
         if (phase.isDeciding() && helpsToForm(state)) {
-          sender.tellAll(state, true);
-          if (state.step() == FormationState.Step.NEW) {
-            // Nodes that do not know this process do not hear its statements.
-            sender.askForMembers(state);
-          }
+          sender.askFounders(state);
         } else {
           discovery.onRoundDue(state);
         }

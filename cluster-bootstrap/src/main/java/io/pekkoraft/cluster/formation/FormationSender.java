@@ -1,5 +1,8 @@
 package io.pekkoraft.cluster.formation;
 
+import io.pekkoraft.host.Host;
+import io.pekkoraft.host.Pacer;
+import org.apache.pekko.actor.typed.ActorRef;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.cluster.formation.MemberList.Entry;
 import io.pekkoraft.transport.Transport;
@@ -13,9 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class FormationSender {
   private final ActorSystem<?> system;
   private final Settings settings;
+  private final Pacer.Turn turn;
+  private boolean hasAsked;
 
-  FormationSender(ActorSystem<?> system, Settings settings) {
+  FormationSender(ActorSystem<?> system, Settings settings, ActorRef<Formation.Command> self) {
     this.system = system;
+    this.turn = Host.of(system).pacers().questions().newTurn(() -> self.tell(Formation.Internal.ASK));
     this.settings = settings;
   }
 
@@ -23,9 +29,14 @@ final class FormationSender {
     return "raft-formation-" + group;
   }
 
-  /** The pause between two rounds of questions while the group is being formed. */
-  Duration pauseOfForming() {
-    return StartQueue.of(system).pauseOfForming(settings.askAgainAfter());
+  /**
+   * Whether a round of questions may be sent now. If not, the actor is told to ask again when its
+   * turn has come. The first round is a part of the group's start, which has had its turn.
+   */
+  boolean takeTurn() {
+    boolean isFirst = !hasAsked;
+    hasAsked = true;
+    return isFirst || settings.isCoordination(system) || turn.take();
   }
 
   void tell(String address, FormationMessage message) {
@@ -38,6 +49,17 @@ final class FormationSender {
       String address = settings.book().address(entry.id());
       if (address != null && !entry.id().equals(settings.identity().node())) {
         tell(address, statement(state, question));
+      }
+    }
+  }
+
+  /** A round of questions while the group is being formed. */
+  void askFounders(FormationState state) {
+    if (takeTurn()) {
+      tellAll(state, true);
+      if (state.step() == FormationState.Step.NEW) {
+        // Nodes that do not know this process do not hear its statements.
+        askForMembers(state);
       }
     }
   }

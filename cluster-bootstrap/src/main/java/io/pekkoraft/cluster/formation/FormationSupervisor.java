@@ -1,5 +1,7 @@
 package io.pekkoraft.cluster.formation;
 
+import io.pekkoraft.host.Host;
+import io.pekkoraft.host.Pacer;
 import io.pekkoraft.cluster.formation.Formation.Command;
 import io.pekkoraft.cluster.formation.Formation.Restart;
 import io.pekkoraft.cluster.formation.Formation.Settings;
@@ -17,14 +19,13 @@ import org.jspecify.annotations.Nullable;
  * Stands at the path where other nodes look for the {@link FormationActor}, and forwards their
  * messages. When the node rejoins as a new member, it replaces the actor by one with another
  * persistence id. It reports an actor that ends by itself, as one does after a failed write. The
- * first actor waits for its turn in the {@link StartQueue}.
+ * first actor waits for its turn at the {@link Pacer} of starts.
  */
 final class FormationSupervisor extends AbstractBehavior<Command> {
   private final FormationListener listener;
   private @Nullable ActorRef<Command> present;
   private @Nullable Settings next;
-  private final StartQueue queue;
-  private final Runnable turn;
+  private final Pacer.Turn turn;
 
   /** The settings of the first actor, while that waits for its turn. */
   private @Nullable Settings queued;
@@ -34,12 +35,8 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
     super(context);
     this.listener = listener;
     ActorRef<Command> self = context.getSelf();
-    queue = StartQueue.of(context.getSystem());
-    turn = () -> self.tell(Formation.Internal.DECIDE);
-    String coordination =
-        context.getSystem().settings().config().getString("pekko-raft.coordination.group");
-    // Leases and singletons must not wait for the application's groups.
-    if (settings.identity().group().equals(coordination) || queue.enter(turn)) {
+    turn = Host.of(context.getSystem()).pacers().starts().newTurn(() -> self.tell(Formation.Internal.DECIDE));
+    if (settings.isCoordination(context.getSystem()) || turn.take()) {
       start(settings);
     } else {
       queued = settings;
@@ -92,7 +89,7 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
   }
 
   private Behavior<Command> onStop() {
-    queue.leave(turn);
+    turn.cancel();
     return this;
   }
 
@@ -101,9 +98,6 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
     // wait.
     if (queued != null && !(command instanceof FormationMessage)) {
       start(queued);
-    }
-    if (command instanceof Formation.Hears hears && hears.leader() != null) {
-      queue.leave(turn);
     }
     ActorRef<Command> to = present;
     if (to != null && next == null) {

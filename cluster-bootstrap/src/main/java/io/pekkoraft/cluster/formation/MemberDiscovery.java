@@ -62,9 +62,7 @@ final class MemberDiscovery {
   // --- asking in rounds
 
   void startAsking() {
-    boolean forms = phase.isDeciding() && !settings.joins() && !settings.returns();
-    Duration pause = forms ? sender.pauseOfForming() : settings.askAgainAfter();
-    timers.startTimerWithFixedDelay(Internal.ASK, Internal.ASK, Duration.ZERO, pause);
+    timers.startTimerWithFixedDelay(Internal.ASK, Internal.ASK, Duration.ZERO, settings.askAgainAfter());
   }
 
   void stopAsking() {
@@ -73,10 +71,10 @@ final class MemberDiscovery {
 
   /** Takes the next round of questions, or ends the rounds if none is needed any more. */
   void onRoundDue(FormationState state) {
-    if (hasRounds(state)) {
-      takeRound(state);
-    } else {
+    if (!hasRounds(state)) {
       stopAsking();
+    } else if (sender.takeTurn()) {
+      takeRound(state);
     }
   }
 

@@ -244,6 +244,11 @@ public final class NodeContext {
     return feature.isIn(own.features());
   }
 
+  /** {@link NodePorts#takeElectionTurn}. */
+  public boolean takeElectionTurn() {
+    return ports.takeElectionTurn();
+  }
+
   /** {@link NodePorts#isWatched}. */
   public boolean isWatched(NodeId peer) {
     return ports.isWatched(peer);

@@ -50,6 +50,15 @@ public interface NodePorts {
     return false;
   }
 
+  /**
+   * Whether the node may begin a round of pre-votes now. The groups of a process take turns at
+   * that. If it has to wait, its election timer fires again when its turn has come, unless it arms
+   * or cancels that timer first.
+   */
+  default boolean takeElectionTurn() {
+    return true;
+  }
+
   /** For how long a group must be idle before this node, as its leader, lets it sleep; 0: never. */
   default long sleepAfterNanos() {
     return 0;

@@ -1,0 +1,60 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.machine.StaysAwake;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import io.pekkoraft.host.Pacer.Turn;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.Timeout;
+import java.time.Duration;
+import java.util.function.LongUnaryOperator;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The timers of one member, which are scheduled messages to its actor.
+ *
+ * @param alignHeartbeat returns the time to the next heartbeat, given the time that was asked for
+ * @param election null if the group's elections never wait for those of others
+ */
+record MemberTimers(
+    TimerScheduler<NodeCommand> timers, LongUnaryOperator alignHeartbeat, @Nullable Turn election) {
+
+  static MemberTimers create(
+      ActorContext<NodeCommand> context, TimerScheduler<NodeCommand> timers, RaftNodeSettings settings) {
+    if (settings.stateMachine() instanceof StaysAwake) {
+      // Leases and the journal must not wait for the application's groups.
+      return new MemberTimers(timers, LongUnaryOperator.identity(), null);
+    }
+    Host host = Host.of(context.getSystem());
+    TimeAndChance time = TimeAndChance.of(context.getSystem());
+    WakeSlots slots = new WakeSlots(settings.protocol().electionTimeoutNanos(), host.expiryTimer()::memberCount);
+    ActorRef<NodeCommand> self = context.getSelf();
+    return new MemberTimers(
+        timers,
+        afterNanos -> slots.align(time.monotonicNanos(), afterNanos),
+        host.pacers().elections().newTurn(() -> self.tell(Timeout.ELECTION)));
+  }
+
+  void arm(Timeout timer, long afterNanos) {
+    cancelTurn(timer);
+    long nanos = timer == Timeout.HEARTBEAT ? alignHeartbeat.applyAsLong(afterNanos) : afterNanos;
+    timers.startSingleTimer(timer, timer, Duration.ofNanos(nanos));
+  }
+
+  void cancel(Timeout timer) {
+    cancelTurn(timer);
+    timers.cancel(timer);
+  }
+
+  boolean takeElectionTurn() {
+    return election == null || election.take();
+  }
+
+  private void cancelTurn(Timeout timer) {
+    if (timer == Timeout.ELECTION && election != null) {
+      election.cancel();
+    }
+  }
+}

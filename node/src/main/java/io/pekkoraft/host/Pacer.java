@@ -1,0 +1,122 @@
+package io.pekkoraft.host;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * Lets many groups take turns at one kind of work, such as elections, as fast as the process can do
+ * it. If they all began at once, each would time out and try again, and none might ever finish.
+ *
+ * <p>Groups get their turns in order and in batches. The pause after a batch grows with the time
+ * that a task waits for the threads that do the work. Safe to use from any thread.
+ */
+@InternalApi
+public final class Pacer {
+  /** Nobody waits until the process has had more members than this. */
+  static final int FEW_MEMBERS = 32;
+
+  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+
+  /** A pause grows by this multiple of the wait for the threads. */
+  private static final int PAUSE_PER_WAIT = 4;
+
+  private final int batch;
+  private final LongSupplier clock;
+  private final BiConsumer<Duration, Runnable> scheduler;
+  private final Executor threads;
+  private final Set<Turn> waiting = new LinkedHashSet<>();
+  private long members;
+  private boolean isPacing;
+
+  /**
+   * @param scheduler runs a task after a pause, on its own thread
+   * @param threads those that do the work
+   */
+  Pacer(int batch, LongSupplier clock, BiConsumer<Duration, Runnable> scheduler, Executor threads) {
+    this.batch = batch;
+    this.clock = clock;
+    this.scheduler = scheduler;
+    this.threads = threads;
+  }
+
+  /**
+   * Adds a member.
+   *
+   * @param tryAgain sends its actor a message on which that calls {@link Turn#take} again
+   */
+  public synchronized Turn newTurn(Runnable tryAgain) {
+    members++;
+    return new Turn(tryAgain);
+  }
+
+  /** One member's place in the queue. */
+  public final class Turn {
+    private final Runnable tryAgain;
+    private boolean isGiven;
+
+    private Turn(Runnable tryAgain) {
+      this.tryAgain = tryAgain;
+    }
+
+    /**
+     * Returns true if the member may do its work now. Otherwise it is told when to try again. A
+     * member that waits already keeps its place.
+     */
+    public boolean take() {
+      synchronized (Pacer.this) {
+        if (isGiven || members <= FEW_MEMBERS) {
+          isGiven = false;
+          return true;
+        }
+        if (isPacing) {
+          waiting.add(this);
+          return false;
+        }
+        isPacing = true;
+        pause(0);
+        return true;
+      }
+    }
+
+    /** The work is no longer needed. A message that is under way still arrives. */
+    public void cancel() {
+      synchronized (Pacer.this) {
+        waiting.remove(this);
+        isGiven = false;
+      }
+    }
+  }
+
+  private void pause(long waitedNanos) {
+    long nanos = SHORTEST_PAUSE.toNanos() + PAUSE_PER_WAIT * waitedNanos;
+    scheduler.accept(Duration.ofNanos(Math.min(nanos, LONGEST_PAUSE.toNanos())), this::endPause);
+  }
+
+  private void endPause() {
+    long queuedNanos = clock.getAsLong();
+    threads.execute(
+        () -> nextBatch(clock.getAsLong() - queuedNanos).forEach(turn -> turn.tryAgain.run()));
+  }
+
+  private synchronized List<Turn> nextBatch(long waitedNanos) {
+    List<Turn> turns = waiting.stream().limit(batch).toList();
+    for (Turn turn : turns) {
+      waiting.remove(turn);
+      turn.isGiven = true;
+    }
+    isPacing = !turns.isEmpty();
+    if (isPacing) {
+      pause(waitedNanos);
+    }
+    return turns;
+  }
+}

@@ -1,0 +1,44 @@
+package io.pekkoraft.host;
+
+import io.pekkoraft.transport.MemberActors;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.dispatch.ExecutionContexts;
+
+/**
+ * The kinds of work at which the groups of a process take turns.
+ *
+ * @param starts forming a group, or reading its log
+ * @param questions repeating the question who the members of a group are
+ * @param elections asking for votes
+ */
+@InternalApi
+public record Pacers(Pacer starts, Pacer questions, Pacer elections) {
+  private static final int STARTS_IN_BATCH = 2;
+  private static final int QUESTIONS_IN_BATCH = 2;
+  private static final int ELECTIONS_IN_BATCH = 8;
+
+  static Pacers create(ActorSystem<?> system, LongSupplier clock) {
+    BiConsumer<Duration, Runnable> scheduler =
+        (pause, task) -> {
+          try {
+            system.scheduler().scheduleOnce(pause, task, ExecutionContexts.fromExecutor(Runnable::run));
+          } catch (IllegalStateException schedulerIsShutDown) {
+            // The actor system terminates, so nobody needs a turn any more.
+          }
+        };
+    DispatcherSelector members = DispatcherSelector.fromConfig(MemberActors.DISPATCHER);
+    Executor loop = task -> system.dispatchers().lookup(members).execute(task);
+    // Formation runs on the default dispatcher. Elections must not depend on that one.
+    Executor both = task -> system.executionContext().execute(() -> loop.execute(task));
+    return new Pacers(
+        new Pacer(STARTS_IN_BATCH, clock, scheduler, both),
+        new Pacer(QUESTIONS_IN_BATCH, clock, scheduler, both),
+        new Pacer(ELECTIONS_IN_BATCH, clock, scheduler, loop));
+  }
+}
