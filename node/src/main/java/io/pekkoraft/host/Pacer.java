@@ -23,7 +23,7 @@ public final class Pacer {
   /** Nobody waits until the process has had more members than this. */
   static final int FEW_MEMBERS = 32;
 
-  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
+  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
   /** A pause grows by this multiple of the wait for the threads. */

@@ -19,9 +19,9 @@ import org.apache.pekko.dispatch.ExecutionContexts;
  */
 @InternalApi
 public record Pacers(Pacer starts, Pacer questions, Pacer elections) {
-  private static final int STARTS_IN_BATCH = 2;
+  private static final int STARTS_IN_BATCH = 4;
   private static final int QUESTIONS_IN_BATCH = 2;
-  private static final int ELECTIONS_IN_BATCH = 8;
+  private static final int ELECTIONS_IN_BATCH = 24;
 
   static Pacers create(ActorSystem<?> system, LongSupplier clock) {
     BiConsumer<Duration, Runnable> scheduler =
