@@ -1,6 +1,7 @@
 package io.pekkoraft.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,6 +19,12 @@ import org.jspecify.annotations.Nullable;
  * channel's event loop alone.
  */
 final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Connection {
+  /** A read that fills its buffer is followed by another, which mostly finds nothing. */
+  private static final int SMALLEST_READ_BYTES = 32 << 10;
+
+  /** A frame that arrives in one read is not copied. */
+  private static final int LARGEST_READ_BYTES = 512 << 10;
+
   private final Channel channel;
   private final Listener listener;
   private final FrameReader reader = new FrameReader(this::received);
@@ -36,6 +43,11 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
     this.channel = channel;
     this.isProtected = isProtected;
     this.listener = listen.apply(this);
+    channel
+        .config()
+        .setRecvByteBufAllocator(
+            new AdaptiveRecvByteBufAllocator(
+                SMALLEST_READ_BYTES, SMALLEST_READ_BYTES, LARGEST_READ_BYTES));
     channel.pipeline().addLast(this);
   }
 

@@ -82,6 +82,7 @@ class JournalActor extends AbstractPersistentActor {
   private record Saving(Compact asked, long sequenceNr) {}
 
   private final JournalSettings settings;
+  private final String persistenceId;
   private final Journal.Listener listener;
   private final UnloadRule.Start unloading;
   private final RetainedBatches retained = new RetainedBatches();
@@ -108,9 +109,10 @@ class JournalActor extends AbstractPersistentActor {
   /** Only {@link #create} makes one. */
   private JournalActor(JournalSettings settings, Journal.Listener listener) {
     this.settings = settings;
+    this.persistenceId = settings.persistenceId();
     this.listener = listener;
     this.unloading = settings.unloading().start();
-    this.recovery = new RecoveryCheck(settings.persistenceId(), settings.founded());
+    this.recovery = new RecoveryCheck(persistenceId, settings.founded());
   }
 
   /**
@@ -136,7 +138,7 @@ class JournalActor extends AbstractPersistentActor {
 
   @Override
   public String persistenceId() {
-    return settings.persistenceId();
+    return persistenceId;
   }
 
   // --- recovery
