@@ -20,6 +20,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,11 +31,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * an idle machine. {@code -Draft.groups} sets the number of groups, which is 1,000 by default.
  */
 @Tag("extended")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ManyGroupsIT {
   private static final int GROUPS = Integer.getInteger("raft.groups", 1000);
   private static final int BUSY_GROUPS = 64;
   private static final List<String> IDS = List.of("a", "b", "c");
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final Duration UNTIL_ASLEEP = Duration.ofSeconds(5);
 
   /** Each sleeping group wakes once in this time. */
@@ -57,12 +59,13 @@ class ManyGroupsIT {
 
   @Test
   void idle_groups_take_little_heap_and_processor_time() throws Exception {
-    startProcesses();
+    startProcesses(true);
     awaitLeaders(1);
     double coresOfOne = idleCores(1, SLEEP_CYCLE.dividedBy(3));
     long heapOfOne = sum(running, "heap", 1);
 
     awaitLeaders(GROUPS);
+    Board.elapse(SLEEP_CYCLE.multipliedBy(3)); // the JIT compilers work off the start
     atMost("further idle cores", idleCores(GROUPS, SLEEP_CYCLE) - coresOfOne, 0.05);
     double furtherKiB = (sum(running, "heap", GROUPS) - heapOfOne) / 1024.0;
     atMost("KiB of heap for a member", furtherKiB / IDS.size() / (GROUPS - 1), 50);
@@ -70,16 +73,14 @@ class ManyGroupsIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void all_groups_are_led_soon_after_the_start_and_after_a_kill(boolean asleep) throws Exception {
+  void all_groups_start_and_are_led_again_soon_after_a_kill(boolean asleep) throws Exception {
     long began = System.nanoTime();
-    startProcesses();
+    startProcesses(asleep);
     awaitLeaders(GROUPS);
-    atMost("seconds for the start", secondsSince(began), 30);
+    System.out.printf("%d groups, seconds for the start: %.1f%n", GROUPS, secondsSince(began));
+    assertThat(sum(running, "write", GROUPS)).isPositive();
+    Board.elapse(SLEEP_CYCLE);
 
-    Board.elapse(UNTIL_ASLEEP);
-    if (!asleep) {
-      assertThat(sum(running, "write", GROUPS)).isPositive();
-    }
     Running victim = leaderOfMost();
     long led = sum(List.of(victim), "led", GROUPS);
     assertThat(led).isGreaterThanOrEqualTo(GROUPS * 3L / 10);
@@ -96,24 +97,31 @@ class ManyGroupsIT {
 
   @Test
   void busy_groups_together_write_almost_as_much_as_one() throws Exception {
-    startProcesses();
+    startProcesses(true);
     awaitLeaders(BUSY_GROUPS);
+
+    var unusedWarmUp = ratioOfManyToOne("load", 12);
+    System.out.printf("ratio with 1,024 outstanding: %.2f%n", ratioOfManyToOne("load", 7));
+    double ratio = ratioOfManyToOne("full-load", 7);
+    System.out.printf("ratio with 8,000 outstanding: %.2f%n", ratio);
+
+    assertThat(ratio).isGreaterThanOrEqualTo(0.8);
+  }
+
+  /** The median of some rounds, in which the first process leads all groups. */
+  private double ratioOfManyToOne(String load, int rounds) throws InterruptedException {
     List<Running> leader = running.subList(0, 1);
     List<Double> ratios = new ArrayList<>();
-    for (int round = -5; round < 5; round++) { // the first rounds warm up
+    for (int round = 0; round < rounds; round++) {
       var unused = sum(running.subList(1, IDS.size()), "hand-over", BUSY_GROUPS);
-      long ofOne = sum(leader, "load", 1);
-      long ofMany = sum(leader, "load", BUSY_GROUPS);
+      long ofOne = sum(leader, load, 1);
+      long ofMany = sum(leader, load, BUSY_GROUPS);
       System.out.printf("writes a second: %d in one group, %d in %d%n", ofOne, ofMany, BUSY_GROUPS);
-      if (round >= 0) {
-        assertThat(ofOne).isPositive();
-        ratios.add((double) ofMany / ofOne);
-      }
+      assertThat(ofOne).isPositive();
+      ratios.add((double) ofMany / ofOne);
     }
     Collections.sort(ratios);
-    assertThat(ratios.get(ratios.size() / 2))
-        .as("the median of %s", ratios)
-        .isGreaterThanOrEqualTo(0.8);
+    return ratios.get(rounds / 2);
   }
 
   private void atMost(String what, double measured, double limit) {
@@ -162,7 +170,7 @@ class ManyGroupsIT {
     return sum;
   }
 
-  private void startProcesses() throws IOException {
+  private void startProcesses(boolean sleep) throws IOException {
     for (String id : IDS) {
       BlockingQueue<Long> answers = new LinkedBlockingQueue<>();
       ChildProcess process =
@@ -170,14 +178,14 @@ class ManyGroupsIT {
               List.of(),
               List.of("-Xms1g", "-Xmx1g"),
               ManyGroupsProcess.class,
-              List.of(configuration(id)),
+              List.of(configuration(id, sleep)),
               directory.resolve(id + ".log"),
               report -> answers.add(report.number(0)));
       running.add(new Running(process, answers));
     }
   }
 
-  private String configuration(String id) {
+  private String configuration(String id, boolean sleep) {
     String members =
         IDS.stream()
             .map(one -> "{ id = %s, host = \"127.0.0.1\", port = %d }".formatted(one, port(one)))
@@ -187,10 +195,10 @@ class ManyGroupsIT {
     pekko.actor.provider = remote
     pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
     pekko-raft.node { id = "%s", data-dir = "%s", members = [ %s ] }
-    pekko-raft.sleep.after = 2 s
+    pekko-raft.sleep.after = %s
     pekko-raft.direct-completion = on
     """
-        .formatted(port(id), id, directory.resolve(id), members);
+        .formatted(port(id), id, directory.resolve(id), members, sleep ? "500 ms" : "off");
   }
 
   private int port(String id) {

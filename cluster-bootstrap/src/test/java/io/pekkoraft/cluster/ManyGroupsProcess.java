@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class ManyGroupsProcess {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final byte[] COMMAND = new byte[256];
-  private static final int OUTSTANDING = 1024;
 
   private final PekkoRaft raft;
   private final List<RaftMember> groups = new ArrayList<>();
@@ -65,7 +64,8 @@ public final class ManyGroupsProcess {
       case "led" -> led.size();
       case "write" -> writeOnce(led);
       case "hand-over" -> handOver(led);
-      case "load" -> writesPerSecond(asked);
+      case "load" -> writesPerSecond(asked, 1024);
+      case "full-load" -> writesPerSecond(asked, 8000);
       case "cpu" -> ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
       case "heap" -> usedHeap();
       default -> throw new IllegalArgumentException(question);
@@ -91,9 +91,10 @@ public final class ManyGroupsProcess {
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
-  private static long writesPerSecond(List<RaftMember> groups) throws InterruptedException {
-    Load load = new Load();
-    for (int i = 0; i < OUTSTANDING; i++) {
+  private static long writesPerSecond(List<RaftMember> groups, int outstanding)
+      throws InterruptedException {
+    Load load = new Load(outstanding);
+    for (int i = 0; i < outstanding; i++) {
       load.write(groups.get(i % groups.size()));
     }
     long before = load.committed.get();
@@ -108,8 +109,12 @@ public final class ManyGroupsProcess {
   /** Writers that each send the next command when the last one is committed. */
   private static final class Load {
     final AtomicLong committed = new AtomicLong();
-    final CountDownLatch writers = new CountDownLatch(OUTSTANDING);
+    final CountDownLatch writers;
     volatile boolean isOver;
+
+    Load(int outstanding) {
+      writers = new CountDownLatch(outstanding);
+    }
 
     void write(RaftMember group) {
       var unused =

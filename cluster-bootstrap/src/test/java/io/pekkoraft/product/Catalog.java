@@ -125,6 +125,10 @@ final class Catalog {
     RANGES.put(
         FIRST_SPREAD_SEED,
         besideLedger(Stream.concat(IDLE_WORKLOADS.stream(), Stream.of(SPREADING)).toList()));
+    RANGES.put(
+        CrowdWorkload.FIRST_SEED,
+        besideLedger(
+            Stream.concat(IDLE_WORKLOADS.stream(), Stream.of(CrowdWorkload.KIND)).toList()));
   }
 
   static final String LARGE_LEDGER = "large ledger";

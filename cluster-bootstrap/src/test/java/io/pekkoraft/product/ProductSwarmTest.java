@@ -93,6 +93,14 @@ class ProductSwarmTest {
 
   @Test
   @Tag("sweep")
+  void groups_that_wait_for_their_turns_keep_all_promises() throws Exception {
+    Sweep sweep = Sweep.of(CrowdWorkload.FIRST_SEED, 1, THREADS, false);
+    sweep.requirePassed();
+    assertThat(sweep.counts()).containsKey(CrowdWorkload.KIND.name());
+  }
+
+  @Test
+  @Tag("sweep")
   void a_journal_with_partitions_keeps_all_promises() throws Exception {
     Sweep sweep = Sweep.of(Catalog.FIRST_PARTITION_SEED, 1, THREADS, false);
     sweep.requirePassed();

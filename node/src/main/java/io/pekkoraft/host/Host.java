@@ -1,6 +1,5 @@
 package io.pekkoraft.host;
 
-import org.apache.pekko.annotation.InternalApi;
 import io.pekkoraft.client.RequestCredits;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.observe.FlightBudget;
@@ -21,6 +20,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**

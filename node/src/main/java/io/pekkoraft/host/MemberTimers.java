@@ -1,14 +1,14 @@
 package io.pekkoraft.host;
 
-import io.pekkoraft.time.TimeAndChance;
-import io.pekkoraft.machine.StaysAwake;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import io.pekkoraft.host.Pacer.Turn;
+import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.function.LongUnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +22,17 @@ record MemberTimers(
     TimerScheduler<NodeCommand> timers, LongUnaryOperator alignHeartbeat, @Nullable Turn election) {
 
   static MemberTimers create(
-      ActorContext<NodeCommand> context, TimerScheduler<NodeCommand> timers, RaftNodeSettings settings) {
+      ActorContext<NodeCommand> context,
+      TimerScheduler<NodeCommand> timers,
+      RaftNodeSettings settings) {
     if (settings.stateMachine() instanceof StaysAwake) {
       // Leases and the journal must not wait for the application's groups.
       return new MemberTimers(timers, LongUnaryOperator.identity(), null);
     }
     Host host = Host.of(context.getSystem());
     TimeAndChance time = TimeAndChance.of(context.getSystem());
-    WakeSlots slots = new WakeSlots(settings.protocol().electionTimeoutNanos(), host.expiryTimer()::memberCount);
+    WakeSlots slots =
+        new WakeSlots(settings.protocol().electionTimeoutNanos(), host.expiryTimer()::memberCount);
     ActorRef<NodeCommand> self = context.getSelf();
     return new MemberTimers(
         timers,

@@ -27,7 +27,9 @@ public record Pacers(Pacer starts, Pacer questions, Pacer elections) {
     BiConsumer<Duration, Runnable> scheduler =
         (pause, task) -> {
           try {
-            system.scheduler().scheduleOnce(pause, task, ExecutionContexts.fromExecutor(Runnable::run));
+            system
+                .scheduler()
+                .scheduleOnce(pause, task, ExecutionContexts.fromExecutor(Runnable::run));
           } catch (IllegalStateException schedulerIsShutDown) {
             // The actor system terminates, so nobody needs a turn any more.
           }

@@ -120,7 +120,9 @@ public final class Formation {
 
     /** That group takes no turns: leases and singletons must not wait for the other groups. */
     boolean isCoordination(ActorSystem<?> system) {
-      return identity.group().equals(system.settings().config().getString("pekko-raft.coordination.group"));
+      return identity
+          .group()
+          .equals(system.settings().config().getString("pekko-raft.coordination.group"));
     }
 
     /** Whether the node has yet to find the group that it is to join, or to come back to. */

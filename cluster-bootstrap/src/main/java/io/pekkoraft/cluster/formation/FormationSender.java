@@ -1,14 +1,13 @@
 package io.pekkoraft.cluster.formation;
 
-import io.pekkoraft.host.Host;
-import io.pekkoraft.host.Pacer;
-import org.apache.pekko.actor.typed.ActorRef;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.cluster.formation.MemberList.Entry;
+import io.pekkoraft.host.Host;
+import io.pekkoraft.host.Pacer;
 import io.pekkoraft.transport.Transport;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.TreeSet;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,8 @@ final class FormationSender {
 
   FormationSender(ActorSystem<?> system, Settings settings, ActorRef<Formation.Command> self) {
     this.system = system;
-    this.turn = Host.of(system).pacers().questions().newTurn(() -> self.tell(Formation.Internal.ASK));
+    this.turn =
+        Host.of(system).pacers().questions().newTurn(() -> self.tell(Formation.Internal.ASK));
     this.settings = settings;
   }
 

@@ -1,10 +1,10 @@
 package io.pekkoraft.cluster.formation;
 
-import io.pekkoraft.host.Host;
-import io.pekkoraft.host.Pacer;
 import io.pekkoraft.cluster.formation.Formation.Command;
 import io.pekkoraft.cluster.formation.Formation.Restart;
 import io.pekkoraft.cluster.formation.Formation.Settings;
+import io.pekkoraft.host.Host;
+import io.pekkoraft.host.Pacer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -35,7 +35,11 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
     super(context);
     this.listener = listener;
     ActorRef<Command> self = context.getSelf();
-    turn = Host.of(context.getSystem()).pacers().starts().newTurn(() -> self.tell(Formation.Internal.DECIDE));
+    turn =
+        Host.of(context.getSystem())
+            .pacers()
+            .starts()
+            .newTurn(() -> self.tell(Formation.Internal.DECIDE));
     if (settings.isCoordination(context.getSystem()) || turn.take()) {
       start(settings);
     } else {

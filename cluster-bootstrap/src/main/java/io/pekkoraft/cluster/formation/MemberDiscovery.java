@@ -62,7 +62,8 @@ final class MemberDiscovery {
   // --- asking in rounds
 
   void startAsking() {
-    timers.startTimerWithFixedDelay(Internal.ASK, Internal.ASK, Duration.ZERO, settings.askAgainAfter());
+    timers.startTimerWithFixedDelay(
+        Internal.ASK, Internal.ASK, Duration.ZERO, settings.askAgainAfter());
   }
 
   void stopAsking() {

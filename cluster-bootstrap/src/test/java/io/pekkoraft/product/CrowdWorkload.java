@@ -1,0 +1,33 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.host.Host;
+import io.pekkoraft.host.Pacer;
+import io.pekkoraft.host.Pacers;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Takes turns at starts, questions and elections as many further groups would, so that the groups
+ * of the run have to wait for theirs.
+ */
+final class CrowdWorkload {
+  static final long FIRST_SEED = 90_001;
+
+  static final Workload.Kind KIND =
+      new Workload.Kind("a crowd", 1, Group.LEDGER, run -> CrowdWorkload::start);
+
+  private CrowdWorkload() {}
+
+  private static void start(AppProcess process) {
+    Pacers pacers = Host.of(process.system).pacers();
+    crowd(process, pacers.starts(), 40);
+    crowd(process, pacers.questions(), 40);
+    crowd(process, pacers.elections(), 300);
+  }
+
+  private static void crowd(AppProcess process, Pacer pacer, int groups) {
+    List<Pacer.Turn> turns = Stream.generate(() -> pacer.newTurn(() -> {})).limit(groups).toList();
+    turns.forEach(Pacer.Turn::take);
+    process.every(50, () -> turns.forEach(Pacer.Turn::take));
+  }
+}
