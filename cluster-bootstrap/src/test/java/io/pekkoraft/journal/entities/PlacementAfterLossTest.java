@@ -126,26 +126,27 @@ class PlacementAfterLossTest {
   @Test
   void a_recovery_gathers_the_partitions_from_several_survivors() throws IOException {
     try (PlacedJournal journal = new PlacedJournal(2)) {
-      journal.append("a", "1");
+      journal.append("a", DAMAGED); // so only the stores have it, and no log can replace them
       journal.add("d");
       journal.settle();
-      assertThat(journal.onDisk("d")).hasSize(1);
+      assertThat(journal.onDisk("d")).hasSize(1).doesNotContainAnyElementsOf(journal.onDisk("a"));
       journal.commit("ad");
+      journal.append("a", "1");
       each("abcd").forEach(journal.cluster::crash);
 
       recover(journal, "da", files.resolve("first"));
-      assertThat(journal.append("d", "2")).containsOnly("12");
+      assertThat(journal.append("d", "2")).containsOnly(DAMAGED + "12");
       for (String id : each("ab")) {
         journal.wipe(id);
         journal.cluster.configure(id, PlacedJournal.settings(id, "abd", true));
         journal.cluster.start(id);
       }
       journal.await(now -> now.replicas().values().stream().allMatch(each("abd")::equals));
-      assertThat(journal.append("a", "3")).containsOnly("123");
+      assertThat(journal.append("a", "3")).containsOnly(DAMAGED + "123");
 
       each("abd").forEach(journal.cluster::crash);
       recover(journal, "a", files.resolve("second"));
-      assertThat(journal.append("a", "4")).containsOnly("1234");
+      assertThat(journal.append("a", "4")).containsOnly(DAMAGED + "1234");
     }
   }
 
