@@ -6,8 +6,12 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.JournalGroup;
+import io.pekkoraft.cluster.MembershipReport;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
@@ -52,12 +56,7 @@ class PlacementTest {
       journal.restart(CLIENT); // it lists only a, b and c
       assertThat(journal.append(CLIENT, "1")).containsOnly("1");
       for (String id : each("abc")) {
-        assertThat(
-                journal
-                    .entities
-                    .await(cluster.on("d", system -> PekkoRaft.get(system).removeMember(id)))
-                    .isDone())
-            .isTrue();
+        assertThat(remove(journal, "d", id).isDone()).isTrue();
         cluster.crash(id);
       }
       assertThat(journal.append(CLIENT, "2")).containsOnly("12");
@@ -66,6 +65,44 @@ class PlacementTest {
 
   private static SteadyDiaries load(ApplicationCluster cluster, String id) {
     return cluster.on(id, system -> new SteadyDiaries(system, id, Duration.ofMillis(200)));
+  }
+
+  private static MembershipReport remove(PlacedJournal journal, String at, String id) {
+    return journal.entities.await(
+        journal.cluster.on(at, system -> PekkoRaft.get(system).removeMember(id)));
+  }
+
+  @Test
+  void a_node_is_not_removed_while_it_would_stay_in_a_partition() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.add("de");
+      journal.settle();
+      MembershipReport early = remove(journal, "d", "a");
+      assertThat(early.isDone()).as(early::toString).isFalse();
+      assertThat(early.toString()).contains("RaftJournal.retire");
+
+      journal.retire("a");
+      journal.settle();
+      assertThat(remove(journal, "e", "a")).hasToString("journal-placement: CHANGED");
+
+      each("bc").forEach(journal.cluster::crash);
+      assertThat(remove(journal, "e", "b").toString()).contains("NOT_DONE", "has not answered");
+    }
+  }
+
+  @Test
+  void a_client_gets_the_status_of_a_partition_that_none_of_its_listed_nodes_has() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.add("def");
+      journal.retire("abc");
+      journal.settle();
+      Explanation why =
+          journal.entities.await(
+              journal.cluster.on(
+                  CLIENT,
+                  system -> JournalGroup.of(system).partitions().get(0).fromOutside().why()));
+      assertThat(why.status().configuration().describe()).isEqualTo("d, e, f");
+    }
   }
 
   @Test
@@ -107,6 +144,22 @@ class PlacementTest {
       journal.cluster.start("d");
       assertThat(journal.settle().replicas()).containsValue(each("bcd"));
       assertThat(journal.append("d", "2")).containsOnly("12");
+    }
+  }
+
+  @Test
+  void a_target_whose_store_does_not_work_replaces_no_copy() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append("a", "1");
+      journal.add("de");
+      journal.cluster.machine("d").disk().setUsable(0); // its log still has room
+      journal.retire("a");
+      journal.cluster.elapse(Duration.ofSeconds(5));
+      assertThat(members(journal)).isEqualTo("a, b, c, d (learns)");
+      assertThat(journal.onDisk("a")).containsExactly("journal");
+
+      journal.retire("d");
+      assertThat(journal.await(JournalPlacement::isSettled).replicas()).containsValue(each("bce"));
     }
   }
 
