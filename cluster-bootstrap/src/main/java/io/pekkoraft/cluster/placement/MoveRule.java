@@ -9,6 +9,7 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What the leader of a partition does for placement, as pure functions of its status and the table.
@@ -43,45 +44,47 @@ final class MoveRule {
         .toList();
   }
 
-  /** Returns the members that the leader should change to, which may be the present ones. */
-  static Configuration next(PlacementTable table, RaftStatus leader) {
+  /**
+   * Returns the members that the leader should change to, which may be the present ones.
+   *
+   * @param ready the result of a {@link CopyCheck}; it matters only while the partition moves
+   */
+  static Configuration next(PlacementTable table, RaftStatus leader, Set<NodeId> ready) {
     Configuration present = leader.configuration();
     Move move = table.moveOf(leader.group().group());
     if (present.isJoint() || !holders(present).equals(table.holders(move.partition()))) {
       return present; // the move was planned for other members
     }
+    int wanted = table.wantedReplicas();
     NodeId from = move.from();
     NodeId dropped = move.to() == null ? from : null;
     for (Member learner : present.learners()) {
       if (learner.onlyLearns() && !learner.id().equals(move.to())) {
         return present.without(learner.id()); // its move was given up
       }
-      boolean answers = progressOf(leader, learner.id()).isPresent();
-      if (answers && learner.onlyLearns()) {
-        // The change waits until the target has caught up, and then exchanges both in one step.
+      boolean isReady = ready.contains(learner.id());
+      if (isReady && learner.onlyLearns()) {
         return from == null ? present.withVoter(learner) : present.withVoter(learner).without(from);
       }
-      if (answers && !present.hasVoters(table.wantedReplicas())) {
+      boolean answers = progressOf(leader, learner.id()).isPresent();
+      if (answers && !learner.onlyLearns() && !present.hasVoters(wanted)) {
         return present.withVoter(learner); // its return was interrupted
       }
-      if (answers && dropped != null && !isSurplus(dropped, leader, table.wantedReplicas())) {
+      if (isReady && dropped != null && !isSurplus(dropped, leader, ready, wanted)) {
         return present.withVoter(learner).without(dropped); // the surplus copy is a standby's
       }
     }
-    return from != null && move.to() == null && isSurplus(from, leader, table.wantedReplicas())
-        ? present.without(from)
+    return dropped != null && isSurplus(dropped, leader, ready, wanted)
+        ? present.without(dropped)
         : present;
   }
 
   /** The planner knows which processes are up, but only the leader knows which replicas work. */
-  private static boolean isSurplus(NodeId id, RaftStatus leader, int wanted) {
-    List<NodeId> working =
-        leader.progress().stream()
-            .filter(MemberProgress::answers)
-            .map(MemberProgress::member)
-            .filter(leader.configuration()::isVoter)
-            .toList();
-    return !working.contains(id) || working.size() > wanted;
+  private static boolean isSurplus(NodeId id, RaftStatus leader, Set<NodeId> ready, int wanted) {
+    Configuration members = leader.configuration();
+    boolean votes = members.isVoter(id) && progressOf(leader, id).isPresent();
+    long others = ready.stream().filter(one -> !one.equals(id) && members.isVoter(one)).count();
+    return !votes || others >= wanted;
   }
 
   /** Empty unless the member answers. */

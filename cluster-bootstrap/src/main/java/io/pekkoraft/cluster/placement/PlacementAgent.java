@@ -60,10 +60,11 @@ public final class PlacementAgent {
     this.scheduler = ClientScheduler.of(here.system());
     this.client = new TableClient(member, scheduler);
     RemovalCheck removal = new RemovalCheck(RemoteAdmin.of(here.system()), here.book());
+    CopyCheck copies = new CopyCheck(RemoteAdmin.of(here.system()), here.book());
     this.partitions = replicas.stream().map(LocalReplica::name).collect(Collectors.toSet());
     this.keepers =
         replicas.stream()
-            .map(replica -> new ReplicaKeeper(replica, self, removal, here.mayBlock()))
+            .map(replica -> new ReplicaKeeper(replica, self, removal, copies, here.mayBlock()))
             .toList();
   }
 

@@ -10,6 +10,7 @@ import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -33,6 +34,7 @@ final class ReplicaKeeper {
   private final LocalReplica replica;
   private final NodeId self;
   private final RemovalCheck removal;
+  private final CopyCheck copies;
   private final Executor mayBlock;
   private CompletableFuture<?> work = CompletableFuture.completedFuture(null);
   private int roundsNotReady;
@@ -43,10 +45,16 @@ final class ReplicaKeeper {
   private volatile String whyForeign = "";
   private volatile String lastFailure = "";
 
-  ReplicaKeeper(LocalReplica replica, NodeId self, RemovalCheck removal, Executor mayBlock) {
+  ReplicaKeeper(
+      LocalReplica replica,
+      NodeId self,
+      RemovalCheck removal,
+      CopyCheck copies,
+      Executor mayBlock) {
     this.replica = replica;
     this.self = self;
     this.removal = removal;
+    this.copies = copies;
     this.mayBlock = mayBlock;
   }
 
@@ -126,12 +134,12 @@ final class ReplicaKeeper {
     }
     replica.useOwnMember(isHolder && !self.equals(move.from()) && !own.removed());
     if (own.role() == RaftStatus.Role.LEADER) {
-      Configuration wanted = MoveRule.next(table, own);
-      return wanted.equals(own.configuration())
-          ? done()
-          : member
-              .changeMembers(own.configuration(), wanted, TIMEOUT)
-              .thenApply(any -> Done.done());
+      CompletionStage<Set<NodeId>> asked =
+          move.equals(table.move())
+              ? copies.readyMembers(own)
+              : CompletableFuture.completedFuture(Set.of());
+      return asked.thenCompose(
+          ready -> change(member, own.configuration(), MoveRule.next(table, own, ready)));
     }
     roundsNotReady = RaftHealth.of(own).ready() ? 0 : roundsNotReady + 1;
     if (isFounding || (isWanted && roundsNotReady < ROUNDS_UNTIL_CHECK)) {
@@ -141,6 +149,13 @@ final class ReplicaKeeper {
     return removal
         .isRemoved(own, member.hasLog(), table.holders(name()))
         .thenCompose(isRemoved -> isRemoved ? delete(member) : done());
+  }
+
+  private static CompletionStage<Done> change(
+      LocalMember leader, Configuration present, Configuration wanted) {
+    return wanted.equals(present)
+        ? done()
+        : leader.changeMembers(present, wanted, TIMEOUT).thenApply(any -> Done.done());
   }
 
   private CompletionStage<Done> delete(LocalMember member) {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +75,11 @@ class MoveStepsTest {
     return status(A, Role.LEADER, 1, 5, members, up);
   }
 
+  private static Configuration next(
+      PlacementTable table, Configuration members, String up, String ready) {
+    return MoveRule.next(table, leader(members, up), Set.copyOf(ids(ready)));
+  }
+
   @Test
   void only_a_current_leader_of_the_same_epoch_can_prove_a_removal() {
     RaftStatus own = status(D, Role.FOLLOWER, 1, 5, voters("abd"), "");
@@ -92,9 +98,10 @@ class MoveStepsTest {
   void a_working_replica_is_dropped_only_if_enough_others_work() {
     PlacementTable table =
         TABLE.withReplicas("p", new Replicas(1, ids("abcd"))).withMove(new Move("p", D, null));
-    assertThat(MoveRule.next(table, leader(voters("abcd"), "abcd"))).isEqualTo(voters("abc"));
-    assertThat(MoveRule.next(table, leader(voters("abcd"), "abd"))).isEqualTo(voters("abcd"));
-    assertThat(MoveRule.next(table, leader(voters("abd"), "ab"))).isEqualTo(voters("abd"));
+    assertThat(next(table, voters("abcd"), "abcd", "abcd")).isEqualTo(voters("abc"));
+    assertThat(next(table, voters("abcd"), "abd", "abd")).isEqualTo(voters("abcd"));
+    assertThat(next(table, voters("abcd"), "abcd", "abd")).isEqualTo(voters("abcd"));
+    assertThat(next(table, voters("abd"), "ab", "ab")).isEqualTo(voters("abd"));
   }
 
   @Test
@@ -102,8 +109,9 @@ class MoveStepsTest {
     PlacementTable table =
         TABLE.withReplicas("p", new Replicas(1, ids("abcd"))).withMove(new Move("p", A, null));
     Configuration members = voters("abc").withLearner(new Member(D, 1, ""));
-    assertThat(MoveRule.next(table, leader(members, "abcd"))).isEqualTo(voters("bcd"));
-    assertThat(MoveRule.next(table, leader(members, "abc"))).isEqualTo(members);
+    assertThat(next(table, members, "abcd", "abcd")).isEqualTo(voters("bcd"));
+    assertThat(next(table, members, "abcd", "abc")).isEqualTo(members);
+    assertThat(next(table, members, "abc", "abc")).isEqualTo(members);
   }
 
   @Test
