@@ -93,6 +93,10 @@ public final class JournalGroup {
     return Stream.<SystemGroup>concat(partitions.stream(), Stream.ofNullable(placement)).toList();
   }
 
+  @Nullable PlacementGroup placement() {
+    return placement;
+  }
+
   boolean isPlaced() {
     return placement != null;
   }

@@ -420,7 +420,11 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
   @Override
   public CompletionStage<MembershipReport> removeMember(String id, Duration timeout) {
-    return membership().remove(NodeId.of(id), timeout);
+    NodeId node = NodeId.of(id);
+    PlacementGroup placement = journal == null ? null : journal.placement();
+    return placement == null
+        ? membership().remove(node, timeout)
+        : placement.guardRemoval(node, timeout, left -> membership().remove(node, left));
   }
 
   @Override

@@ -257,6 +257,9 @@ public abstract class PekkoRaft implements Extension {
    * Removes a member from every group of this process, as {@code raft remove} does for one group. A
    * process may remove itself. A group that has no member of this id is reported as unchanged.
    *
+   * <p>If the journal's partitions are placed, retire the node first. While it stores a partition
+   * that this process does not have, nothing is changed, and the report names that partition.
+   *
    * @return as for {@link #promoteMember(String)}
    */
   public final CompletionStage<MembershipReport> removeMember(String id) {

@@ -3,6 +3,9 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.cluster.MembershipReport.GroupResult;
+import io.pekkoraft.cluster.MembershipReport.Status;
 import io.pekkoraft.cluster.config.PlacementSettings;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.LocalMember;
@@ -12,17 +15,33 @@ import io.pekkoraft.cluster.placement.PlacementAgent;
 import io.pekkoraft.cluster.placement.PlacementMachine;
 import io.pekkoraft.cluster.placement.PlacementTable;
 import io.pekkoraft.cluster.placement.TableClient;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /** The system group with the journal's placement table. Every member process hosts it. */
 final class PlacementGroup implements SystemGroup {
+  private static final GroupResult STILL_STORES =
+      new GroupResult(
+          Status.NOT_DONE,
+          "the node still stores this partition, so no group was changed. Call RaftJournal.retire,"
+              + " wait until the placement is settled, and then remove the node");
+  private static final GroupResult TABLE_UNKNOWN =
+      new GroupResult(
+          Status.NOT_DONE,
+          "this group has not answered whether the node still stores partitions, so no group was"
+              + " changed. Check that a majority of the storage nodes runs, and try again");
+
   private final ProcessContext here;
   private final LocalGroups groups;
   private final String journal;
@@ -127,6 +146,43 @@ final class PlacementGroup implements SystemGroup {
     started.start();
     agent = started;
     return member;
+  }
+
+  /**
+   * Runs the removal of a node from this process's groups, unless the node would stay a member of a
+   * partition that is elsewhere.
+   *
+   * @param removal is given the time that is left
+   */
+  CompletionStage<MembershipReport> guardRemoval(
+      NodeId id, Duration timeout, Function<Duration, CompletionStage<MembershipReport>> removal) {
+    if (groups.data() == null
+        || id.equals(here.configuration().id())
+        || partitions.stream().allMatch(it -> it.hosted() != null)) {
+      return removal.apply(timeout);
+    }
+    ClientScheduler clock = ClientScheduler.of(here.system());
+    long deadline = clock.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
+    return table()
+        .update(UnaryOperator.identity(), timeout)
+        .thenApply(present -> refusals(present, id))
+        .exceptionally(silent -> Map.of(name(), TABLE_UNKNOWN))
+        .thenCompose(
+            refusals ->
+                refusals.isEmpty()
+                    ? removal.apply(
+                        Duration.ofNanos(Math.max(0, deadline - clock.monotonicNanos())))
+                    : CompletableFuture.completedFuture(new MembershipReport(refusals)));
+  }
+
+  private Map<String, GroupResult> refusals(PlacementTable present, NodeId id) {
+    Map<String, GroupResult> refusals = new TreeMap<>();
+    for (JournalPartition partition : partitions) {
+      if (partition.hosted() == null && present.hasOrGets(id, partition.name())) {
+        refusals.put(partition.name(), STILL_STORES);
+      }
+    }
+    return refusals;
   }
 
   /** Returns the health of the replicas that this process should have. */

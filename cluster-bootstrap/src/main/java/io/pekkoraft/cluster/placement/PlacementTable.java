@@ -58,6 +58,11 @@ public record PlacementTable(
     return replicas == null ? List.of() : replicas.holders();
   }
 
+  /** Whether the node has a replica of the partition, or is the target of its move. */
+  public boolean hasOrGets(NodeId id, String partition) {
+    return holders(partition).contains(id) || id.equals(moveOf(partition).to());
+  }
+
   boolean holdsAny(NodeId id) {
     return partitions.values().stream().anyMatch(replicas -> replicas.holders().contains(id));
   }
