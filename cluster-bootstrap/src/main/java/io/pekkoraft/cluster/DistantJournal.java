@@ -10,6 +10,7 @@ import io.pekkoraft.cluster.config.ContactPoints;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.Partitioning;
+import io.pekkoraft.log.Member;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The health and the status of a partition of the journal, for a process that has no member of it.
@@ -33,11 +35,18 @@ public final class DistantJournal {
   private final ProcessContext here;
   private final String name;
   private final RaftClient group;
+  private final @Nullable String placementGroup;
 
-  DistantJournal(ProcessContext here, String name, RaftClient group) {
+  /**
+   * @param placementGroup the group whose members are the storage nodes; null if this process knows
+   *     them without asking
+   */
+  DistantJournal(
+      ProcessContext here, String name, RaftClient group, @Nullable String placementGroup) {
     this.here = here;
     this.name = name;
     this.group = group;
+    this.placementGroup = placementGroup;
   }
 
   /** Entities need a leader with a majority, and so does a linearizable read. */
@@ -62,15 +71,35 @@ public final class DistantJournal {
   /** Returns the explanation of the most advanced member that answers, and fails if none does. */
   public CompletionStage<Explanation> why() {
     return addresses()
-        .thenCompose(
-            addresses -> {
-              CompletionStage<Optional<Explanation>> best =
-                  CompletableFuture.completedFuture(Optional.empty());
-              for (String address : new TreeSet<>(addresses)) {
-                best = best.thenCombine(ask(address), DistantJournal::moreAdvanced);
-              }
-              return best.thenApply(Optional::orElseThrow);
+        .thenCompose(this::withStorageNodes)
+        .thenCompose(addresses -> askAll(addresses, name))
+        .thenApply(Optional::orElseThrow);
+  }
+
+  /** A placed partition may be on none of the nodes that this process lists. */
+  private CompletionStage<Collection<String>> withStorageNodes(Collection<String> listed) {
+    if (placementGroup == null) {
+      return CompletableFuture.completedFuture(listed);
+    }
+    return askAll(listed, placementGroup)
+        .thenApply(
+            answer -> {
+              Stream<Member> nodes =
+                  answer.stream().flatMap(why -> why.status().configuration().members().stream());
+              return Stream.concat(listed.stream(), nodes.map(Member::address))
+                  .filter(address -> !address.isEmpty())
+                  .toList();
             });
+  }
+
+  private CompletionStage<Optional<Explanation>> askAll(
+      Collection<String> addresses, String about) {
+    CompletionStage<Optional<Explanation>> best =
+        CompletableFuture.completedFuture(Optional.empty());
+    for (String address : new TreeSet<>(addresses)) {
+      best = best.thenCombine(ask(address, about), DistantJournal::moreAdvanced);
+    }
+    return best;
   }
 
   /** Passes on the address and the groups of each process that answers. */
@@ -88,9 +117,9 @@ public final class DistantJournal {
                 });
   }
 
-  private CompletionStage<Optional<Explanation>> ask(String address) {
+  private CompletionStage<Optional<Explanation>> ask(String address, String about) {
     return DistantMember.at(here.system(), address)
-        .why(name, TIMEOUT)
+        .why(about, TIMEOUT)
         .handle((why, silent) -> Optional.ofNullable(why));
   }
 

@@ -5,6 +5,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.cluster.config.JournalConfiguration;
+import io.pekkoraft.cluster.config.PlacementSettings;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
@@ -123,7 +124,11 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
 
   /** Returns how a process without a member sees the group. */
   public DistantJournal fromOutside() {
-    return new DistantJournal(here, name(), group());
+    String placementGroup =
+        isPlaced() && groups.data() == null
+            ? PlacementSettings.groupOf(settings.partitioning().journal())
+            : null;
+    return new DistantJournal(here, name(), group(), placementGroup);
   }
 
   /** Empty in a process without a member. */
