@@ -1,11 +1,13 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.product.StateHistory.Revision;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
@@ -104,6 +106,11 @@ final class StateQueryWorkload implements Workload {
             StateHistory.EMPTY);
   }
 
+  private int partitionOf(Revision state) {
+    int count = run.mix.hasPartitions() ? Group.PARTITIONS.size() : 1;
+    return new Partitioning(Group.JOURNAL.id, count).ofId(state.id());
+  }
+
   /** One stream, from its start until it ends or is cancelled. */
   private final class Query {
     private final AppProcess process;
@@ -147,7 +154,8 @@ final class StateQueryWorkload implements Workload {
       model.revisions.put(state.id(), state.revision());
       model.offset = change.offset();
       if (isLive && history.beganNanos(state) > beganNanos) {
-        requireStoredStates();
+        // Only within a partition do the stamps follow the order of the writes.
+        requireStoredStates(other -> partitionOf(other) == partitionOf(state));
         process.served(KIND, history.beganNanos(state));
       }
     }
@@ -155,14 +163,14 @@ final class StateQueryWorkload implements Workload {
     private void ended(@Nullable Throwable failure) {
       if (counts()) {
         require(failure == null && !isLive, "has ended with " + failure);
-        requireStoredStates();
+        requireStoredStates(any -> true);
       }
       hasEnded = true;
     }
 
-    private void requireStoredStates() {
+    private void requireStoredStates(Predicate<Revision> isDue) {
       for (Revision state : storedAtStart) {
-        if (model.revision(state.id()) < state.revision()) {
+        if (isDue.test(state) && model.revision(state.id()) < state.revision()) {
           require(history.mayBeReplaced(state), "has left out " + state);
         }
       }
