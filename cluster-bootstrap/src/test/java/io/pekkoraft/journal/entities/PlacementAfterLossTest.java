@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -192,6 +193,34 @@ class PlacementAfterLossTest {
       assertThat(old).allMatch(LocalMember::isStopped);
       assertThat(each("de")).flatMap(journal::onDisk).containsExactly("journal", "journal");
       assertThat(journal.append("a", "2")).containsOnly("12");
+    }
+  }
+
+  @Test
+  void a_node_without_a_copy_does_not_go_back_to_the_group_from_before_a_recovery()
+      throws IOException {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append("a", "1");
+      each("abc").forEach(journal.cluster::crash);
+      recover(journal, "a", files);
+      journal.cluster.configure(
+          "d", PlacedJournal.settings("d", "abcd", true) + "pekko-raft.node.learner = true");
+      journal.cluster.start("d");
+      Diary diary = journal.entities.diary("d", "kept");
+      journal.entities.await(diary.append("1"));
+      journal.cluster.elapse(Duration.ofSeconds(3));
+
+      journal.cluster.crash("a");
+      each("bc").forEach(journal.cluster::start);
+      journal.cluster.elapse(Duration.ofSeconds(3));
+      CompletableFuture<String> other = journal.entities.diary("d", "other").append("x");
+      CompletableFuture<String> next = diary.append("2");
+      journal.cluster.elapse(Duration.ofMillis(500));
+      assertThat(other).as("a write that only the replaced group can confirm").isNotDone();
+
+      each("bc").forEach(journal.cluster::crash);
+      journal.cluster.start("a");
+      assertThat(journal.entities.await(next)).isEqualTo("12");
     }
   }
 
