@@ -20,6 +20,7 @@ import io.pekkoraft.journal.store.DamagedFiles;
 import io.pekkoraft.journal.store.MemoryStore;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.RocksStore;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.persistence.file.Storage;
@@ -253,6 +254,12 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   @Override
   public void useOwnMember(boolean uses) {
     ((PartitionRoute) group()).use(uses ? hosted() : null);
+  }
+
+  @Override
+  public void expectEpoch(long epoch) {
+    String cluster = Objects.requireNonNull(groups.data()).owner().cluster();
+    ((PartitionRoute) group()).expect(new GroupIdentity(cluster, name, epoch));
   }
 
   @Override

@@ -22,6 +22,9 @@ public interface LocalReplica {
   /** Sets whether this process's requests go to its own member. */
   void useOwnMember(boolean uses);
 
+  /** Keeps this process's requests away from the groups that this epoch has replaced. */
+  void expectEpoch(long epoch);
+
   /** Deletes the log and the store of the member, which has stopped. */
   CompletionStage<Done> delete();
 }

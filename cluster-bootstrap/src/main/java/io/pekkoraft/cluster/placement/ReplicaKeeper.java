@@ -83,6 +83,10 @@ final class ReplicaKeeper {
    * @param isFounding see {@link FounderMark}
    */
   void follow(PlacementTable table, boolean isFounding) {
+    Replicas reported = table.partitions().get(name());
+    if (reported != null) {
+      replica.expectEpoch(reported.epoch());
+    }
     if (work.isDone() && whyForeign.isEmpty()) {
       work =
           status()

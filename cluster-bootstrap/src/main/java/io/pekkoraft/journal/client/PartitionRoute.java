@@ -7,7 +7,9 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.log.GroupIdentity;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
@@ -18,10 +20,15 @@ import org.jspecify.annotations.Nullable;
  * otherwise through a remote client. A request ends on the way on which it began. Thread-safe.
  */
 public final class PartitionRoute implements RaftClient {
+  private static final Outcome ONLY_REPLACED_GROUP =
+      new Outcome.NoLeader(
+          "this node has reached a group from before a recovery or restore. Stop its processes");
+
   private final RaftClient remote;
   private final ClientScheduler scheduler;
   private @Nullable RaftGroup member;
   private volatile RaftClient route;
+  private volatile @Nullable GroupIdentity expected;
 
   /**
    * @param remote stays open, so that it follows the moves and is ready when the member goes
@@ -48,21 +55,52 @@ public final class PartitionRoute implements RaftClient {
                 next, () -> new MemberWithFallback.Remote(remote, () -> {}), scheduler);
   }
 
+  /** From now on, no group that this one has replaced serves a request. */
+  public void expect(GroupIdentity group) {
+    expected = group;
+  }
+
+  /** Returns the given epoch, or the expected one if that has replaced it. */
+  private long orNewer(long epoch) {
+    GroupIdentity group = expected;
+    return group != null
+            && new GroupIdentity(group.cluster(), group.group(), epoch).isReplacedBy(group)
+        ? group.incarnation()
+        : epoch;
+  }
+
+  /** While its group has no leader, a remote client follows any other epoch that has one. */
+  private boolean followsReplacedGroup() {
+    long followed = remote.epoch();
+    return orNewer(followed) != followed;
+  }
+
+  /** A rejection would fail the entity at once, although its own group may be back in time. */
+  private Outcome repeatable(Outcome outcome) {
+    return outcome instanceof Outcome.Rejected && followsReplacedGroup()
+        ? ONLY_REPLACED_GROUP
+        : outcome;
+  }
+
+  private RaftClient unbound() {
+    return followsReplacedGroup() ? inEpoch(epoch()) : route;
+  }
+
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return route.propose(command, timeout);
+    return unbound().propose(command, timeout);
   }
 
   @Override
   public CompletionStage<ReadOutcome> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
-    return route.read(query, consistency, timeout);
+    return unbound().read(query, consistency, timeout);
   }
 
   @Override
   public long epoch() {
     long known = route.epoch();
-    return known != 0 ? known : remote.epoch();
+    return orNewer(known != 0 ? known : remote.epoch());
   }
 
   @Override
@@ -100,13 +138,34 @@ public final class PartitionRoute implements RaftClient {
 
     @Override
     public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-      return send(to -> to.propose(command, timeout));
+      if (isOver()) {
+        return CompletableFuture.completedFuture(refusal());
+      }
+      return send(to -> to.propose(command, timeout)).thenApply(PartitionRoute.this::repeatable);
     }
 
     @Override
     public CompletionStage<ReadOutcome> read(
         byte[] query, ReadConsistency consistency, Duration timeout) {
-      return send(to -> to.read(query, consistency, timeout));
+      if (isOver()) {
+        return CompletableFuture.completedFuture(new ReadOutcome.Refused(refusal()));
+      }
+      return send(to -> to.read(query, consistency, timeout))
+          .thenApply(
+              outcome ->
+                  outcome instanceof ReadOutcome.Refused refused
+                      ? new ReadOutcome.Refused(repeatable(refused.why()))
+                      : outcome);
+    }
+
+    /** The view may have been bound before the expected group was known. */
+    private boolean isOver() {
+      long own = epoch();
+      return orNewer(own) != own;
+    }
+
+    private Outcome refusal() {
+      return EpochBinding.refusal(PartitionRoute.this.epoch());
     }
 
     private <R> CompletionStage<R> send(Function<RaftClient, CompletionStage<R>> request) {
