@@ -5,6 +5,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.cluster.config.JournalConfiguration;
+import io.pekkoraft.cluster.config.PlacementSettings;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
@@ -19,6 +20,7 @@ import io.pekkoraft.journal.store.DamagedFiles;
 import io.pekkoraft.journal.store.MemoryStore;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.RocksStore;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.persistence.file.Storage;
@@ -123,7 +125,11 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
 
   /** Returns how a process without a member sees the group. */
   public DistantJournal fromOutside() {
-    return new DistantJournal(here, name(), group());
+    String placementGroup =
+        isPlaced() && groups.data() == null
+            ? PlacementSettings.groupOf(settings.partitioning().journal())
+            : null;
+    return new DistantJournal(here, name(), group(), placementGroup);
   }
 
   /** Empty in a process without a member. */
@@ -248,6 +254,12 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   @Override
   public void useOwnMember(boolean uses) {
     ((PartitionRoute) group()).use(uses ? hosted() : null);
+  }
+
+  @Override
+  public void expectEpoch(long epoch) {
+    String cluster = Objects.requireNonNull(groups.data()).owner().cluster();
+    ((PartitionRoute) group()).expect(new GroupIdentity(cluster, name, epoch));
   }
 
   @Override

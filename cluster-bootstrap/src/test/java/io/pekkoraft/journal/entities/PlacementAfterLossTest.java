@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -126,26 +127,27 @@ class PlacementAfterLossTest {
   @Test
   void a_recovery_gathers_the_partitions_from_several_survivors() throws IOException {
     try (PlacedJournal journal = new PlacedJournal(2)) {
-      journal.append("a", "1");
+      journal.append("a", DAMAGED); // so only the stores have it, and no log can replace them
       journal.add("d");
       journal.settle();
-      assertThat(journal.onDisk("d")).hasSize(1);
+      assertThat(journal.onDisk("d")).hasSize(1).doesNotContainAnyElementsOf(journal.onDisk("a"));
       journal.commit("ad");
+      journal.append("a", "1");
       each("abcd").forEach(journal.cluster::crash);
 
       recover(journal, "da", files.resolve("first"));
-      assertThat(journal.append("d", "2")).containsOnly("12");
+      assertThat(journal.append("d", "2")).containsOnly(DAMAGED + "12");
       for (String id : each("ab")) {
         journal.wipe(id);
         journal.cluster.configure(id, PlacedJournal.settings(id, "abd", true));
         journal.cluster.start(id);
       }
       journal.await(now -> now.replicas().values().stream().allMatch(each("abd")::equals));
-      assertThat(journal.append("a", "3")).containsOnly("123");
+      assertThat(journal.append("a", "3")).containsOnly(DAMAGED + "123");
 
       each("abd").forEach(journal.cluster::crash);
       recover(journal, "a", files.resolve("second"));
-      assertThat(journal.append("a", "4")).containsOnly("1234");
+      assertThat(journal.append("a", "4")).containsOnly(DAMAGED + "1234");
     }
   }
 
@@ -191,6 +193,34 @@ class PlacementAfterLossTest {
       assertThat(old).allMatch(LocalMember::isStopped);
       assertThat(each("de")).flatMap(journal::onDisk).containsExactly("journal", "journal");
       assertThat(journal.append("a", "2")).containsOnly("12");
+    }
+  }
+
+  @Test
+  void a_node_without_a_copy_does_not_go_back_to_the_group_from_before_a_recovery()
+      throws IOException {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append("a", "1");
+      each("abc").forEach(journal.cluster::crash);
+      recover(journal, "a", files);
+      journal.cluster.configure(
+          "d", PlacedJournal.settings("d", "abcd", true) + "pekko-raft.node.learner = true");
+      journal.cluster.start("d");
+      Diary diary = journal.entities.diary("d", "kept");
+      journal.entities.await(diary.append("1"));
+      journal.cluster.elapse(Duration.ofSeconds(3));
+
+      journal.cluster.crash("a");
+      each("bc").forEach(journal.cluster::start);
+      journal.cluster.elapse(Duration.ofSeconds(3));
+      CompletableFuture<String> other = journal.entities.diary("d", "other").append("x");
+      CompletableFuture<String> next = diary.append("2");
+      journal.cluster.elapse(Duration.ofMillis(500));
+      assertThat(other).as("a write that only the replaced group can confirm").isNotDone();
+
+      each("bc").forEach(journal.cluster::crash);
+      journal.cluster.start("a");
+      assertThat(journal.entities.await(next)).isEqualTo("12");
     }
   }
 
