@@ -213,6 +213,24 @@ class PlacementTest {
   }
 
   @Test
+  void a_sole_voter_reaches_a_learner_that_returns_with_an_empty_disk() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      each("abc").forEach(journal::wipe);
+      journal.cluster.configure("a", PlacedJournal.settings("a", "a", false));
+      journal.cluster.configure(
+          "d", PlacedJournal.settings("d", "ad", true) + "pekko-raft.node.learner = true");
+      each("ad").forEach(journal.cluster::start);
+      journal.await(now -> journal.health("d").ready());
+
+      journal.wipe("d");
+      assertThat(remove(journal, "a", "d").isDone()).isTrue();
+      journal.cluster.start("d");
+      journal.cluster.elapse(Duration.ofSeconds(10));
+      assertThat(journal.health("d")).isEqualTo(RaftHealth.GOOD);
+    }
+  }
+
+  @Test
   void mistakes_are_refused_with_their_reason() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.settle();

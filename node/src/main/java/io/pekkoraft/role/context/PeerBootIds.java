@@ -72,6 +72,13 @@ public final class PeerBootIds {
     spokeLast = id;
   }
 
+  /** This leader has admitted the peer, so no message goes to an earlier data directory of it. */
+  public void admitted(NodeId id, long incarnation) {
+    if (hasSpokenLast(id) && incarnationOf(id) != incarnation) {
+      spokeLast = null;
+    }
+  }
+
   boolean hasSpokenLast(NodeId id) {
     return id.equals(spokeLast);
   }

@@ -279,6 +279,7 @@ public final class MembershipChange {
         leaving.add(member.id());
       }
     }
+    next.members().forEach(member -> node.bootIds().admitted(member.id(), member.incarnation()));
     append.accept(next);
     trial.forget();
     noteBegun();
