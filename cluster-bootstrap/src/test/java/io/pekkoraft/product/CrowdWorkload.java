@@ -22,6 +22,7 @@ final class CrowdWorkload {
     Pacers pacers = Host.of(process.system).pacers();
     crowd(process, pacers.starts(), 40);
     crowd(process, pacers.questions(), 40);
+    crowd(process, pacers.checks(), 40);
     crowd(process, pacers.elections(), 300);
   }
 

@@ -64,7 +64,7 @@ class WaitingForTurnsTest {
   /** Queues as many turns as 2,000 other groups would, which is enough for five seconds. */
   private static void fillQueues(ActorSystem<?> system) {
     Pacers pacers = Host.of(system).pacers();
-    for (Pacer pacer : List.of(pacers.starts(), pacers.questions())) {
+    for (Pacer pacer : List.of(pacers.starts(), pacers.questions(), pacers.checks())) {
       Stream.generate(() -> pacer.newTurn(() -> {})).limit(2000).forEach(Pacer.Turn::take);
     }
   }

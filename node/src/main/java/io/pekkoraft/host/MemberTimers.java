@@ -1,7 +1,6 @@
 package io.pekkoraft.host;
 
 import io.pekkoraft.host.Pacer.Turn;
-import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.time.TimeAndChance;
@@ -25,8 +24,7 @@ record MemberTimers(
       ActorContext<NodeCommand> context,
       TimerScheduler<NodeCommand> timers,
       RaftNodeSettings settings) {
-    if (settings.stateMachine() instanceof StaysAwake) {
-      // Leases and the journal must not wait for the application's groups.
+    if (!Pacers.applyTo(settings.stateMachine())) {
       return new MemberTimers(timers, LongUnaryOperator.identity(), null);
     }
     Host host = Host.of(context.getSystem());

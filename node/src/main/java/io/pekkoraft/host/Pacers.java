@@ -1,5 +1,7 @@
 package io.pekkoraft.host;
 
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.transport.MemberActors;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -14,14 +16,21 @@ import org.apache.pekko.dispatch.ExecutionContexts;
  * The kinds of work at which the groups of a process take turns.
  *
  * @param starts forming a group, or reading its log
- * @param questions repeating the question who the members of a group are
+ * @param questions repeating the questions with which a node forms or joins a group
+ * @param checks a member's repeated question who and where the others are. Learners, witnesses and
+ *     members without a leader never stop asking, so this queue can stay long
  * @param elections asking for votes
  */
 @InternalApi
-public record Pacers(Pacer starts, Pacer questions, Pacer elections) {
+public record Pacers(Pacer starts, Pacer questions, Pacer checks, Pacer elections) {
   private static final int STARTS_IN_BATCH = 4;
   private static final int QUESTIONS_IN_BATCH = 2;
   private static final int ELECTIONS_IN_BATCH = 24;
+
+  /** Whether a group takes turns. Leases and the journal must not wait for the other groups. */
+  public static boolean applyTo(StateMachine ofGroup) {
+    return !(ofGroup instanceof StaysAwake);
+  }
 
   static Pacers create(ActorSystem<?> system, LongSupplier clock) {
     BiConsumer<Duration, Runnable> scheduler =
@@ -40,6 +49,7 @@ public record Pacers(Pacer starts, Pacer questions, Pacer elections) {
     Executor both = task -> system.executionContext().execute(() -> loop.execute(task));
     return new Pacers(
         new Pacer(STARTS_IN_BATCH, clock, scheduler, both),
+        new Pacer(QUESTIONS_IN_BATCH, clock, scheduler, both),
         new Pacer(QUESTIONS_IN_BATCH, clock, scheduler, both),
         new Pacer(ELECTIONS_IN_BATCH, clock, scheduler, loop));
   }

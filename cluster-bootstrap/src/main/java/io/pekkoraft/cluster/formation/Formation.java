@@ -99,6 +99,7 @@ public final class Formation {
    *     it lost was no member yet
    * @param hasNamedFounders true if the list comes from the application, so that the book may lack
    *     the address of a founder
+   * @param takesTurns false if the group never waits for the other groups of the process
    * @param former those that were removed, as far as this process has seen
    */
   public record Settings(
@@ -116,14 +117,8 @@ public final class Formation {
       boolean hasOwnIds,
       boolean mayForm,
       boolean hasNamedFounders,
+      boolean takesTurns,
       FormerMembers former) {
-
-    /** That group takes no turns: leases and singletons must not wait for the other groups. */
-    boolean isCoordination(ActorSystem<?> system) {
-      return identity
-          .group()
-          .equals(system.settings().config().getString("pekko-raft.coordination.group"));
-    }
 
     /** Whether the node has yet to find the group that it is to join, or to come back to. */
     boolean isToJoin(FormationState state) {

@@ -4,6 +4,7 @@ import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.cluster.formation.MemberList.Entry;
 import io.pekkoraft.host.Host;
 import io.pekkoraft.host.Pacer;
+import io.pekkoraft.host.Pacers;
 import io.pekkoraft.transport.Transport;
 import java.util.Collection;
 import java.util.TreeSet;
@@ -15,13 +16,16 @@ import org.jspecify.annotations.Nullable;
 final class FormationSender {
   private final ActorSystem<?> system;
   private final Settings settings;
-  private final Pacer.Turn turn;
+  private final Pacer.Turn turnToEnter;
+  private final Pacer.Turn turnToCheck;
   private boolean hasAsked;
 
   FormationSender(ActorSystem<?> system, Settings settings, ActorRef<Formation.Command> self) {
     this.system = system;
-    this.turn =
-        Host.of(system).pacers().questions().newTurn(() -> self.tell(Formation.Internal.ASK));
+    Pacers pacers = Host.of(system).pacers();
+    Runnable askAgain = () -> self.tell(Formation.Internal.ASK);
+    this.turnToEnter = pacers.questions().newTurn(askAgain);
+    this.turnToCheck = pacers.checks().newTurn(askAgain);
     this.settings = settings;
   }
 
@@ -32,11 +36,13 @@ final class FormationSender {
   /**
    * Whether a round of questions may be sent now. If not, the actor is told to ask again when its
    * turn has come. The first round is a part of the group's start, which has had its turn.
+   *
+   * @param enters true if this node is forming or joining the group
    */
-  boolean takeTurn() {
+  boolean takeTurn(boolean enters) {
     boolean isFirst = !hasAsked;
     hasAsked = true;
-    return isFirst || settings.isCoordination(system) || turn.take();
+    return isFirst || !settings.takesTurns() || (enters ? turnToEnter : turnToCheck).take();
   }
 
   void tell(String address, FormationMessage message) {
@@ -55,7 +61,7 @@ final class FormationSender {
 
   /** A round of questions while the group is being formed. */
   void askFounders(FormationState state) {
-    if (takeTurn()) {
+    if (takeTurn(true)) {
       tellAll(state, true);
       if (state.step() == FormationState.Step.NEW) {
         // Nodes that do not know this process do not hear its statements.

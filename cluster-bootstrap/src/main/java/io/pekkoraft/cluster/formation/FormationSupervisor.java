@@ -40,7 +40,7 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
             .pacers()
             .starts()
             .newTurn(() -> self.tell(Formation.Internal.DECIDE));
-    if (settings.isCoordination(context.getSystem()) || turn.take()) {
+    if (!settings.takesTurns() || turn.take()) {
       start(settings);
     } else {
       queued = settings;

@@ -74,16 +74,22 @@ final class MemberDiscovery {
   void onRoundDue(FormationState state) {
     if (!hasRounds(state)) {
       stopAsking();
-    } else if (sender.takeTurn()) {
+      return;
+    }
+    if (hasQuestions(state) && sender.takeTurn(isJoining(state))) {
       takeRound(state);
     }
+    tellSoleFounder(state);
+  }
+
+  private boolean isJoining(FormationState state) {
+    return settings.isToJoin(state) || state.step().isJoining();
   }
 
   private boolean mustAsk(FormationState state) {
     NodeId heardLeader = leader;
     return !phase.isRefused()
-        && (settings.isToJoin(state)
-            || state.step().isJoining()
+        && (isJoining(state)
             || heardLeader == null
             || (!heardLeader.equals(settings.identity().node())
                 && settings.book().address(heardLeader) == null));
@@ -91,9 +97,11 @@ final class MemberDiscovery {
 
   /** Whether there is something to ask or to tell again and again. */
   private boolean hasRounds(FormationState state) {
-    return mustAsk(state)
-        || (!phase.isRefused()
-            && (addresses.hasDoubts() || neverStands() || soleFounder(state) != null));
+    return !phase.isRefused() && (hasQuestions(state) || soleFounder(state) != null);
+  }
+
+  private boolean hasQuestions(FormationState state) {
+    return mustAsk(state) || addresses.hasDoubts() || neverStands();
   }
 
   private void keepRounds(FormationState state) {
@@ -109,6 +117,13 @@ final class MemberDiscovery {
       sender.askForMembers(state, addressesOfMembers());
     }
     sender.askForMembers(state, addresses.nextRound());
+  }
+
+  /**
+   * This never waits for a turn. A founder that has lost its disk must hear it within an election
+   * timeout, or its second group confirms writes that are then lost.
+   */
+  private void tellSoleFounder(FormationState state) {
     NodeId founder = soleFounder(state);
     String address = founder == null ? null : settings.book().address(founder);
     if (founder != null && address != null) {

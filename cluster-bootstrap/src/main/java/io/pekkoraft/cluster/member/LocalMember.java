@@ -21,6 +21,7 @@ import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.host.EventStreams;
 import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.host.Listeners;
+import io.pekkoraft.host.Pacers;
 import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.host.RaftNodeSettings;
 import io.pekkoraft.log.Configuration;
@@ -69,7 +70,8 @@ public final class LocalMember extends MemberRequests {
       Consumer<OperatorException> onFailure) {
     this.here = here;
     this.stateMachine = stateMachine;
-    this.membership = new LocalMembership(here, data, group, participation);
+    this.membership =
+        new LocalMembership(here, data, group, participation, Pacers.applyTo(stateMachine));
     this.listeners = Listeners.in(here.system());
     this.lifecycle = new MemberLifecycle(here, group, formation, listeners, onFailure);
     this.rejoin = new Rejoin(here, data, lifecycle, membership, stateMachine);

@@ -33,6 +33,7 @@ final class LocalMembership {
 
   private final ProcessContext here;
   private final Participation participation;
+  private final boolean takesTurns;
   private final GrowthMark growth;
   private final FormerMembers former = new FormerMembers();
 
@@ -48,7 +49,12 @@ final class LocalMembership {
 
   /** Blocks. */
   LocalMembership(
-      ProcessContext here, DataDirectory data, String group, Participation participation) {
+      ProcessContext here,
+      DataDirectory data,
+      String group,
+      Participation participation,
+      boolean takesTurns) {
+    this.takesTurns = takesTurns;
     this.participation = participation;
     this.here = here;
     this.directory = data.group(group);
@@ -152,6 +158,7 @@ final class LocalMembership {
         directory.isLater() || directory.followsDeleted(),
         directory.mayBeFirst() && !here.joins() && !listsOnlyItself(),
         participation instanceof Participation.Forms,
+        takesTurns,
         former);
   }
 
