@@ -37,7 +37,9 @@ class ManyGroupsIT {
   private static final int BUSY_GROUPS = 64;
   private static final List<String> IDS = List.of("a", "b", "c");
   private static final Duration PATIENCE = Duration.ofMinutes(4);
-  private static final Duration UNTIL_ASLEEP = Duration.ofSeconds(5);
+
+  /** The JIT compilers work for a long time after a start. */
+  private static final Duration UNTIL_QUIET = Duration.ofSeconds(75);
 
   /** Each sleeping group wakes once in this time. */
   private static final Duration SLEEP_CYCLE = Duration.ofSeconds(30);
@@ -61,12 +63,11 @@ class ManyGroupsIT {
   void idle_groups_take_little_heap_and_processor_time() throws Exception {
     startProcesses(true);
     awaitLeaders(1);
-    double coresOfOne = idleCores(1, SLEEP_CYCLE.dividedBy(3));
+    double coresOfOne = idleCores(1);
     long heapOfOne = sum(running, "heap", 1);
 
     awaitLeaders(GROUPS);
-    Board.elapse(SLEEP_CYCLE.multipliedBy(3)); // the JIT compilers work off the start
-    atMost("further idle cores", idleCores(GROUPS, SLEEP_CYCLE) - coresOfOne, 0.05);
+    atMost("further idle cores", idleCores(GROUPS) - coresOfOne, 0.05);
     double furtherKiB = (sum(running, "heap", GROUPS) - heapOfOne) / 1024.0;
     atMost("KiB of heap for a member", furtherKiB / IDS.size() / (GROUPS - 1), 50);
   }
@@ -133,11 +134,11 @@ class ManyGroupsIT {
     return (System.nanoTime() - nanos) / 1e9;
   }
 
-  private double idleCores(int groups, Duration during) throws InterruptedException {
-    Board.elapse(UNTIL_ASLEEP);
+  private double idleCores(int groups) throws InterruptedException {
+    Board.elapse(UNTIL_QUIET);
     long before = sum(running, "cpu", groups);
-    Board.elapse(during);
-    return (double) (sum(running, "cpu", groups) - before) / during.toNanos();
+    Board.elapse(SLEEP_CYCLE);
+    return (double) (sum(running, "cpu", groups) - before) / SLEEP_CYCLE.toNanos();
   }
 
   private Running leaderOfMost() throws InterruptedException {

@@ -151,6 +151,11 @@ final class ActorPorts implements NodePorts {
   }
 
   @Override
+  public boolean hasManyElections() {
+    return timers.hasManyElections();
+  }
+
+  @Override
   public boolean takeElectionTurn() {
     return timers.takeElectionTurn();
   }

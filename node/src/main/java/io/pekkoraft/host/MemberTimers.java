@@ -53,6 +53,10 @@ record MemberTimers(
     return election == null || election.take();
   }
 
+  boolean hasManyElections() {
+    return election != null && election.isOneOfMany();
+  }
+
   private void cancelTurn(Timeout timer) {
     if (timer == Timeout.ELECTION && election != null) {
       election.cancel();

@@ -71,7 +71,7 @@ public final class Pacer {
      */
     public boolean take() {
       synchronized (Pacer.this) {
-        if (isGiven || members <= FEW_MEMBERS) {
+        if (isGiven || !isOneOfMany()) {
           isGiven = false;
           return true;
         }
@@ -82,6 +82,12 @@ public final class Pacer {
         isPacing = true;
         pause(0);
         return true;
+      }
+    }
+
+    boolean isOneOfMany() {
+      synchronized (Pacer.this) {
+        return members > FEW_MEMBERS;
       }
     }
 

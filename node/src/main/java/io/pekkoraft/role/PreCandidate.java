@@ -103,6 +103,17 @@ public final class PreCandidate extends Role {
     return become(new Candidate(subsystems), "a majority would vote for this node: " + granted);
   }
 
+  /**
+   * In a process that is busy with many elections, random timeouts often fail to keep two members
+   * apart, and they would split the vote. So the one with the later name gives up its round.
+   */
+  @Override
+  void onPreVoteGranted(NodeId asker) {
+    if (node.hasManyElections() && asker.compareTo(node.self()) < 0) {
+      round = node.nextRound();
+    }
+  }
+
   /** The candidate gets its time. */
   @Override
   Role onVoteGranted(NodeId candidate) {

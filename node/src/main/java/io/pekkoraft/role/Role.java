@@ -256,8 +256,13 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     long term = verdict.granted() ? request.term() : state().term();
     node.send(from, new PreVoteReply(term, request.round(), verdict));
     subsystems.peers.tellIfRemoved(from);
+    if (verdict.granted()) {
+      onPreVoteGranted(from);
+    }
     return this;
   }
+
+  void onPreVoteGranted(NodeId asker) {}
 
   // --- AppendEntries and InstallSnapshot: a candidate that hears its term's leader follows it
 

@@ -21,6 +21,8 @@ import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.role.replication.ReplicationTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Raft 5.2, thesis 6.2 and 9.6. */
 class ElectionTest {
@@ -43,6 +45,39 @@ class ElectionTest {
     node.from(B, new PreVoteReply(6, round(node), VoteVerdict.GRANT));
     assertThat(node.kind()).isEqualTo(Role.CANDIDATE);
     return node;
+  }
+
+  // --- among many groups
+
+  @Test
+  void late_answers_count_while_a_member_waits_for_its_next_turn() {
+    RoleUnderTest node = preCandidate();
+    long round = round(node);
+    node.ports.waitsForTurn = true;
+
+    node.fire(Timeout.ELECTION);
+    node.from(B, new PreVoteReply(6, round, VoteVerdict.GRANT));
+    node.persistAll().fire(Timeout.ELECTION);
+    node.from(B, new VoteReply(6, VoteVerdict.GRANT));
+
+    assertThat(node.kind()).isEqualTo(Role.LEADER);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 99, PRE_CANDIDATE", "0, 0, CANDIDATE", "c, 99, CANDIDATE"})
+  void a_member_gives_way_only_to_a_rival_with_an_earlier_name_that_it_would_elect(
+      String rival, long rivalsLog, Role expected) {
+    RoleUnderTest node =
+        RoleUnderTest.recovered(
+            new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", rival), 5, terms(1));
+    node.ports.hasManyElections = true;
+    node.elapse(2_000);
+    node.fire(Timeout.ELECTION);
+
+    node.from(NodeId.of(rival), new PreVoteRequest(6, 1, new LogPosition(rivalsLog, rivalsLog)));
+    node.from(B, new PreVoteReply(6, round(node), VoteVerdict.GRANT));
+
+    assertThat(node.kind()).isEqualTo(expected);
   }
 
   // --- waiting

@@ -30,6 +30,19 @@ import org.jspecify.annotations.Nullable;
 public final class RecordingPorts implements NodePorts, NodeObserver {
   private @Nullable Leadership leadership;
 
+  boolean hasManyElections;
+  boolean waitsForTurn;
+
+  @Override
+  public boolean hasManyElections() {
+    return hasManyElections;
+  }
+
+  @Override
+  public boolean takeElectionTurn() {
+    return !waitsForTurn;
+  }
+
   /** Null while it does not lead. */
   public @Nullable Leadership leadership() {
     return leadership;

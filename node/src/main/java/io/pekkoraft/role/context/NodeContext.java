@@ -249,6 +249,11 @@ public final class NodeContext {
     return ports.takeElectionTurn();
   }
 
+  /** {@link NodePorts#hasManyElections}. */
+  public boolean hasManyElections() {
+    return ports.hasManyElections();
+  }
+
   /** {@link NodePorts#isWatched}. */
   public boolean isWatched(NodeId peer) {
     return ports.isWatched(peer);

@@ -59,6 +59,11 @@ public interface NodePorts {
     return true;
   }
 
+  /** Whether this group takes turns at elections with many other groups of its process. */
+  default boolean hasManyElections() {
+    return false;
+  }
+
   /** For how long a group must be idle before this node, as its leader, lets it sleep; 0: never. */
   default long sleepAfterNanos() {
     return 0;
