@@ -203,25 +203,42 @@ class PlacementAfterLossTest {
       journal.append("a", "1");
       each("abc").forEach(journal.cluster::crash);
       recover(journal, "a", files);
-      journal.cluster.configure(
-          "d", PlacedJournal.settings("d", "abcd", true) + "pekko-raft.node.learner = true");
-      journal.cluster.start("d");
-      Diary diary = journal.entities.diary("d", "kept");
-      journal.entities.await(diary.append("1"));
-      journal.cluster.elapse(Duration.ofSeconds(3));
-
-      journal.cluster.crash("a");
-      each("bc").forEach(journal.cluster::start);
-      journal.cluster.elapse(Duration.ofSeconds(3));
-      CompletableFuture<String> other = journal.entities.diary("d", "other").append("x");
-      CompletableFuture<String> next = diary.append("2");
-      journal.cluster.elapse(Duration.ofMillis(500));
-      assertThat(other).as("a write that only the replaced group can confirm").isNotDone();
-
-      each("bc").forEach(journal.cluster::crash);
-      journal.cluster.start("a");
-      assertThat(journal.entities.await(next)).isEqualTo("12");
+      assertThatOldCopiesServeNoNewNode(journal);
     }
+  }
+
+  @Test
+  void a_node_without_a_copy_does_not_go_back_to_the_group_from_before_a_new_formation() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append("a", "1");
+      each("bc").forEach(journal.cluster::crash);
+      journal.wipe("a");
+      journal.cluster.configure("a", PlacedJournal.settings("a", "a", false));
+      journal.cluster.start("a");
+      assertThatOldCopiesServeNoNewNode(journal);
+    }
+  }
+
+  /** The present group runs on a, and the stopped nodes b and c have a majority of the old one. */
+  private static void assertThatOldCopiesServeNoNewNode(PlacedJournal journal) {
+    journal.cluster.configure(
+        "d", PlacedJournal.settings("d", "abcd", true) + "pekko-raft.node.learner = true");
+    journal.cluster.start("d");
+    Diary diary = journal.entities.diary("d", "kept");
+    journal.entities.await(diary.append("1"));
+    journal.cluster.elapse(Duration.ofSeconds(3));
+
+    journal.cluster.crash("a");
+    each("bc").forEach(journal.cluster::start);
+    journal.cluster.elapse(Duration.ofSeconds(3));
+    CompletableFuture<String> other = journal.entities.diary("d", "other").append("x");
+    CompletableFuture<String> next = diary.append("2");
+    journal.cluster.elapse(Duration.ofMillis(500));
+    assertThat(other).as("a write that only the replaced group can confirm").isNotDone();
+
+    each("bc").forEach(journal.cluster::crash);
+    journal.cluster.start("a");
+    assertThat(journal.entities.await(next)).isEqualTo("12");
   }
 
   private static void damageMarkedEntries(Path data) throws IOException {
