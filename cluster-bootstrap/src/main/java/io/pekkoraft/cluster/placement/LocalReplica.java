@@ -22,7 +22,7 @@ public interface LocalReplica {
   /** Sets whether this process's requests go to its own member. */
   void useOwnMember(boolean uses);
 
-  /** Keeps this process's requests away from the groups that this epoch has replaced. */
+  /** Lets only this epoch, and those that replace it, serve this process's requests. */
   void expectEpoch(long epoch);
 
   /** Deletes the log and the store of the member, which has stopped. */

@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * otherwise through a remote client. A request ends on the way on which it began. Thread-safe.
  */
 public final class PartitionRoute implements RaftClient {
-  private static final Outcome ONLY_REPLACED_GROUP =
+  private static final Outcome ONLY_FOREIGN_GROUP =
       new Outcome.NoLeader(
-          "this node has reached a group from before a recovery or restore. Stop its processes");
+          "this node has reached another group than the one in its placement table. Stop the"
+              + " processes that are left from before a recovery, a restore or a new formation");
 
   private final RaftClient remote;
   private final ClientScheduler scheduler;
@@ -55,35 +56,36 @@ public final class PartitionRoute implements RaftClient {
                 next, () -> new MemberWithFallback.Remote(remote, () -> {}), scheduler);
   }
 
-  /** From now on, no group that this one has replaced serves a request. */
+  /** From now on, only this group and those that replace it serve requests. */
   public void expect(GroupIdentity group) {
     expected = group;
   }
 
-  /** Returns the given epoch, or the expected one if that has replaced it. */
-  private long orNewer(long epoch) {
+  /** Returns the given epoch, or the expected one if the given one must not serve. */
+  private long orExpected(long epoch) {
     GroupIdentity group = expected;
     return group != null
-            && new GroupIdentity(group.cluster(), group.group(), epoch).isReplacedBy(group)
+            && epoch != 0
+            && !group.isReplacedBy(new GroupIdentity(group.cluster(), group.group(), epoch))
         ? group.incarnation()
         : epoch;
   }
 
   /** While its group has no leader, a remote client follows any other epoch that has one. */
-  private boolean followsReplacedGroup() {
+  private boolean followsForeignGroup() {
     long followed = remote.epoch();
-    return orNewer(followed) != followed;
+    return orExpected(followed) != followed;
   }
 
   /** A rejection would fail the entity at once, although its own group may be back in time. */
   private Outcome repeatable(Outcome outcome) {
-    return outcome instanceof Outcome.Rejected && followsReplacedGroup()
-        ? ONLY_REPLACED_GROUP
+    return outcome instanceof Outcome.Rejected && followsForeignGroup()
+        ? ONLY_FOREIGN_GROUP
         : outcome;
   }
 
   private RaftClient unbound() {
-    return followsReplacedGroup() ? inEpoch(epoch()) : route;
+    return followsForeignGroup() ? inEpoch(epoch()) : route;
   }
 
   @Override
@@ -100,7 +102,7 @@ public final class PartitionRoute implements RaftClient {
   @Override
   public long epoch() {
     long known = route.epoch();
-    return orNewer(known != 0 ? known : remote.epoch());
+    return orExpected(known != 0 ? known : remote.epoch());
   }
 
   @Override
@@ -161,7 +163,7 @@ public final class PartitionRoute implements RaftClient {
     /** The view may have been bound before the expected group was known. */
     private boolean isOver() {
       long own = epoch();
-      return orNewer(own) != own;
+      return orExpected(own) != own;
     }
 
     private Outcome refusal() {
