@@ -39,7 +39,11 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   /** Room in the queue for opening, keeping alive and closing sessions. */
   private static final int SPARE_REQUESTS = 64;
 
-  private static final AtomicLong STARTED = new AtomicLong();
+  /**
+   * Pekko stops actors in the order of their names. These numbers have equally many digits, so that
+   * order does not depend on how many clients this JVM has had, and a simulation can be repeated.
+   */
+  private static final AtomicLong STARTED = new AtomicLong(1_000_000_000);
 
   private final ClientScheduler scheduler;
   private final RetryingClient retries;
