@@ -211,10 +211,15 @@ final class AppProcess {
 
   /** Handles the result of a stage. No exception is swallowed. */
   <T> void then(CompletionStage<T> stage, Consumer<T> handler) {
+    Thread simulation = Thread.currentThread();
     var unused =
         stage
             .thenAccept(
                 result -> {
+                  if (Thread.currentThread() != simulation) {
+                    throw new IllegalStateException(
+                        "its result came on another thread, so the seed cannot repeat this run");
+                  }
                   if (isAlive()) {
                     handler.accept(result);
                   }
