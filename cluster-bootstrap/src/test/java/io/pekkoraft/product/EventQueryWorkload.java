@@ -139,7 +139,10 @@ final class EventQueryWorkload implements Workload {
               .toMat(Sink.foreachAsync(1, this::handleSlowly), Keep.both())
               .run(process.system);
       killSwitch = stream.first();
-      process.then(stream.second().<Runnable>handle((done, e) -> () -> ended(e)), Runnable::run);
+      // Without an executor, a stage that wraps a Scala future would use the JVM's common pool.
+      process.then(
+          stream.second().<Runnable>handleAsync((done, e) -> () -> ended(e), Runnable::run),
+          Runnable::run);
     }
 
     void cancel() {

@@ -131,7 +131,10 @@ final class StateQueryWorkload implements Workload {
               .toMat(Sink.foreach(this::handle), Keep.both())
               .run(process.system);
       killSwitch = stream.first();
-      process.then(stream.second().<Runnable>handle((done, e) -> () -> ended(e)), Runnable::run);
+      // Without an executor, a stage that wraps a Scala future would use the JVM's common pool.
+      process.then(
+          stream.second().<Runnable>handleAsync((done, e) -> () -> ended(e), Runnable::run),
+          Runnable::run);
     }
 
     void cancel() {
