@@ -80,6 +80,24 @@ class ElectionTest {
     assertThat(node.kind()).isEqualTo(expected);
   }
 
+  /** The rival may hear no answers, or reach no majority, and then it never stops asking. */
+  @Test
+  void a_member_does_not_give_way_again_to_a_rival_that_has_not_won() {
+    RoleUnderTest node =
+        RoleUnderTest.recovered(
+            new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "0"), 5, terms(1));
+    node.ports.hasManyElections = true;
+
+    for (int rivalsRound = 1; rivalsRound <= 2; rivalsRound++) {
+      node.elapse(2_000);
+      node.fire(Timeout.ELECTION);
+      node.from(NodeId.of("0"), new PreVoteRequest(6, rivalsRound, AHEAD));
+      node.from(B, new PreVoteReply(6, round(node), VoteVerdict.GRANT));
+    }
+
+    assertThat(node.kind()).isEqualTo(Role.CANDIDATE);
+  }
+
   // --- waiting
 
   @Test
