@@ -33,6 +33,7 @@ public final class PreCandidate extends Role {
   private final Set<NodeId> granted = new HashSet<>();
   private final Map<NodeId, VoteVerdict> refused = new TreeMap<>();
   private long round;
+  private boolean hasGivenWay;
 
   PreCandidate(Subsystems subsystems) {
     super(subsystems);
@@ -105,11 +106,13 @@ public final class PreCandidate extends Role {
 
   /**
    * In a process that is busy with many elections, random timeouts often fail to keep two members
-   * apart, and they would split the vote. So the one with the later name gives up its round.
+   * apart, and they would split the vote. So the one with the later name gives up its round. It
+   * does so only once, because a rival that hears no answers keeps asking and never wins.
    */
   @Override
   void onPreVoteGranted(NodeId asker) {
-    if (node.hasManyElections() && asker.compareTo(node.self()) < 0) {
+    if (!hasGivenWay && node.hasManyElections() && asker.compareTo(node.self()) < 0) {
+      hasGivenWay = true;
       round = node.nextRound();
     }
   }
