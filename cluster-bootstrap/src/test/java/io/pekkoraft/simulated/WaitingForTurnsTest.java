@@ -95,6 +95,34 @@ class WaitingForTurnsTest {
   }
 
   @Test
+  void a_founder_that_has_lost_its_disk_is_told_by_members_that_have_just_restarted() {
+    try (ApplicationCluster cluster =
+        kit(system -> {})
+            .config("a", "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]")
+            .config("b", "pekko-raft.node.join = true")
+            .config("c", "pekko-raft.node.join = true")
+            .start()) {
+      cluster.names().forEach(process -> start(cluster, process, group("g")));
+      cluster.names().forEach(process -> awaitVoter(cluster, process, "g"));
+      cluster.elapse(Duration.ofSeconds(1));
+      cluster.names().forEach(cluster::crash);
+      cluster.machine("a").disk().wipe();
+      for (String process : cluster.others("a")) {
+        cluster.start(process);
+        fillQueues(cluster.system(process));
+        start(cluster, process, group("g"));
+      }
+      cluster.elapse(Duration.ofSeconds(1));
+
+      cluster.start("a");
+
+      RaftMember founder = start(cluster, "a", group("g"));
+      cluster.always("a leads no second group", () -> founder.leadership() == null);
+      cluster.elapse(Duration.ofSeconds(3));
+    }
+  }
+
+  @Test
   void a_process_joins_the_journal_without_waiting_for_other_groups() {
     try (ApplicationCluster cluster =
         kit(WaitingForTurnsTest::fillQueues)
