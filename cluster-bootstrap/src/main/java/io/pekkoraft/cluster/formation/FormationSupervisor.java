@@ -40,7 +40,9 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
             .pacers()
             .starts()
             .newTurn(() -> self.tell(Formation.Internal.DECIDE));
-    if (!settings.takesTurns() || turn.take()) {
+    // A member that has joined may have to warn a founder that has lost its disk.
+    boolean hasJoined = settings.joins() && settings.wasStarted();
+    if (!settings.takesTurns() || hasJoined || turn.take()) {
       start(settings);
     } else {
       queued = settings;
