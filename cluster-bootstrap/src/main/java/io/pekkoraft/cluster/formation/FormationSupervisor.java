@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Stands at the path where other nodes look for the {@link FormationActor}, and forwards their
  * messages. When the node rejoins as a new member, it replaces the actor by one with another
  * persistence id. It reports an actor that ends by itself, as one does after a failed write. The
- * first actor waits for its turn at the {@link Pacer} of starts.
+ * first actor may have to wait for its turn at the {@link Pacer} of starts.
  */
 final class FormationSupervisor extends AbstractBehavior<Command> {
   private final FormationListener listener;
