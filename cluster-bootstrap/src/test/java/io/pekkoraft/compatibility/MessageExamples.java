@@ -173,7 +173,7 @@ final class MessageExamples {
     examples.put("snapshot-part-wanted", new SnapshotWanted(8, 300, snapshot(), 4096, 4096));
     examples.put("snapshot-part", new SnapshotPart(8, snapshot(), 4096, new Bytes(ascii("part"))));
     examples.put("no-snapshot-yet", SnapshotPart.none(8));
-    examples.put("sleep", new Sleep(8, -5));
+    examples.put("sleep", new Sleep(8, -5, List.of(NodeId.of("node-3"))));
     examples.put("wake-up", new WakeUp(8));
     return examples;
   }

@@ -3,8 +3,10 @@ package io.pekkoraft.product;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.cluster.formation.MembersReply;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.testkit.fullstack.Flight;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,9 @@ final class IdleGroups {
   private static final int LIMIT_MILLIS = 6_000;
   private static final int STEP_MILLIS = 50;
 
+  /** A question from before the sleep is answered within this time. */
+  private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   /** After failed transfers, a process is offered nothing for up to 64 s. */
   private static final int SPREAD_LIMIT_MILLIS = 64_000 + LIMIT_MILLIS;
 
@@ -44,10 +50,14 @@ final class IdleGroups {
   /** The names of the groups that sleep in the newest process of each node. */
   private final Map<Node, Set<String>> asleep = new HashMap<>();
 
+  /** When a member of each group last fell asleep or woke. */
+  private final Map<String, Long> changedNanos = new HashMap<>();
+
   private boolean isChecking;
 
   IdleGroups(Run run) {
     this.run = run;
+    run.world.network().onSend(this::requireSilenceInSleep);
   }
 
   private List<IdleWorkload> all() {
@@ -69,6 +79,7 @@ final class IdleGroups {
             new NodeObserver() {
               @Override
               public void sleeps(boolean now) {
+                changedNanos.put(group.group(), run.now());
                 if (now) {
                   names.add(group.group());
                 } else {
@@ -118,6 +129,27 @@ final class IdleGroups {
     await(Invariant.TIMERS_FIRE, IdleWorkload::haveTimersFired);
     awaitSleep();
     isChecking = false;
+  }
+
+  /**
+   * A member wakes before it sends a Raft message, so only the formation can break the silence. Its
+   * questions are answered, so it is enough to look at the replies.
+   */
+  private void requireSilenceInSleep(Flight flight) {
+    if (!isChecking || !(flight.message() instanceof MembersReply reply)) {
+      return;
+    }
+    List<Node> members = run.deployment.members();
+    for (IdleWorkload one : all()) {
+      if (one.group.id.equals(reply.teller().group())
+          && members.stream().allMatch(node -> !node.isAway && sleeps(one, node))
+          && members.stream().anyMatch(node -> node.machine.equals(flight.to()))) {
+        run.require(
+            run.now() - changedNanos.getOrDefault(one.group.id, 0L) < ANSWER_NANOS,
+            Invariant.SLEEP_IS_SILENT,
+            () -> one.group.id + " sleeps, and has sent " + flight);
+      }
+    }
   }
 
   /** Even leaders rest, so no transfer may change a term during the checks that follow. */

@@ -37,6 +37,7 @@ enum Invariant {
   LED_WITHOUT_REQUEST("an idle group gets a leader without a request"),
   TIMERS_FIRE("a timer fires without a request"),
   IDLE_GROUPS_SLEEP("an idle group falls asleep"),
+  SLEEP_IS_SILENT("a group whose members all sleep sends nothing"),
   WAKES_AT_ONCE("a sleeping group serves without an election"),
   LEADERS_SPREAD("the leaders spread evenly"),
   NOBODY_STARVES("nobody starves"),

@@ -1,5 +1,7 @@
 package io.pekkoraft.message;
 
+import io.pekkoraft.log.NodeId;
+import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -7,6 +9,12 @@ import org.apache.pekko.annotation.InternalApi;
  * waiting for them. It has no reply, and it proves no lease.
  *
  * @param sentNanos the send time on the leader's clock
+ * @param absent the members whose processes are away, so that the group sleeps without them
  */
 @InternalApi
-public record Sleep(long term, long sentNanos) implements PeerMessage.AboutSleep {}
+public record Sleep(long term, long sentNanos, List<NodeId> absent)
+    implements PeerMessage.AboutSleep {
+  public Sleep {
+    absent = List.copyOf(absent);
+  }
+}

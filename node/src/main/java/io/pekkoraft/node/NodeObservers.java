@@ -293,6 +293,12 @@ public final class NodeObservers extends Setup {
     }
 
     @Override
+    public void sleepsWithout(List<NodeId> absent) {
+      one.sleepsWithout(absent);
+      other.sleepsWithout(absent);
+    }
+
+    @Override
     public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
       one.stoppedApplying(why, cause);
       other.stoppedApplying(why, cause);

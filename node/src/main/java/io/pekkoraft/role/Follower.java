@@ -322,7 +322,7 @@ public final class Follower extends Role {
       node.send(from, new WakeUp(state().term()));
       return;
     }
-    subsystems.sleeping.fallAsleep();
+    subsystems.sleeping.fallAsleep(order);
     node.arm(Timeout.ELECTION, Sleeping.FOLLOWER_TIMEOUTS * stickiness.nanos());
   }
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.role;
 
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.role.context.NodeContext;
@@ -62,14 +63,17 @@ final class LeaderSleep {
       askedSinceNanos = now;
       return 0;
     }
-    Sleep sleep = new Sleep(node.state().term(), parts.clock.stamp());
+    List<NodeId> absent = new ArrayList<>();
     for (Progress follower : parts.replication.followers()) {
-      if (!isAbsent(follower)) {
+      if (isAbsent(follower)) {
+        absent.add(follower.follower);
+      } else {
         sleepers.add(follower);
-        node.send(follower.follower, sleep);
       }
     }
-    subsystems.sleeping.fallAsleep();
+    Sleep sleep = new Sleep(node.state().term(), parts.clock.stamp(), absent);
+    sleepers.forEach(follower -> node.send(follower.follower, sleep));
+    subsystems.sleeping.fallAsleep(sleep);
     parts.liveness.fallAsleep();
     return Math.min(randomSleepNanos(), parts.logTime.nanosUntilDue());
   }

@@ -12,6 +12,7 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
+import java.util.List;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
@@ -107,6 +108,14 @@ public interface NodeObserver {
 
   /** Called when the member of an idle group falls asleep, and when it wakes. */
   default void sleeps(boolean asleep) {}
+
+  /**
+   * Called right after the member has fallen asleep.
+   *
+   * @param absent the members that do not sleep with the group because the leader does not reach
+   *     their processes; usually none
+   */
+  default void sleepsWithout(List<NodeId> absent) {}
 
   /**
    * Called when the member stops applying commands. It still votes and replicates.

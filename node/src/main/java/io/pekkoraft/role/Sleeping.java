@@ -6,6 +6,7 @@ import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.read.Reads;
@@ -44,8 +45,9 @@ final class Sleeping {
     return asleep;
   }
 
-  void fallAsleep() {
+  void fallAsleep(Sleep order) {
     setAsleep(true);
+    node.observer().sleepsWithout(order.absent());
   }
 
   private void setAsleep(boolean now) {

@@ -104,7 +104,12 @@ final class RandomMessages {
             new PeerMessage.InstallSnapshotReply(
                 counter(), random.nextLong(), counter(), counter(), random.nextBoolean()));
     makers.add(() -> new FetchSnapshot(counter(), position(), List.of(new Source(node(), 7))));
-    makers.add(() -> new Sleep(counter(), random.nextLong()));
+    makers.add(
+        () ->
+            new Sleep(
+                counter(),
+                random.nextLong(),
+                List.of(NodeId.of("node-2"), NodeId.of("node-3")).subList(0, random.nextInt(3))));
     makers.add(() -> new WakeUp(counter()));
     makers.add(() -> new SnapshotWanted(counter(), counter(), null, counter(), random.nextInt(99)));
     makers.add(() -> new SnapshotPart(counter(), snapshot(), counter(), bytes(300)));

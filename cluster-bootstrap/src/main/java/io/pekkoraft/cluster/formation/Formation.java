@@ -8,6 +8,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.transport.AddressBook;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -46,7 +47,9 @@ public final class Formation {
     /** The node's own log is founded. */
     RECORD_STARTED,
     /** The node is no member any more. */
-    REMOVED
+    REMOVED,
+    /** The node's member has woken; see {@link MemberSleep}. */
+    WOKEN
   }
 
   /** The node must not take part, for a reason that the rules of formation do not know. */
@@ -128,6 +131,8 @@ public final class Formation {
 
   private final CompletableFuture<ActorRef<Command>> actor = new CompletableFuture<>();
 
+  private final MemberSleep sleep = new MemberSleep(() -> tell(Internal.WOKEN));
+
   private volatile boolean stopped;
 
   private void tell(Command command) {
@@ -141,7 +146,7 @@ public final class Formation {
     actor.complete(
         Transport.of(system)
             .start(
-                FormationSupervisor.create(settings, listener),
+                FormationSupervisor.create(settings, listener, sleep),
                 FormationSender.actorName(settings.identity().group()),
                 Props.empty(),
                 FormationMessage.class,
@@ -214,6 +219,16 @@ public final class Formation {
    */
   public void hears(@Nullable NodeId leader) {
     tell(new Hears(leader));
+  }
+
+  /** The node's member has fallen asleep, together with all members except these. */
+  public void sleepsWithout(List<NodeId> absent) {
+    sleep.sleepsWithout(absent);
+  }
+
+  /** The node's member has woken, or has stopped in its sleep. */
+  public void wakes() {
+    sleep.wakes();
   }
 
   /**

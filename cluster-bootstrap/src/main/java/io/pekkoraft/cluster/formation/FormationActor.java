@@ -92,6 +92,7 @@ public final class FormationActor
   private FormationActor(
       Settings settings,
       FormationListener listener,
+      MemberSleep sleep,
       ActorContext<Command> context,
       TimerScheduler<Command> timers) {
     super(PersistenceId.ofUniqueId(persistenceId(settings.identity(), settings.hasOwnIds())));
@@ -101,7 +102,7 @@ public final class FormationActor
     this.sender = new FormationSender(context.getSystem(), settings, context.getSelf());
     this.discovery =
         new MemberDiscovery(
-            settings, listener, phase, sender, timers, GroupLogs.of(context.getSystem()));
+            settings, listener, phase, sleep, sender, timers, GroupLogs.of(context.getSystem()));
     this.conflicts = new GroupConflicts(settings, listener, phase, discovery);
     decider =
         new BootstrapDecider(
@@ -112,13 +113,14 @@ public final class FormationActor
     commandHandler = buildCommandHandler();
   }
 
-  static Behavior<Command> create(Settings settings, FormationListener listener) {
+  static Behavior<Command> create(
+      Settings settings, FormationListener listener, MemberSleep sleep) {
     return Behaviors.setup(
         context ->
             OwnRecoveryPermit.around(
                 context,
                 Behaviors.withTimers(
-                    timers -> new FormationActor(settings, listener, context, timers))));
+                    timers -> new FormationActor(settings, listener, sleep, context, timers))));
   }
 
   /**
@@ -303,6 +305,10 @@ public final class FormationActor
         } else {
           discovery.onRoundDue(state);
         }
+        yield Effect().none();
+      }
+      case WOKEN -> {
+        discovery.onWoken(state);
         yield Effect().none();
       }
       case DECIDE -> phase.isDeciding() ? decide(state) : Effect().none();

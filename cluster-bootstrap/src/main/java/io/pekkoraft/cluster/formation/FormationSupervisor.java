@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FormationSupervisor extends AbstractBehavior<Command> {
   private final FormationListener listener;
+  private final MemberSleep sleep;
   private @Nullable ActorRef<Command> present;
   private @Nullable Settings next;
   private final Pacer.Turn turn;
@@ -31,9 +32,13 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
   private @Nullable Settings queued;
 
   private FormationSupervisor(
-      ActorContext<Command> context, Settings settings, FormationListener listener) {
+      ActorContext<Command> context,
+      Settings settings,
+      FormationListener listener,
+      MemberSleep sleep) {
     super(context);
     this.listener = listener;
+    this.sleep = sleep;
     ActorRef<Command> self = context.getSelf();
     turn =
         Host.of(context.getSystem())
@@ -49,14 +54,15 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
     }
   }
 
-  static Behavior<Command> create(Settings settings, FormationListener listener) {
-    return Behaviors.setup(context -> new FormationSupervisor(context, settings, listener));
+  static Behavior<Command> create(
+      Settings settings, FormationListener listener, MemberSleep sleep) {
+    return Behaviors.setup(context -> new FormationSupervisor(context, settings, listener, sleep));
   }
 
   private void start(Settings settings) {
     queued = null;
     ActorRef<Command> started =
-        getContext().spawnAnonymous(FormationActor.create(settings, listener));
+        getContext().spawnAnonymous(FormationActor.create(settings, listener, sleep));
     getContext().watch(started);
     present = started;
   }

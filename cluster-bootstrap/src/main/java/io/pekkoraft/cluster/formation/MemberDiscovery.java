@@ -25,6 +25,7 @@ final class MemberDiscovery {
   private final Settings settings;
   private final FormationListener listener;
   private final FormationPhase phase;
+  private final MemberSleep sleep;
   private final FormationSender sender;
   private final TimerScheduler<Command> timers;
   private final Askers askers;
@@ -36,12 +37,14 @@ final class MemberDiscovery {
       Settings settings,
       FormationListener listener,
       FormationPhase phase,
+      MemberSleep sleep,
       FormationSender sender,
       TimerScheduler<Command> timers,
       GroupLogs logs) {
     this.settings = settings;
     this.listener = listener;
     this.phase = phase;
+    this.sleep = sleep;
     this.sender = sender;
     this.timers = timers;
     this.askers = new Askers(settings.former(), logs);
@@ -62,8 +65,11 @@ final class MemberDiscovery {
   // --- asking in rounds
 
   void startAsking() {
-    timers.startTimerWithFixedDelay(
-        Internal.ASK, Internal.ASK, Duration.ZERO, settings.askAgainAfter());
+    startAskingAfter(Duration.ZERO);
+  }
+
+  private void startAskingAfter(Duration delay) {
+    timers.startTimerWithFixedDelay(Internal.ASK, Internal.ASK, delay, settings.askAgainAfter());
   }
 
   void stopAsking() {
@@ -97,23 +103,27 @@ final class MemberDiscovery {
 
   /** Whether there is something to ask or to tell again and again. */
   private boolean hasRounds(FormationState state) {
-    return !phase.isRefused() && (hasQuestions(state) || soleFounder(state) != null);
+    return !phase.isRefused() && (hasQuestions(state) || founderToTell(state) != null);
   }
 
   private boolean hasQuestions(FormationState state) {
-    return mustAsk(state) || addresses.hasDoubts() || neverStands();
+    return mustAsk(state) || addresses.hasDoubts() || mayLackLeader();
   }
 
   private void keepRounds(FormationState state) {
+    keepRounds(state, Duration.ZERO);
+  }
+
+  private void keepRounds(FormationState state, Duration firstAfter) {
     if (!phase.isDeciding() && !timers.isTimerActive(Internal.ASK) && hasRounds(state)) {
-      startAsking();
+      startAskingAfter(firstAfter);
     }
   }
 
   private void takeRound(FormationState state) {
     if (mustAsk(state)) {
       sender.askForMembers(state);
-    } else if (neverStands()) {
+    } else if (mayLackLeader()) {
       sender.askForMembers(state, addressesOfMembers());
     }
     sender.askForMembers(state, addresses.nextRound());
@@ -124,17 +134,23 @@ final class MemberDiscovery {
    * timeout, or its second group confirms writes that are then lost.
    */
   private void tellSoleFounder(FormationState state) {
-    NodeId founder = soleFounder(state);
+    NodeId founder = founderToTell(state);
     String address = founder == null ? null : settings.book().address(founder);
     if (founder != null && address != null) {
       tellMembers(state, founder, address);
     }
   }
 
-  /** A learner or a witness asks for no election, so nothing says when it has lost its leader. */
-  private boolean neverStands() {
+  /**
+   * A learner or a witness asks for no election, so nothing says when it has lost its leader. It
+   * sleeps only while it has one.
+   */
+  private boolean mayLackLeader() {
     NodeId self = settings.identity().node();
-    return members != null && isAdmitted() && (!members.isVoter(self) || members.isWitness(self));
+    return members != null
+        && isAdmitted()
+        && (!members.isVoter(self) || members.isWitness(self))
+        && !sleep.includes(self);
   }
 
   private List<String> addressesOfMembers() {
@@ -147,15 +163,17 @@ final class MemberDiscovery {
   /**
    * The other member that formed the group alone; null if there is none. Its settings may list
    * nobody else, so it has nobody to ask when it loses its disk, and is told of the group unasked.
+   * Also null while it sleeps with the group, because it cannot leave without waking the others.
    */
-  private @Nullable NodeId soleFounder(FormationState state) {
+  private @Nullable NodeId founderToTell(FormationState state) {
     Proposal proposal = state.proposal();
     if (proposal == null || members == null || proposal.configuration().members().size() > 1) {
       return null;
     }
     NodeId founder = proposal.configuration().members().get(0).id();
     boolean isOther = !founder.equals(settings.identity().node());
-    return isOther && members.member(founder) != null && isAdmitted() ? founder : null;
+    boolean areBothMembers = members.member(founder) != null && isAdmitted();
+    return isOther && areBothMembers && !sleep.includes(founder) ? founder : null;
   }
 
   // --- what this node's own member reports
@@ -167,7 +185,7 @@ final class MemberDiscovery {
     if (isFirst && settings.wasStarted()) {
       sender.askForMembers(state, addressesOfMembers()); // for LaterDirectory
     }
-    if (addresses.hasDoubts() || neverStands() || soleFounder(state) != null) {
+    if (addresses.hasDoubts() || mayLackLeader() || founderToTell(state) != null) {
       keepRounds(state);
     }
     askers.membersAre(now);
@@ -181,6 +199,14 @@ final class MemberDiscovery {
     if (!phase.isDeciding() && mustAsk(state)) {
       startAsking();
     }
+  }
+
+  /**
+   * The next round is due after half the usual pause. A group that has woken only for its regular
+   * heartbeats sleeps again by then, and a founder that has lost its disk still hears in time.
+   */
+  void onWoken(FormationState state) {
+    keepRounds(state, settings.askAgainAfter().dividedBy(2));
   }
 
   void onHeardOther(FormationState state, HeardOther other) {

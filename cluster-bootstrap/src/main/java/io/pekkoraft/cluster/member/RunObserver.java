@@ -14,13 +14,14 @@ import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.identity.DuplicateProcessException;
 import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Hears what one run of a member decides, in the member's actor. Passes changes of members and
- * leader on to the formation, and turns failures into a rejoin or a report to the application.
+ * Hears what one run of a member decides, in the member's actor. Passes changes of members, leader
+ * and sleep on to the formation, and turns failures into a rejoin or a report to the application.
  */
 final class RunObserver implements NodeObserver {
 
@@ -94,6 +95,18 @@ final class RunObserver implements NodeObserver {
   @Override
   public void leaderKnown(NodeId leader, long term) {
     formation.hears(leader);
+  }
+
+  @Override
+  public void sleepsWithout(List<NodeId> absent) {
+    formation.sleepsWithout(absent);
+  }
+
+  @Override
+  public void sleeps(boolean asleep) {
+    if (!asleep) {
+      formation.wakes();
+    }
   }
 
   @Override

@@ -146,7 +146,9 @@ record OtherTerm(long term) implements PeerMessage.Visitor<PeerMessage> {
 
   @Override
   public PeerMessage onSleep(PeerMessage.AboutSleep message) {
-    return message instanceof Sleep sleep ? new Sleep(term, sleep.sentNanos()) : new WakeUp(term);
+    return message instanceof Sleep sleep
+        ? new Sleep(term, sleep.sentNanos(), sleep.absent())
+        : new WakeUp(term);
   }
 
   @Override

@@ -1,0 +1,200 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.cluster.formation.FormationMessage;
+import io.pekkoraft.cluster.formation.MembersReply;
+import io.pekkoraft.cluster.formation.MembersRequest;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.Flight;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Learners and witnesses ask again and again who the members are, and the members of a group that
+ * grew from one tell its founder about the group. Sleep ends both, but only while nobody needs it.
+ */
+@ExtendWith(QuietLog.class)
+class SleepingFormationTest extends SleepFixture {
+  private static final String JOIN = "pekko-raft.node.join = true\n";
+  private static final String LEARN = JOIN + "pekko-raft.node.learner = true\n";
+
+  /** What c is. In a grown group, a is the founder. */
+  enum Shape {
+    LEARNER,
+    WITNESS,
+    GROWN,
+    GROWN_WITH_LEARNER
+  }
+
+  private final List<Flight> formationMessages = new ArrayList<>();
+
+  private static String listed(String... entries) {
+    return Stream.of(entries)
+        .collect(Collectors.joining(", ", "pekko-raft.node.members = [", "]\n"));
+  }
+
+  private static String entry(String name) {
+    return "{ id = %1$s, host = %1$s, port = 2551 }".formatted(name);
+  }
+
+  private ApplicationTestKit kit(Shape shape) {
+    String both = listed(entry("a"), entry("b"));
+    ApplicationTestKit grown = kit("").config("a", listed(entry("a"))).config("b", JOIN);
+    return switch (shape) {
+      case LEARNER -> kit("").config("a", both).config("b", both).config("c", LEARN);
+      case WITNESS -> {
+        String all = listed(entry("a"), entry("b"), entry("c").replace("}", ", witness = true }"));
+        yield kit("").config("a", all).config("b", all).config("c", all);
+      }
+      case GROWN -> grown.config("c", JOIN);
+      case GROWN_WITH_LEARNER -> grown.config("c", LEARN);
+    };
+  }
+
+  private ApplicationCluster startAsleep(Shape shape, String leader) {
+    ApplicationCluster cluster = start(kit(shape));
+    awaitSleepOf(cluster.names());
+    var unused = call(leader(), member -> member.transferLeadership(NodeId.of(leader), LIMIT));
+    write(leader, ADD, LIMIT);
+    awaitSleepOf(cluster.names());
+    assertThat(leader()).isEqualTo(leader);
+    cluster
+        .network()
+        .onSend(
+            flight -> {
+              if (flight.message() instanceof FormationMessage) {
+                formationMessages.add(flight);
+              }
+            });
+    return cluster;
+  }
+
+  /** The senders of the messages of this kind that go to a process within five seconds. */
+  private List<String> sendersTo(String process, Class<? extends FormationMessage> kind) {
+    formationMessages.clear();
+    cluster().elapse(Duration.ofSeconds(5));
+    return formationMessages.stream()
+        .filter(flight -> kind.isInstance(flight.message()) && flight.to().name().equals(process))
+        .map(flight -> flight.from().name())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Shape.class)
+  void a_sleeping_group_sends_only_its_beats(Shape shape) {
+    ApplicationCluster cluster = startAsleep(shape, "b");
+    long before = messages;
+
+    cluster.elapse(Duration.ofSeconds(65));
+
+    assertThat(formationMessages).isEmpty();
+    assertThat(messages - before).as("two beats of six messages to two members").isEqualTo(24);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LEARNER", "WITNESS"})
+  void a_member_that_never_stands_asks_again_when_it_loses_its_sleeping_leader(Shape shape) {
+    ApplicationCluster cluster = startAsleep(shape, "b");
+    cluster.elapse(Duration.ofSeconds(2));
+
+    cluster.cut("b", "c");
+    cluster.elapse(FAILOVER);
+
+    assertThat(sendersTo("a", MembersRequest.class)).containsExactly("c");
+  }
+
+  /** The founder starts again at once, so no time is left to notice that it was away. */
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void a_founder_that_loses_its_disk_in_its_sleep_leads_no_second_group(String leader) {
+    ApplicationCluster cluster = startAsleep(Shape.GROWN, leader);
+    long epoch = member("b").epoch();
+    cluster.elapse(Duration.ofSeconds(2));
+
+    cluster.losePower("a");
+    cluster.machine("a").disk().wipe();
+    cluster.start("a");
+
+    requireReturnOfFounderTo(epoch);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void a_group_that_sleeps_without_its_founder_goes_on_telling_it(String leader) {
+    ApplicationCluster cluster = startAsleep(Shape.GROWN, leader);
+    long epoch = member("b").epoch();
+    cluster.crash("a");
+    cluster.elapse(FAILOVER);
+    awaitSleepOf(cluster.others("a"));
+
+    assertThat(sendersTo("a", MembersReply.class)).containsExactly("b", "c");
+
+    cluster.machine("a").disk().wipe();
+    cluster.start("a");
+    requireReturnOfFounderTo(epoch);
+  }
+
+  /**
+   * The founder's process answers c, so c knows only from its leader that the founder is absent.
+   */
+  @Test
+  void a_follower_tells_the_founder_that_its_leader_cannot_reach() {
+    ApplicationCluster cluster = startAsleep(Shape.GROWN, "b");
+    cluster.cut("a", "b");
+    var unused = call("a", member -> member.stop(LIMIT));
+    cluster.elapse(FAILOVER);
+    awaitSleepOf(cluster.others("a"));
+
+    assertThat(sendersTo("a", MembersReply.class)).contains("c");
+  }
+
+  @Test
+  void a_founder_whose_member_stops_in_its_sleep_is_told_again() {
+    ApplicationCluster cluster = startAsleep(Shape.GROWN, "b");
+    cluster.elapse(Duration.ofSeconds(2));
+
+    var unused = call("a", member -> member.stop(LIMIT));
+
+    assertThat(sendersTo("a", MembersReply.class)).containsExactly("b", "c");
+  }
+
+  @Test
+  void the_absence_of_another_member_is_no_reason_to_tell_the_founder() {
+    ApplicationCluster cluster = startAsleep(Shape.GROWN, "b");
+    cluster.crash("c");
+    cluster.elapse(FAILOVER);
+    awaitSleepOf(cluster.others("c"));
+
+    assertThat(sendersTo("a", FormationMessage.class)).isEmpty();
+  }
+
+  private void requireReturnOfFounderTo(long epoch) {
+    RaftMember founder = member("a");
+    cluster()
+        .always(
+            "a leads no second group",
+            () -> founder.leadership() == null || founder.epoch() == epoch);
+    cluster().elapse(FAILOVER);
+    awaitSleepOf(cluster().names());
+    RaftStatus status = call("a", RaftMember::status);
+    assertThat(status.group().incarnation()).isEqualTo(epoch);
+    assertThat(status.configuration().isVoter(status.node())).isTrue();
+    assertThat(sendersTo("a", FormationMessage.class)).isEmpty();
+  }
+}
