@@ -59,14 +59,20 @@ class ManyGroupsIT {
     limits.assertAll();
   }
 
-  @Test
-  void idle_groups_take_little_heap_and_processor_time() throws Exception {
-    startProcesses(true);
+  /**
+   * @param grown whether a forms the groups alone, b joins them, and c joins them as a learner
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void idle_groups_take_little_heap_and_processor_time(boolean grown) throws Exception {
+    startProcesses(true, grown);
     awaitLeaders(1);
+    awaitMembers(1);
     double coresOfOne = idleCores(1);
     long heapOfOne = sum(running, "heap", 1);
 
     awaitLeaders(GROUPS);
+    awaitMembers(GROUPS);
     atMost("further idle cores", idleCores(GROUPS) - coresOfOne, 0.05);
     double furtherKiB = (sum(running, "heap", GROUPS) - heapOfOne) / 1024.0;
     atMost("KiB of heap for a member", furtherKiB / IDS.size() / (GROUPS - 1), 50);
@@ -76,7 +82,7 @@ class ManyGroupsIT {
   @ValueSource(booleans = {true, false})
   void all_groups_start_and_are_led_again_soon_after_a_kill(boolean asleep) throws Exception {
     long began = System.nanoTime();
-    startProcesses(asleep);
+    startProcesses(asleep, false);
     awaitLeaders(GROUPS);
     System.out.printf("%d groups, seconds for the start: %.1f%n", GROUPS, secondsSince(began));
     assertThat(sum(running, "write", GROUPS)).isPositive();
@@ -98,7 +104,7 @@ class ManyGroupsIT {
 
   @Test
   void busy_groups_together_write_almost_as_much_as_one() throws Exception {
-    startProcesses(true);
+    startProcesses(true, false);
     awaitLeaders(BUSY_GROUPS);
 
     var unusedWarmUp = ratioOfManyToOne("load", 12);
@@ -151,12 +157,21 @@ class ManyGroupsIT {
 
   /** The processes start those of the groups that they do not have yet. */
   private void awaitLeaders(int groups) throws InterruptedException {
+    awaitSum("led", groups, groups, Duration.ofMillis(50));
+  }
+
+  private void awaitMembers(int groups) throws InterruptedException {
+    awaitSum("complete", groups, groups * running.size(), Duration.ofSeconds(2));
+  }
+
+  private void awaitSum(String question, int groups, int expected, Duration pause)
+      throws InterruptedException {
     long began = System.nanoTime();
-    while (sum(running, "led", groups) != groups) {
+    while (sum(running, question, groups) != expected) {
       assertThat(secondsSince(began))
-          .as("seconds without all leaders; logs in %s", directory)
+          .as("seconds until all groups are %s; logs in %s", question, directory)
           .isLessThan((double) PATIENCE.toSeconds());
-      Board.elapse(Duration.ofMillis(50));
+      Board.elapse(pause);
     }
   }
 
@@ -171,7 +186,7 @@ class ManyGroupsIT {
     return sum;
   }
 
-  private void startProcesses(boolean sleep) throws IOException {
+  private void startProcesses(boolean sleep, boolean grown) throws IOException {
     for (String id : IDS) {
       BlockingQueue<Long> answers = new LinkedBlockingQueue<>();
       ChildProcess process =
@@ -179,27 +194,38 @@ class ManyGroupsIT {
               List.of(),
               List.of("-Xms1g", "-Xmx1g"),
               ManyGroupsProcess.class,
-              List.of(configuration(id, sleep)),
+              List.of(configuration(id, sleep, grown)),
               directory.resolve(id + ".log"),
               report -> answers.add(report.number(0)));
       running.add(new Running(process, answers));
     }
   }
 
-  private String configuration(String id, boolean sleep) {
+  private String configuration(String id, boolean sleep, boolean grown) {
+    boolean isSoleFounder = grown && id.equals("a");
     String members =
-        IDS.stream()
-            .map(one -> "{ id = %s, host = \"127.0.0.1\", port = %d }".formatted(one, port(one)))
-            .collect(Collectors.joining(", "));
+        (isSoleFounder ? List.of(id) : IDS)
+            .stream()
+                .map(
+                    one -> "{ id = %s, host = \"127.0.0.1\", port = %d }".formatted(one, port(one)))
+                .collect(Collectors.joining(", "));
     return """
     include classpath("pekko-raft-application.conf")
     pekko.actor.provider = remote
     pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
     pekko-raft.node { id = "%s", data-dir = "%s", members = [ %s ] }
+    pekko-raft.node { join = %s, learner = %s }
     pekko-raft.sleep.after = %s
     pekko-raft.direct-completion = on
     """
-        .formatted(port(id), id, directory.resolve(id), members, sleep ? "500 ms" : "off");
+        .formatted(
+            port(id),
+            id,
+            directory.resolve(id),
+            members,
+            grown && !isSoleFounder,
+            grown && id.equals("c"),
+            sleep ? "500 ms" : "off");
   }
 
   private int port(String id) {

@@ -62,6 +62,7 @@ public final class ManyGroupsProcess {
     List<RaftMember> led = asked.stream().filter(group -> group.leadership() != null).toList();
     return switch (question) {
       case "led" -> led.size();
+      case "complete" -> asked.stream().filter(ManyGroupsProcess::knowsThreeMembers).count();
       case "write" -> writeOnce(led);
       case "hand-over" -> handOver(led);
       case "load" -> writesPerSecond(asked, 1024);
@@ -70,6 +71,10 @@ public final class ManyGroupsProcess {
       case "heap" -> usedHeap();
       default -> throw new IllegalArgumentException(question);
     };
+  }
+
+  private static boolean knowsThreeMembers(RaftMember group) {
+    return group.status().toCompletableFuture().join().configuration().members().size() == 3;
   }
 
   private static long writeOnce(List<RaftMember> groups) {
