@@ -1,0 +1,69 @@
+package io.pekkoraft.simulated;
+
+import io.pekkoraft.host.Host;
+import io.pekkoraft.host.Pacer;
+import io.pekkoraft.message.PeerMessage.PreVoteReply;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * A group that takes turns gets a leader if a majority answers within the election timeout. With
+ * slower answers, rounds of pre-votes expire and new leaders step down, whatever the queues hold.
+ */
+@ExtendWith(QuietLog.class)
+class LateAnswersTest {
+  private static final int OTHER_GROUPS = 300;
+
+  /** Stands for a group without a majority, which queues again after each of its turns. */
+  private static final class Leaderless {
+    private final Pacer.Turn turn;
+
+    Leaderless(Pacer elections) {
+      turn = elections.newTurn(this::queue);
+    }
+
+    void queue() {
+      while (turn.take()) {
+        // The turn is used up, and the next call asks for another.
+      }
+    }
+  }
+
+  private static void fillQueue(Pacer elections) {
+    Stream.generate(() -> new Leaderless(elections))
+        .limit(OTHER_GROUPS)
+        .toList()
+        .forEach(Leaderless::queue);
+  }
+
+  /** The deaf member a keeps asking for pre-votes, and the others give way to it. */
+  @ParameterizedTest
+  @CsvSource({"500, 400", "1500, 1100"})
+  void two_voters_elect_a_leader_beside_a_deaf_one_and_full_queues(
+      int timeoutMillis, int lateMillis) {
+    String config = "pekko-raft.election-timeout = " + timeoutMillis + " ms";
+    try (ManyGroups groups =
+        new ManyGroups(1, config, system -> fillQueue(Host.of(system).pacers().elections()))) {
+      ApplicationCluster cluster = groups.cluster;
+      cluster.names().forEach(cluster::isolate);
+      cluster.await(
+          "nobody leads", ManyGroups.LIMIT, () -> groups.counts().equals(List.of(0, 0, 0)));
+      cluster.elapse(Duration.ofMillis(4L * timeoutMillis));
+
+      cluster.heal();
+      cluster.others("a").forEach(other -> cluster.cutOneWay(other, "a"));
+      cluster.delay(PreVoteReply.class, Duration.ofMillis(lateMillis));
+
+      cluster.await(
+          "the group is led",
+          Duration.ofMillis(10L * timeoutMillis),
+          () -> groups.counts().contains(1));
+    }
+  }
+}
