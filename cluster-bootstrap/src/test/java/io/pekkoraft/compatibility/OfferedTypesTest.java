@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.jar.JarFile;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,6 +44,18 @@ class OfferedTypesTest {
           "io.pekkoraft.testkit.picture.Recording$Fate",
           "io.pekkoraft.testkit.picture.Recording$Sort");
 
+  /**
+   * The components that records have gained since f2333219. The released constructors and accessors
+   * work, but record patterns do not. Put further values into a new type, and not into this list.
+   */
+  private static final Map<String, List<String>> ADDED_COMPONENTS =
+      Map.of(
+          "io.pekkoraft.api.Effect", List.of("long origin"),
+          "io.pekkoraft.message.NodeCommand$Applied", List.of("long epoch", "boolean needsEpoch"),
+          "io.pekkoraft.message.PeerMessage$Heartbeat", List.of("long sharedIndex"),
+          "io.pekkoraft.rules.AutopilotSettings", List.of("boolean demoteExtraVoters"),
+          "io.pekkoraft.structures.RaftMap$Entries", List.of("long epoch"));
+
   /** The baselines of de3b604 are in the directory itself. */
   @ParameterizedTest
   @ValueSource(strings = {".", "f2333219"})
@@ -62,6 +76,26 @@ class OfferedTypesTest {
     assertThat(now).isEqualTo(before);
   }
 
+  /** A record cannot match both releases where they differ, so the newer one counts. */
+  @Test
+  void records_have_the_components_of_the_newest_release_that_has_them() throws Exception {
+    List<Path> jars = jars(BASELINES.resolve("f2333219"));
+    jars.addAll(jars(BASELINES));
+    List<String> records = new ArrayList<>();
+    try (URLClassLoader baselines = loader(jars)) {
+      for (String name : names(jars)) {
+        Class<?> released = Class.forName(name, false, baselines);
+        if (released.isRecord()) {
+          List<String> expected = new ArrayList<>(components(released));
+          expected.addAll(ADDED_COMPONENTS.getOrDefault(name, List.of()));
+          assertThat(components(Class.forName(name))).as(name).isEqualTo(expected);
+          records.add(name);
+        }
+      }
+    }
+    assertThat(records).containsAll(ADDED_COMPONENTS.keySet()).hasSizeGreaterThan(100);
+  }
+
   private static List<String> cases(Class<?> type) {
     if (MAY_GROW.contains(type.getName())) {
       return List.of();
@@ -80,7 +114,11 @@ class OfferedTypesTest {
         type.isRecord()
             && Arrays.stream(type.getInterfaces())
                 .anyMatch(all -> all.isSealed() && !MAY_GROW.contains(all.getName()));
-    return isCase
+    return isCase ? components(type) : List.of();
+  }
+
+  private static List<String> components(Class<?> type) {
+    return type.isRecord()
         ? Arrays.stream(type.getRecordComponents())
             .map(part -> part.getType().getName() + " " + part.getName())
             .toList()

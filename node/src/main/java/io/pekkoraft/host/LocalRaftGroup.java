@@ -249,15 +249,14 @@ final class LocalRaftGroup implements HostedMember {
     Duration atMost = timeout.compareTo(LONGEST) < 0 ? RequestQueue.bounded(timeout) : LONGEST;
     Consumer<String> refused =
         why -> answer.completeExceptionally(new IOException("no snapshot: " + why));
-    node.tell(
+    NodeCommand.TakeSnapshot request =
         new NodeCommand.TakeSnapshot(
             purpose == Purpose.BACKUP,
             unreadable,
             atMost.toNanos() / PATIENT_SHARE,
             answer::complete,
-            refused,
-            leastIndex,
-            purpose == Purpose.RELEASE));
+            refused);
+    node.tell(new NodeCommand.TakeSnapshotThrough(request, leastIndex, purpose == Purpose.RELEASE));
     stop.ifEndedBefore(answer, () -> refused.accept(STOPPED));
     return Deadlines.fail(
         system,

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +66,17 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
     R onTakeSnapshot(TakeSnapshot take);
 
+    @InternalApi
+    default R onTakeSnapshotThrough(TakeSnapshotThrough take) {
+      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + take);
+    }
+
     R onGetStatus(GetStatus get);
+
+    @InternalApi
+    default R onGetFitFollowers(GetFitFollowers get) {
+      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + get);
+    }
 
     R onExplain(Explain asked);
   }
@@ -398,33 +409,33 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param patienceNanos how long the writing may be throttled in favour of client requests
    * @param taken receives the snapshot when it is durable
    * @param refused receives the reason why there is no snapshot
-   * @param leastIndex an entry that the snapshot must also include, and which may not be applied
-   *     yet
-   * @param releasesOlder whether older snapshots are no longer kept for backups and transfers that
-   *     have ended. The answer then waits for an older one that is still being written
    */
   record TakeSnapshot(
       boolean withState,
       @Nullable SnapshotDescriptor unreadable,
       long patienceNanos,
       Consumer<SnapshotDescriptor> taken,
-      Consumer<String> refused,
-      long leastIndex,
-      boolean releasesOlder)
+      Consumer<String> refused)
       implements NodeCommand {
-    /** Asks for a snapshot of what is applied now. */
-    public TakeSnapshot(
-        boolean withState,
-        @Nullable SnapshotDescriptor unreadable,
-        long patienceNanos,
-        Consumer<SnapshotDescriptor> taken,
-        Consumer<String> refused) {
-      this(withState, unreadable, patienceNanos, taken, refused, 0, false);
-    }
-
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.onTakeSnapshot(this);
+    }
+  }
+
+  /**
+   * Requests a snapshot that also includes a given entry.
+   *
+   * @param leastIndex the entry, which may not be applied yet
+   * @param releasesOlder whether older snapshots are no longer kept for backups and transfers that
+   *     have ended. The answer then waits for an older one that is still being written
+   */
+  @InternalApi
+  record TakeSnapshotThrough(TakeSnapshot request, long leastIndex, boolean releasesOlder)
+      implements NodeCommand {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.onTakeSnapshotThrough(this);
     }
   }
 
@@ -433,20 +444,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *
    * @param awaited a description of what each request is waiting for. It is empty for a request
    *     that the member has not taken yet or has passed to the state machine
-   * @param fitNanos for how long each follower has been fit to take over; empty unless this member
-   *     leads and could hand over without interrupting anything
    */
-  record Explained(
-      RaftStatus status,
-      List<String> awaited,
-      List<Explanation.Queue> queues,
-      Map<NodeId, Long> fitNanos) {
-
-    /** Creates an answer that names no follower as fit. */
-    public Explained(RaftStatus status, List<String> awaited, List<Explanation.Queue> queues) {
-      this(status, awaited, queues, Map.of());
-    }
-  }
+  record Explained(RaftStatus status, List<String> awaited, List<Explanation.Queue> queues) {}
 
   /**
    * Asks for the member's status and for what its clients' requests are waiting for. The member
@@ -469,6 +468,21 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.onGetStatus(this);
+    }
+  }
+
+  /**
+   * Asks for how many nanoseconds each follower has been fit to take over. The answer is empty
+   * unless this member leads and could hand over without interrupting anything. The member replies
+   * at once, and does not wake if it sleeps.
+   *
+   * @param replyTo called in the member's actor. It must not block
+   */
+  @InternalApi
+  record GetFitFollowers(Consumer<Map<NodeId, Long>> replyTo) implements NodeCommand {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.onGetFitFollowers(this);
     }
   }
 }

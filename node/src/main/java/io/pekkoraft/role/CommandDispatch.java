@@ -118,10 +118,15 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
 
   @Override
   public Role onTakeSnapshot(NodeCommand.TakeSnapshot take) {
+    return onTakeSnapshotThrough(new NodeCommand.TakeSnapshotThrough(take, 0, false));
+  }
+
+  @Override
+  public Role onTakeSnapshotThrough(NodeCommand.TakeSnapshotThrough take) {
     if (role.participates()) {
       subsystems.compaction.take(take);
     } else {
-      take.refused().accept(role.reason());
+      take.request().refused().accept(role.reason());
     }
     return role;
   }
@@ -181,6 +186,12 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
   @Override
   public Role onGetStatus(NodeCommand.GetStatus get) {
     get.replyTo().accept(new StatusReport(role, subsystems).status());
+    return role;
+  }
+
+  @Override
+  public Role onGetFitFollowers(NodeCommand.GetFitFollowers get) {
+    get.replyTo().accept(new StatusReport(role, subsystems).fitNanos());
     return role;
   }
 

@@ -77,7 +77,8 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     Role next;
     try {
       Configuration committed = state().committedConfiguration();
-      if (subsystems.sleeping.isWokenBy(command)) {
+      if (!(command instanceof NodeCommand.GetFitFollowers)
+          && subsystems.sleeping.isWokenBy(command)) {
         subsystems.sleeping.wake(command);
         onWoken();
       }

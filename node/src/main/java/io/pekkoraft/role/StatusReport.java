@@ -70,10 +70,14 @@ record StatusReport(Role role, Subsystems subsystems) {
             new Explanation.Queue(
                 "log",
                 role.state().log().retainedBytes(),
-                subsystems.compaction.budget().mostBytes())),
-        role instanceof Leader leader && isSettled(leader.parts)
-            ? leader.parts.liveness.fitNanos()
-            : Map.of());
+                subsystems.compaction.budget().mostBytes())));
+  }
+
+  /** The answer to {@link NodeCommand.GetFitFollowers}. */
+  Map<NodeId, Long> fitNanos() {
+    return role instanceof Leader leader && isSettled(leader.parts)
+        ? leader.parts.liveness.fitNanos()
+        : Map.of();
   }
 
   /** A change of leader would interrupt each of these. */

@@ -56,12 +56,11 @@ final class SpreadMember implements NodeObserver {
   /** Asks the member who is fit to take over from it. That does not wake a sleeping member. */
   void askForSuccessors(Duration steadyFor, Consumer<List<NodeId>> then) {
     actor.tell(
-        new NodeCommand.Explain(
-            List.of(),
-            answer -> {
+        new NodeCommand.GetFitFollowers(
+            fitNanos -> {
               successors =
                   candidates.stream()
-                      .filter(id -> answer.fitNanos().getOrDefault(id, 0L) >= steadyFor.toNanos())
+                      .filter(id -> fitNanos.getOrDefault(id, 0L) >= steadyFor.toNanos())
                       .toList();
               then.accept(successors);
             }));

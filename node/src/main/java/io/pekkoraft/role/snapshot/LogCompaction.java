@@ -10,6 +10,7 @@ import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.SnapshotLaterException;
 import io.pekkoraft.message.NodeCommand.SnapshotTaken;
 import io.pekkoraft.message.NodeCommand.TakeSnapshot;
+import io.pekkoraft.message.NodeCommand.TakeSnapshotThrough;
 import io.pekkoraft.role.SnapshotWay;
 import io.pekkoraft.role.apply.ApplyStall;
 import io.pekkoraft.role.apply.Applying;
@@ -67,7 +68,7 @@ public final class LogCompaction implements Applying.Listener {
   /**
    * @param index the last entry that the snapshot has to have
    */
-  private record Wanted(long index, TakeSnapshot asked, long sinceNanos) {}
+  private record Wanted(long index, TakeSnapshot asked, boolean releasesOlder, long sinceNanos) {}
 
   public LogCompaction(NodeContext node, NodePorts ports, Applying applying) {
     this.node = node;
@@ -177,7 +178,8 @@ public final class LogCompaction implements Applying.Listener {
   // --- asked for here
 
   /** Takes one, unless the newest has all that is applied. */
-  public void take(TakeSnapshot asked) {
+  public void take(TakeSnapshotThrough take) {
+    TakeSnapshot asked = take.request();
     StoppedApplying stopped = applying.stopped();
     if (node.isWitness()) {
       asked.refused().accept("a witness has no state: ask another member");
@@ -187,11 +189,12 @@ public final class LogCompaction implements Applying.Listener {
       if (asked.unreadable() != null) {
         unreadable(asked.unreadable());
       }
-      if (asked.releasesOlder()) {
+      if (take.releasesOlder()) {
         export.releaseSilent();
       }
-      long index = Math.max(asked.leastIndex(), applying.appliedIndex());
-      unanswered.add(new Wanted(Math.max(1, index), asked, node.monotonicNanos()));
+      long index = Math.max(take.leastIndex(), applying.appliedIndex());
+      unanswered.add(
+          new Wanted(Math.max(1, index), asked, take.releasesOlder(), node.monotonicNanos()));
       answerWanted();
     }
   }
@@ -216,7 +219,7 @@ public final class LogCompaction implements Applying.Listener {
 
   private @Nullable SnapshotDescriptor answer(Wanted wanted) {
     SnapshotDescriptor newest = node.state().snapshot();
-    if (wanted.asked().releasesOlder() && export.writesBefore(wanted.index())) {
+    if (wanted.releasesOlder() && export.writesBefore(wanted.index())) {
       return null;
     }
     if (!wanted.asked().withState()) {
