@@ -3,11 +3,6 @@ package io.pekkoraft.transport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelPromise;
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.pekkoraft.layout.Pieces;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,31 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Which frames a socket makes of the messages that it gets in one turn of the event loop. */
 class SocketTest {
   private final List<List<String>> frames = new ArrayList<>();
-  private final FrameReader reader = new FrameReader(this::read);
-  private final EmbeddedChannel channel =
-      new EmbeddedChannel(
-          new ChannelOutboundHandlerAdapter() {
-            @Override
-            public void write(ChannelHandlerContext context, Object bytes, ChannelPromise promise) {
-              reader.read((ByteBuf) bytes);
-              ((ByteBuf) bytes).release();
-            }
-          });
-  private final Socket socket = new Socket(channel, false, connection -> new Unheard());
-
-  private static final class Unheard implements Connection.Listener {
-    @Override
-    public void opened() {}
-
-    @Override
-    public void arriving() {}
-
-    @Override
-    public void received(ByteBuffer frame) {}
-
-    @Override
-    public void closed(String reason) {}
-  }
+  private final TappedSocket tapped = new TappedSocket(this::read);
 
   private void read(ByteBuffer frame) {
     List<String> messages = new ArrayList<>();
@@ -58,13 +29,13 @@ class SocketTest {
   }
 
   private void send(int version, List<String> messages) {
-    socket.useVersion(version);
+    tapped.socket.useVersion(version);
     for (String text : messages) {
-      socket.send(
+      tapped.socket.send(
           new OutgoingMessage(
               "actor", text, new byte[] {Frames.MESSAGE}, Pieces.of(text.getBytes(UTF_8))));
     }
-    channel.runPendingTasks();
+    tapped.endTurn();
   }
 
   @Test

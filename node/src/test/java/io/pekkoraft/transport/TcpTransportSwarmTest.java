@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random cuts, delays, pauses and restarts; then the network is whole, and every process reaches
- * every other one within two election timeouts, by one connection for each kind of traffic.
+ * every other one within two election timeouts, by one connection for each kind of traffic. Bursts
+ * of messages then arrive completely and in order, and no frame is ever malformed.
  */
 @Tag("sweep")
 class TcpTransportSwarmTest {
@@ -32,13 +33,20 @@ class TcpTransportSwarmTest {
     private final VirtualNetwork network;
     private final SplittableRandom random;
     private final List<VirtualProcess> processes = new ArrayList<>();
+    private final SplittableRandom bursts;
     private final boolean quiet;
+    private final boolean sendsBatches;
 
     Run(long seed) {
       this.seed = seed;
       this.network = new VirtualNetwork(seed);
       this.random = new SplittableRandom(seed);
+      this.bursts = new SplittableRandom(-seed);
       this.quiet = random.nextInt(4) == 0;
+      this.sendsBatches = seed % 5 == 0;
+      if (sendsBatches) {
+        network.sendBatches();
+      }
       for (String name : List.of("a", "b", "c")) {
         processes.add(new VirtualProcess(network, name));
       }
@@ -52,7 +60,11 @@ class TcpTransportSwarmTest {
         if (!quiet || random.nextInt(20) == 0) {
           talk();
         }
+        if (sendsBatches && !quiet && bursts.nextInt(20) == 0) {
+          burst(processes.get(0), processes.get(1 + bursts.nextInt(2)));
+        }
         network.elapse(STEP);
+        processes.forEach(this::checkNothingIsMalformed);
       }
       network.heal();
       network.slowDown(1_000_000, 1L << 40);
@@ -77,6 +89,40 @@ class TcpTransportSwarmTest {
               assertThat(network.connections(one.name, other.name))
                   .as("seed %d: connections of %s to %s", seed, one.name, other.name)
                   .isEqualTo(2));
+      forEachPair(this::checkBurstArrives);
+      assertThat(network.batches() > 0).as("seed %d: has batches", seed).isEqualTo(sendsBatches);
+    }
+
+    private void checkNothingIsMalformed(VirtualProcess process) {
+      assertThat(process.dropped)
+          .as("seed %d: dropped by %s", seed, process.name)
+          .doesNotContain(Transport.Drop.MALFORMED);
+      process.dropped.clear();
+    }
+
+    private void checkBurstArrives(VirtualProcess one, VirtualProcess other) {
+      other.heard.clear();
+      List<String> sent = burst(one, other);
+      network.elapse(STEP);
+      assertThat(other.heard)
+          .as("seed %d: a burst from %s to %s", seed, one.name, other.name)
+          .isEqualTo(sent);
+    }
+
+    /** Some bursts fill a batch, and some messages are just too large for one. */
+    private List<String> burst(VirtualProcess from, VirtualProcess to) {
+      List<String> sent = new ArrayList<>();
+      int count = bursts.nextInt(1, bursts.nextInt(8) == 0 ? 200 : 8);
+      for (int i = 0; i < count; i++) {
+        int length =
+            bursts.nextInt(8) == 0
+                ? MessageBatch.MAX_MESSAGE_BYTES + bursts.nextInt(-20, 2)
+                : bursts.nextInt(100);
+        String text = (i + " ").repeat(length).substring(0, length);
+        from.say(to.name, text);
+        sent.add(VirtualProcess.describe(from.name, text));
+      }
+      return sent;
     }
 
     private void talk() {

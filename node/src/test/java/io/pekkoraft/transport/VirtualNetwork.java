@@ -1,8 +1,8 @@
 package io.pekkoraft.transport;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +40,8 @@ final class VirtualNetwork {
   private long bytesPerSecond = 1L << 40;
   private long nowNanos;
   private long sequence;
+  private boolean sendsBatches;
+  private long batches;
 
   VirtualNetwork(long seed) {
     random = new SplittableRandom(seed);
@@ -72,6 +74,14 @@ final class VirtualNetwork {
   }
 
   // --- orders
+
+  /**
+   * New connections send through a real {@link Socket}, which puts the small messages of one
+   * instant into batches. That makes a run several times slower.
+   */
+  void sendBatches() {
+    sendsBatches = true;
+  }
 
   void cut(String from, String to) {
     cuts.add(from + ">" + to);
@@ -141,6 +151,11 @@ final class VirtualNetwork {
     return ends.size();
   }
 
+  /** How many frames with several messages were sent. */
+  long batches() {
+    return batches;
+  }
+
   private long delay() {
     return random.nextLong(DELAY_NANOS / 2, mostDelayNanos + 1);
   }
@@ -179,6 +194,8 @@ final class VirtualNetwork {
 
   /** One process's end of a connection. */
   final class End implements Connection {
+    private final @Nullable TappedSocket tapped =
+        sendsBatches ? new TappedSocket(this::carry) : null;
     private final VirtualProcess owner;
     private @Nullable End other;
     private Connection.@Nullable Listener listener;
@@ -199,6 +216,34 @@ final class VirtualNetwork {
 
     @Override
     public void send(byte[]... frame) {
+      if (tapped == null) {
+        ByteBuffer whole = ByteBuffer.allocate(Frames.length(frame));
+        Arrays.stream(frame).forEach(whole::put);
+        carry(whole.flip());
+      } else {
+        tapped.socket.send(frame);
+        tapped.endTurn();
+      }
+    }
+
+    @Override
+    public void send(OutgoingMessage outgoing) {
+      if (tapped == null) {
+        Connection.super.send(outgoing);
+      } else {
+        tapped.socket.send(outgoing);
+        after(0, tapped::endTurn);
+      }
+    }
+
+    @Override
+    public void useVersion(int version) {
+      if (tapped != null) {
+        tapped.socket.useVersion(version);
+      }
+    }
+
+    private void carry(ByteBuffer frame) {
       End to = other;
       if (closed || to == null) {
         return;
@@ -208,14 +253,12 @@ final class VirtualNetwork {
         to.silent = true; // which hears no acknowledgements any more
       }
       if (silent) {
-        stuckBytes += Frames.length(frame);
+        stuckBytes += frame.remaining();
         return;
       }
-      ByteArrayOutputStream whole = new ByteArrayOutputStream();
-      for (byte[] part : frame) {
-        whole.writeBytes(part);
-      }
-      byte[] bytes = whole.toByteArray();
+      byte[] bytes = new byte[frame.remaining()];
+      frame.get(bytes);
+      batches += bytes[0] == Frames.BATCH ? 1 : 0;
       long delay = delay();
       for (int sent = PIECE; sent < bytes.length; sent += PIECE) {
         at(arrival(PIECE, delay), () -> to.hear(Connection.Listener::arriving));
@@ -239,6 +282,9 @@ final class VirtualNetwork {
     @Override
     public void close() {
       if (!closed) {
+        if (tapped != null) {
+          tapped.endTurn();
+        }
         closed = true;
         ends.remove(this);
         End to = other;

@@ -162,7 +162,12 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
   @Override
   public void deliver(String process, ByteBuffer message) {
     String text = UTF_8.decode(message).toString().substring(1);
-    heard.add(name(process) + ": " + (text.length() > 100 ? text.length() + " characters" : text));
+    heard.add(describe(name(process), text));
+  }
+
+  /** A message as it appears in {@link #heard}. */
+  static String describe(String sender, String text) {
+    return sender + ": " + (text.length() > 100 ? text.length() + " characters" : text);
   }
 
   /** As over Artery: a question once in a while, which says where this process is too. */
