@@ -76,6 +76,6 @@ final class SpareThreads {
       pool.setCorePoolSize(configuredCore);
       checksWithoutProgress = 0;
     }
-    pool.setMaximumPoolSize(Math.max(size, configuredMaximum));
+    pool.setMaximumPoolSize(Math.max(pool.getCorePoolSize(), configuredMaximum));
   }
 }
