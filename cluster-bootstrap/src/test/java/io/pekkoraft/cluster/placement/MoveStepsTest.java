@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,12 @@ class MoveStepsTest {
   private static final NodeId A = NodeId.of("a");
   private static final NodeId D = NodeId.of("d");
   private static final long HALF_A_MINUTE = Duration.ofSeconds(30).toNanos();
+  private static final List<Move> MOVES =
+      List.of(
+          new Move("p", A, D),
+          new Move("p", NodeId.of("b"), D),
+          new Move("p", null, D),
+          new Move("p", NodeId.of("b"), null));
   private static final PlacementTable TABLE =
       new PlacementTable(
           ids("abcd").stream()
@@ -112,6 +119,56 @@ class MoveStepsTest {
     assertThat(next(table, members, "abcd", "abcd")).isEqualTo(voters("bcd"));
     assertThat(next(table, members, "abcd", "abc")).isEqualTo(members);
     assertThat(next(table, members, "abc", "abc")).isEqualTo(members);
+  }
+
+  /** A store can fail while its member answers, and has the whole log. */
+  @Test
+  void no_step_of_a_random_move_trades_a_working_copy_for_a_failed_one() {
+    int promotions = 0;
+    for (int seed = 1; seed <= 500; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      Move move = MOVES.get(random.nextInt(MOVES.size()));
+      Configuration members =
+          move.to() == null
+              ? voters("abcd")
+              : voters("abc").withLearner(new Member(D, 1, "", false, true));
+      if (random.nextBoolean()) {
+        members = members.withLearner(new Member(NodeId.of("e"), 1, "")); // a standby
+      }
+      for (int step = 0; step < 5; step++) {
+        String up = "a" + most("bcde", random);
+        String ready = most(up, random);
+        List<NodeId> holders =
+            members.members().stream().filter(it -> !it.onlyLearns()).map(Member::id).toList();
+        PlacementTable table = TABLE.withReplicas("p", new Replicas(1, holders)).withMove(move);
+
+        Configuration next = next(table, members, up, ready);
+
+        String what =
+            "seed %d: %s gives %s, ready are %s".formatted(seed, move, next.describe(), ready);
+        assertThat(workingVoters(next, ready))
+            .as(what)
+            .isGreaterThanOrEqualTo(Math.min(3, workingVoters(members, ready)));
+        if (next.isVoter(D) && !members.isVoter(D)) {
+          assertThat(ready).as(what).contains("d");
+          promotions++;
+        }
+        members = next;
+      }
+    }
+    assertThat(promotions).isGreaterThan(100);
+  }
+
+  private static String most(String letters, SplittableRandom random) {
+    return letters
+        .chars()
+        .filter(letter -> random.nextInt(4) > 0)
+        .mapToObj(Character::toString)
+        .collect(Collectors.joining());
+  }
+
+  private static long workingVoters(Configuration members, String ready) {
+    return ids(ready).stream().filter(members::isVoter).count();
   }
 
   @Test
