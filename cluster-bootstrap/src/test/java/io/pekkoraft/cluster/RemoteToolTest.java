@@ -8,6 +8,8 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.role.NodeObserver;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
@@ -51,20 +54,6 @@ class RemoteToolTest {
 
   private static Said raft(Systems systems, String id, String... words) {
     return raft("127.0.0.1:" + systems.port(id), words);
-  }
-
-  /**
-   * Asks process a until the output has the text. On a busy machine, an answer can miss the
-   * timeout, and a member that was held up for two seconds is not healthy.
-   */
-  private static Said awaitText(String text, Systems systems, String... words) {
-    long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    Said said;
-    do {
-      said = raft(systems, "a", words);
-    } while (!said.text().contains(text) && System.nanoTime() - end < 0);
-    assertThat(said.text()).contains(text);
-    return said;
   }
 
   private static void assertDone(String text, Said said) {
@@ -111,28 +100,46 @@ class RemoteToolTest {
     }
   }
 
+  /** Counts the members that sleep. */
+  private record Sleepers(AtomicInteger count) implements NodeObserver {
+    @Override
+    public void sleeps(boolean asleep) {
+      count.addAndGet(asleep ? 1 : -1);
+    }
+  }
+
+  /**
+   * The groups sleep, because a member that is awake counts as degraded from a pause of two seconds
+   * until its next heartbeat. The state of a sleeping member does not age.
+   */
   @Test
   void groups_counts_many_groups_and_names_the_troubled_ones_first() {
     try (Systems systems = new Systems(temp, "a")) {
-      PekkoRaft raft = PekkoRaft.get(systems.start("a", USUAL));
+      ActorSystem<Void> system = systems.start("a", USUAL + "pekko-raft.sleep.after = 100 ms");
+      Sleepers sleepers = new Sleepers(new AtomicInteger());
+      NodeObservers.add(system, (group, self) -> sleepers);
+      PekkoRaft raft = PekkoRaft.get(system);
       List<RaftMember> members =
           IntStream.range(0, 60).mapToObj(i -> raft.start("g" + i, new Counter())).toList();
       members.forEach(member -> Systems.count(member, "first"));
-      assertThat(awaitText("60 healthy", systems, "groups"))
+      Systems.await("all groups sleep", () -> sleepers.count().get() == 60);
+      assertThat(raft(systems, "a", "groups"))
           .isEqualTo(new Said(0, "60 groups: 60 healthy\na leads 60\n"));
-      awaitText(" and 50 more. raft groups shows", systems, "why");
+      assertThat(raft(systems, "a", "why").text()).contains(" and 50 more. raft groups shows");
 
       members
           .subList(48, 60)
           .forEach(member -> member.stop(Duration.ofSeconds(20)).toCompletableFuture().join());
-      Said troubled = awaitText("48 healthy", systems, "groups");
+      Said troubled = raft(systems, "a", "groups");
       assertThat(troubled.code()).isEqualTo(1);
       assertThat(troubled.text())
           .startsWith("60 groups: 12 stopped, 48 healthy\na leads 48\n  g48  stopped")
           .endsWith("and 2 more; --all lists every group\n");
-      assertThat(awaitText("48 healthy", systems, "groups", "--all").text()).hasLineCount(62);
-      assertThat(awaitText("\"leaders\":{\"a\":48}", systems, "groups", "--json").text())
-          .contains("\"name\":\"g0\"");
+      assertThat(raft(systems, "a", "groups", "--all").text())
+          .contains("48 healthy")
+          .hasLineCount(62);
+      assertThat(raft(systems, "a", "groups", "--json").text())
+          .contains("\"leaders\":{\"a\":48}", "\"name\":\"g0\"");
     }
   }
 
