@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the {@link ClientEnvelope}s that reach this process: requests to its {@link
- * ClientEndpoint}, and answers to its own remote clients. One for each actor system. Thread-safe.
+ * ClientEndpoint}, and answers to its own remote clients, which also share its {@link PollTimer}. One
+ * for each actor system. Thread-safe.
  */
 public final class Clients implements Extension {
   /** Below {@code /system}; no group's member has it, whatever the group is called. */
@@ -38,6 +39,7 @@ public final class Clients implements Extension {
 
   private final ActorSystem<?> system;
   private final String own;
+  private final PollTimer pollTimer;
   private final Map<Long, ActorRef<? super ClientEnvelope>> clients = new ConcurrentHashMap<>();
   private final Map<String, ServedMember> members = new ConcurrentHashMap<>();
   private final Set<String> withheld = ConcurrentHashMap.newKeySet();
@@ -46,6 +48,7 @@ public final class Clients implements Extension {
 
   private Clients(ActorSystem<?> system) {
     this.system = system;
+    pollTimer = new PollTimer(system);
     own =
         ((ExtendedActorSystem) Adapter.toClassic(system)).provider().getDefaultAddress().toString();
     ActorRef<Object> unused =
@@ -88,6 +91,10 @@ public final class Clients implements Extension {
   /** Artery address of this process. */
   String own() {
     return own;
+  }
+
+  PollTimer pollTimer() {
+    return pollTimer;
   }
 
   /** The clients' actor of another process. */

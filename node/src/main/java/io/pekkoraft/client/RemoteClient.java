@@ -17,13 +17,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * it needs.
  */
 public final class RemoteClient implements RaftClient, AutoCloseable {
-  private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(10);
-
   /** Room in the queue for opening, keeping alive and closing sessions. */
   private static final int SPARE_REQUESTS = 64;
 
@@ -49,7 +47,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   private final RetryingClient retries;
   private final Duration timeToLive;
   private final RequestQueue queue;
-  private final Runnable end;
+  private final RemoteClientActor.Handle actor;
   private final int maxRequests;
   private final AtomicInteger waiting = new AtomicInteger();
   private final List<ClientSession> sessions = new ArrayList<>();
@@ -82,15 +80,10 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
             true);
     queue.traceBy(RequestTracers.of(system, group, ""));
     retries = new RetryingClient(scheduler, queue);
-    Cancellable expiry =
-        system
-            .scheduler()
-            .scheduleAtFixedRate(
-                EXPIRY_INTERVAL,
-                EXPIRY_INTERVAL,
-                queue::expire,
-                system.dispatchers().lookup(DispatcherSelector.fromConfig(Deadlines.DISPATCHER)));
-    end =
+    Executor deadlines =
+        system.dispatchers().lookup(DispatcherSelector.fromConfig(Deadlines.DISPATCHER));
+    Runnable leaveTimer = ExpiryTimer.of(system).add(queue, () -> deadlines.execute(queue::expire));
+    actor =
         RemoteClientActor.start(
             system,
             "pekko-raft.client-" + STARTED.incrementAndGet(),
@@ -107,7 +100,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
 
               @Override
               public void ended() {
-                expiry.cancel();
+                leaveTimer.run();
               }
             });
   }
@@ -211,15 +204,13 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
 
   @Override
   public CompletionStage<Done> whenReady(Duration timeout) {
-    return Readiness.await(scheduler, timeout, () -> CompletableFuture.completedFuture(health()));
+    return Readiness.await(scheduler, timeout, this::health);
   }
 
-  private RaftHealth health() {
-    String why = whyNoLeader;
-    if (closed) {
-      return new RaftHealth(false, false, "this client was closed");
-    }
-    return why == null ? RaftHealth.GOOD : new RaftHealth(true, false, why);
+  private CompletionStage<RaftHealth> health() {
+    return closed
+        ? CompletableFuture.completedFuture(new RaftHealth(false, false, "this client was closed"))
+        : actor.health();
   }
 
   @Override
@@ -239,7 +230,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
     synchronized (sessions) {
       sessions.forEach(ClientSession::close);
     }
-    end.run();
+    actor.close();
   }
 
   /** One way to use this client: with its sessions or without, and in one epoch or in any. */

@@ -1,9 +1,11 @@
 package io.pekkoraft.client;
 
+import static io.pekkoraft.client.PollTimer.IDLE_ROUNDS;
 import static io.pekkoraft.client.RemoteMember.POLLS_UNTIL_LOST;
 import static io.pekkoraft.client.RemoteMember.POLLS_UNTIL_SUSPECTED;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.ClientMessage.Outcomes;
@@ -12,9 +14,10 @@ import io.pekkoraft.message.ClientMessage.View;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.MemberActors;
 import io.pekkoraft.transport.Transport;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -33,16 +36,20 @@ import org.slf4j.LoggerFactory;
  * The actor of a {@link RemoteClient}. It polls the members, gives up those that do not answer, and
  * passes each message on: news of the group to the {@link RemoteGroup}, requests and their answers
  * to the {@link RequestSender}.
+ *
+ * <p>A client that has not been used for a while <i>rests</i>: the {@link PollTimer} then visits it
+ * only rarely. The next request or question about its health wakes it. If the members' answers are
+ * old by then, it asks them again before it sends anything, since the group may have another leader
+ * or be in another epoch.
  */
 final class RemoteClientActor {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteClientActor.class);
 
-  /** While no request waits, the members are polled only once in so many rounds. */
-  private static final int IDLE_ROUNDS = 20;
+  /** After a rest, answers of members are trusted if they are at most so many rounds old. */
+  private static final int TRUSTED_ROUNDS = IDLE_ROUNDS * 3 / 2;
 
   private enum Signal {
     DRAW,
-    POLL,
     RESUME,
     CLOSE
   }
@@ -59,7 +66,22 @@ final class RemoteClientActor {
     void ended();
   }
 
-  private record ConnectionClosed(String process) {}
+  /** How the {@link RemoteClient} speaks to its actor. Thread-safe. */
+  record Handle(ActorRef<Object> actor) {
+
+    CompletionStage<RaftHealth> health() {
+      CompletableFuture<RaftHealth> answer = new CompletableFuture<>();
+      actor.tell(new GetHealth(answer));
+      return answer;
+    }
+
+    /** Stops the actor once all requests are answered. */
+    void close() {
+      actor.tell(Signal.CLOSE);
+    }
+  }
+
+  private record GetHealth(CompletableFuture<RaftHealth> answer) {}
 
   private record Discovered(Set<String> processes) {}
 
@@ -69,11 +91,14 @@ final class RemoteClientActor {
   private final Supplier<? extends CompletionStage<Set<String>>> candidates;
   private final Listener listener;
   private final long number;
-  private final Runnable unwatch;
+  private final TimeAndChance time;
+  private final long trustedNanos;
+  private final PollTimer.Client polls;
   private final RemoteGroup group;
   private final SendWindow window;
   private final RequestSender sender;
-  private volatile List<String> inUse = List.of();
+  private final List<GetHealth> healthQuestions = new ArrayList<>();
+  private boolean isResting;
   private boolean closing;
   private int idleRounds;
 
@@ -93,19 +118,18 @@ final class RemoteClientActor {
     this.candidates = candidates;
     this.listener = listener;
     this.number = clients.add(self);
+    this.time = TimeAndChance.of(system);
     this.group =
         new RemoteGroup(groupName, system.address().toString(), weakReads, queue, this::endpoint);
     this.window =
         new SendWindow(
             maxSent,
-            TimeAndChance.of(system)::monotonicNanos,
+            time::monotonicNanos,
             pause -> timers.startSingleTimer(Signal.RESUME, pause));
     this.sender = new RequestSender(queue, group, window);
-    this.unwatch =
-        Transport.of(system)
-            .watch(() -> inUse, process -> self.tell(new ConnectionClosed(process)));
-    Duration timeout = system.settings().config().getDuration("pekko-raft.election-timeout");
-    timers.startTimerWithFixedDelay(Signal.POLL, timeout.dividedBy(POLLS_UNTIL_LOST));
+    PollTimer pollTimer = clients.pollTimer();
+    this.trustedNanos = TRUSTED_ROUNDS * pollTimer.interval().toNanos();
+    this.polls = pollTimer.add(self::tell);
   }
 
   /**
@@ -114,9 +138,8 @@ final class RemoteClientActor {
    * @param maxSent how many requests may be on their way to members
    * @param candidates Artery addresses of processes that may have members; asked while no leader is
    *     found
-   * @return stops the actor once all requests are answered
    */
-  static Runnable start(
+  static Handle start(
       ActorSystem<?> system,
       String actorName,
       String group,
@@ -145,7 +168,7 @@ final class RemoteClientActor {
             actorName,
             DispatcherSelector.fromConfig(MemberActors.DISPATCHER));
     queue.open(() -> started.tell(Signal.DRAW));
-    return () -> started.tell(Signal.CLOSE);
+    return new Handle(started);
   }
 
   private Behavior<Object> behavior() {
@@ -153,10 +176,12 @@ final class RemoteClientActor {
     return Behaviors.receive(Object.class)
         .onMessage(ClientEnvelope.class, this::onEnvelope)
         .onMessageEquals(Signal.DRAW, this::onDraw)
-        .onMessageEquals(Signal.POLL, this::onPoll)
+        .onMessageEquals(PollTimer.Visit.ROUND, this::onRound)
+        .onMessageEquals(PollTimer.Visit.REFRESH, this::onRefresh)
         .onMessageEquals(Signal.RESUME, this::onResume)
         .onMessage(Discovered.class, this::onDiscovered)
-        .onMessage(ConnectionClosed.class, this::onConnectionClosed)
+        .onMessage(PollTimer.ConnectionClosed.class, this::onConnectionClosed)
+        .onMessage(GetHealth.class, this::onGetHealth)
         .onMessageEquals(Signal.CLOSE, this::onClose)
         .onSignal(PostStop.class, stopped -> onStopped())
         .build();
@@ -170,6 +195,7 @@ final class RemoteClientActor {
   // --- requests and answers
 
   private Behavior<Object> onDraw() {
+    wake();
     sender.draw();
     sender.send();
     return Behaviors.same();
@@ -202,13 +228,15 @@ final class RemoteClientActor {
     } else if (message instanceof Part part) {
       sender.onPart(from, part);
     } else if (message instanceof View view) {
-      group.onView(from, view);
+      group.onView(from, view, time.monotonicNanos());
       if (group.abandons(view) && !from.sent.isEmpty()) {
         group.doesNotLead(from);
         sender.giveUpAll(from, "takes no part in the group any more");
       }
       sender.onUnknown(from, view.unknown());
       sender.send();
+      polls.watch(group.inUse());
+      answerHealthQuestions();
     }
     return Behaviors.same();
   }
@@ -234,38 +262,72 @@ final class RemoteClientActor {
     return Behaviors.same();
   }
 
-  private Behavior<Object> onPoll() {
+  private Behavior<Object> onRound() {
     long round = group.nextRound();
     sender.forgetDone();
     boolean isIdle = sender.isIdle();
     boolean hasNoLeader = group.routeToLeader() == null;
+    boolean pollsAll = round % IDLE_ROUNDS == 0 || (hasNoLeader && !isIdle);
     for (RemoteMember contact : group.contacts()) {
-      if (round % IDLE_ROUNDS == 0 || !contact.sent.isEmpty() || (hasNoLeader && !isIdle)) {
-        if (++contact.missedPolls == POLLS_UNTIL_LOST) {
-          lose(contact, "does not answer");
-        }
-        group.poll(contact);
+      if (pollsAll || !contact.sent.isEmpty() || contact.isAwaited()) {
+        poll(contact);
       }
     }
     if (hasNoLeader && round % (isIdle ? IDLE_ROUNDS : 2 * POLLS_UNTIL_LOST) == 0) {
       discover();
     }
     listener.polled(hasNoLeader ? group.whyNoLeader() : null);
-    inUse = group.inUse();
+    polls.watch(group.inUse());
+    answerHealthQuestions();
     idleRounds = isIdle && queue.isEmpty() ? idleRounds + 1 : 0;
-    if (closing && idleRounds > IDLE_ROUNDS) {
-      return Behaviors.stopped();
+    if (idleRounds > IDLE_ROUNDS) {
+      if (closing) {
+        return Behaviors.stopped();
+      }
+      isResting = true;
+      polls.rest();
     }
     sender.send();
     return Behaviors.same();
   }
 
+  /** A resting client follows the members, so that it still knows one when it is needed. */
+  private Behavior<Object> onRefresh() {
+    group.contacts().forEach(this::poll);
+    if (group.routeToLeader() == null) {
+      discover();
+    }
+    return Behaviors.same();
+  }
+
+  private void poll(RemoteMember contact) {
+    if (++contact.missedPolls == POLLS_UNTIL_LOST) {
+      lose(contact, "does not answer");
+    }
+    group.poll(contact);
+  }
+
+  private void wake() {
+    idleRounds = 0;
+    if (isResting) {
+      isResting = false;
+      polls.wake();
+      boolean hasNoLeader = group.routeToLeader() == null;
+      group.distrustAnswersBefore(time.monotonicNanos() - (hasNoLeader ? 0 : trustedNanos));
+      if (hasNoLeader) {
+        discover();
+      }
+    }
+  }
+
   /** The process may have died, or only the connection. */
-  private Behavior<Object> onConnectionClosed(ConnectionClosed closed) {
+  private Behavior<Object> onConnectionClosed(PollTimer.ConnectionClosed closed) {
     RemoteMember contact = group.contact(closed.process());
     if (contact != null) {
       contact.missedPolls = Math.max(contact.missedPolls, POLLS_UNTIL_SUSPECTED);
-      group.pollAll();
+      if (!isResting) { // resting clients take turns
+        group.pollAll();
+      }
     }
     return Behaviors.same();
   }
@@ -275,15 +337,40 @@ final class RemoteClientActor {
     sender.giveUpAll(contact, why);
   }
 
+  // --- health
+
+  private Behavior<Object> onGetHealth(GetHealth question) {
+    wake();
+    healthQuestions.add(question);
+    answerHealthQuestions();
+    return Behaviors.same();
+  }
+
+  /** After a rest, the questions wait for the members' answers. */
+  private void answerHealthQuestions() {
+    if (healthQuestions.isEmpty()) {
+      return;
+    }
+    RemoteMember route = group.routeToLeader();
+    boolean isReady = route != null && route.knowsLeader;
+    if (isReady || !group.awaitsAnswers()) {
+      RaftHealth health =
+          isReady ? RaftHealth.GOOD : new RaftHealth(true, false, group.whyNoLeader());
+      healthQuestions.forEach(question -> question.answer().complete(health));
+      healthQuestions.clear();
+    }
+  }
+
   // --- stopping
 
   private Behavior<Object> onClose() {
     closing = true;
+    wake();
     return Behaviors.same();
   }
 
   private Behavior<Object> onStopped() {
-    unwatch.run();
+    polls.remove();
     clients.remove(number);
     queue.close(new Outcome.NoLeader("this client has ended"));
     listener.ended();

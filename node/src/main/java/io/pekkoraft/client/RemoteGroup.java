@@ -93,6 +93,20 @@ final class RemoteGroup {
     contacts().forEach(this::poll);
   }
 
+  /** Polls the processes that have not answered since then. They get no requests until they do. */
+  void distrustAnswersBefore(long nanos) {
+    for (RemoteMember contact : contacts()) {
+      if (!contact.isReachable() || contact.answeredNanos - nanos < 0) {
+        contact.isOutdated = true;
+        poll(contact);
+      }
+    }
+  }
+
+  boolean awaitsAnswers() {
+    return contacts.values().stream().anyMatch(RemoteMember::isAwaited);
+  }
+
   /** The application's discovery has named these processes. */
   void discovered(Set<String> processes) {
     discovered = processes;
@@ -128,7 +142,9 @@ final class RemoteGroup {
   // --- what the members say
 
   /** A process has answered a poll. */
-  void onView(RemoteMember contact, View view) {
+  void onView(RemoteMember contact, View view, long nowNanos) {
+    contact.answeredNanos = nowNanos;
+    contact.isOutdated = false;
     contact.knowsLeader = !view.leader().isEmpty();
     contact.trouble = view.reason().isEmpty() ? "knows no leader" : view.reason();
     contact.epoch = view.epoch();
@@ -153,7 +169,7 @@ final class RemoteGroup {
       queue.enterEpoch(contact.epoch);
     } else if (!isOfEpoch(contact)
         && contact.knowsLeader
-        && contacts.values().stream().noneMatch(other -> serves(other) && other.knowsLeader)) {
+        && contacts.values().stream().noneMatch(this::hasLeaderOfEpoch)) {
       LOG.warn(
           "{}: the group was recovered, restored or formed again, and is in epoch {} now; the"
               + " sessions of this client are over",
@@ -165,6 +181,11 @@ final class RemoteGroup {
       membersTerm = 0;
       membersIndex = 0;
     }
+  }
+
+  /** An outdated answer counts, or the first process to answer after a rest would decide. */
+  private boolean hasLeaderOfEpoch(RemoteMember contact) {
+    return contact.isReachable() && isOfEpoch(contact) && contact.knowsLeader;
   }
 
   private boolean isOfEpoch(RemoteMember contact) {
@@ -244,7 +265,7 @@ final class RemoteGroup {
 
   /** Whether it may be sent requests. */
   private boolean serves(RemoteMember contact) {
-    return contact.isReachable() && isOfEpoch(contact);
+    return contact.isReachable() && !contact.isOutdated && isOfEpoch(contact);
   }
 
   /**
@@ -280,9 +301,11 @@ final class RemoteGroup {
 
   /** The member for the next weak read; null if none is reachable. */
   @Nullable RemoteMember nextMember() {
-    RemoteMember preferred = weakReads == WeakReads.AT_LEADER ? routeToLeader() : null;
-    if (preferred != null) {
-      return preferred;
+    if (weakReads == WeakReads.AT_LEADER) {
+      RemoteMember preferred = routeToLeader();
+      if (preferred != null || awaitsAnswers()) {
+        return preferred;
+      }
     }
     List<RemoteMember> reachable =
         contacts.values().stream()
@@ -291,10 +314,14 @@ final class RemoteGroup {
     return reachable.isEmpty() ? null : reachable.get((int) (turn++ % reachable.size()));
   }
 
-  /** The addresses of the leader, and of the processes that owe an answer. */
+  /** The addresses of the members, the leader, and the processes that owe an answer. */
   List<String> inUse() {
     return contacts.values().stream()
-        .filter(contact -> !contact.sent.isEmpty() || contact.process.equals(leader))
+        .filter(
+            contact ->
+                members.contains(contact.process)
+                    || contact.process.equals(leader)
+                    || !contact.sent.isEmpty())
         .map(contact -> contact.process)
         .toList();
   }

@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 
 /**
  * What a remote client knows of one process that has, or may have, a member of its group. The
- * client polls the process with {@link ClientMessage.Look}, five times in an election timeout.
+ * client polls the process with {@link ClientMessage.Look}: five times in an election timeout while
+ * it waits for an answer from there, and otherwise rarely.
  */
 final class RemoteMember {
   /** A member that misses so many polls in a row is considered lost. */
@@ -35,6 +36,12 @@ final class RemoteMember {
 
   int missedPolls;
 
+  /** When it last answered a poll. */
+  long answeredNanos;
+
+  /** Its last answer is from before a long rest of the client, so it gets no requests yet. */
+  boolean isOutdated;
+
   /** Why it is of no use, for the message to a caller who finds no leader. */
   String trouble = "does not answer";
 
@@ -47,6 +54,11 @@ final class RemoteMember {
 
   boolean isReachable() {
     return hasAnswered && missedPolls < POLLS_UNTIL_SUSPECTED;
+  }
+
+  /** Whether it was reachable before the client's rest, and may yet answer again. */
+  boolean isAwaited() {
+    return isOutdated && isReachable();
   }
 
   void tell(ClientMessage message) {

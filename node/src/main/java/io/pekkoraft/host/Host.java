@@ -1,5 +1,6 @@
 package io.pekkoraft.host;
 
+import io.pekkoraft.client.ExpiryTimer;
 import io.pekkoraft.client.RequestCredits;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.observe.FlightBudget;
@@ -11,8 +12,8 @@ import io.pekkoraft.transport.Transport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class Host implements Extension {
   private static final Id ID = new Id();
 
-  /** Requests end at most this long after their deadline. */
-  private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(10);
-
   private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(1);
 
   private static final class Id extends ExtensionId<Host> {
@@ -46,7 +44,7 @@ public final class Host implements Extension {
 
   private final ActorSystem<?> system;
   private final TimeAndChance time;
-  private final ExpiryTimer expiryTimer;
+  private final AtomicInteger members = new AtomicInteger();
   private final Pacers pacers;
   private final FlightBudget flightBudget = new FlightBudget();
   private @Nullable SnapshotBudget snapshotBudget;
@@ -56,7 +54,6 @@ public final class Host implements Extension {
   private Host(ActorSystem<?> system) {
     this.system = system;
     this.time = TimeAndChance.of(system);
-    this.expiryTimer = new ExpiryTimer(this::scheduleExpiry, time::monotonicNanos);
     this.pacers = Pacers.create(system, time::monotonicNanos);
   }
 
@@ -136,27 +133,31 @@ public final class Host implements Extension {
     return flightBudget;
   }
 
-  ExpiryTimer expiryTimer() {
-    return expiryTimer;
+  /**
+   * Counts a member, and watches the deadlines of its requests.
+   *
+   * @param tell sends the message on which {@link RequestQueue#expire} is called
+   * @return removes the member; to be run once
+   */
+  Runnable addMember(RequestQueue queue, Runnable tell) {
+    ExpiryTimer timer = ExpiryTimer.of(system);
+    Runnable leaveTimer = timer.add(queue, tell);
+    if (members.getAndIncrement() == 0) {
+      timer.alsoRun(SpareThreads.checkOf(system, RaftNode.STATE_MACHINE_DISPATCHER));
+    }
+    return () -> {
+      leaveTimer.run();
+      members.decrementAndGet();
+    };
+  }
+
+  int memberCount() {
+    return members.get();
   }
 
   /** Overdue requests are ended off the event loop, since that may be blocked. */
   DispatcherSelector deadlineDispatcher() {
     return DispatcherSelector.fromConfig(Deadlines.DISPATCHER);
-  }
-
-  private Cancellable scheduleExpiry(Runnable tick) {
-    Runnable checkThreads = SpareThreads.checkOf(system, RaftNode.STATE_MACHINE_DISPATCHER);
-    return system
-        .scheduler()
-        .scheduleAtFixedRate(
-            EXPIRY_INTERVAL,
-            EXPIRY_INTERVAL,
-            () -> {
-              tick.run();
-              checkThreads.run();
-            },
-            system.dispatchers().lookup(deadlineDispatcher()));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.pekkoraft.host;
 
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.client.ExpiryTimer;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
@@ -46,7 +47,7 @@ final class MemberCleanup {
   private final AtomicReference<@Nullable Leadership> leadership = new AtomicReference<>();
   private final AtomicBoolean cleanedUp = new AtomicBoolean();
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
-  private volatile Runnable leaveTimer = () -> {};
+  private volatile Runnable leaveHost = () -> {};
   private volatile @Nullable ActorRef<Command> actor;
 
   private sealed interface Command {}
@@ -99,7 +100,7 @@ final class MemberCleanup {
             nodeName + "+cleanup-" + STARTED.incrementAndGet(), // no group's name has a plus
             host.deadlineDispatcher());
     actor = started;
-    leaveTimer = host.expiryTimer().add(requestQueue, () -> started.tell(new Expire()));
+    leaveHost = host.addMember(requestQueue, () -> started.tell(new Expire()));
   }
 
   /** The node's actor has been started. */
@@ -164,7 +165,7 @@ final class MemberCleanup {
     if (last != null) {
       last.end();
     }
-    leaveTimer.run();
+    leaveHost.run();
     logShare.close();
     requestQueue.close(new Outcome.NoLeader("this member has stopped"));
     try {

@@ -30,7 +30,7 @@ record MemberTimers(
     Host host = Host.of(context.getSystem());
     TimeAndChance time = TimeAndChance.of(context.getSystem());
     WakeSlots slots =
-        new WakeSlots(settings.protocol().electionTimeoutNanos(), host.expiryTimer()::memberCount);
+        new WakeSlots(settings.protocol().electionTimeoutNanos(), host::memberCount);
     ActorRef<NodeCommand> self = context.getSelf();
     return new MemberTimers(
         timers,

@@ -1,9 +1,8 @@
-package io.pekkoraft.host;
+package io.pekkoraft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.client.RequestQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

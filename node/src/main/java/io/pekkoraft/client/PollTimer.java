@@ -1,0 +1,194 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.transport.MemberActors;
+import io.pekkoraft.transport.Transport;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the remote clients of a process when to poll their members, with one timer and one watch of
+ * the transport. Both exist only while there are clients. Thread-safe.
+ *
+ * <p>A client that is in use is visited in each round. Resting clients take turns, so the more
+ * there are, the more rarely each of them polls. When a member's process goes away or returns, all
+ * get a turn, because that process may have been replaced.
+ */
+final class PollTimer {
+  /** A client polls members that owe it no answer at most once in so many rounds. */
+  static final int IDLE_ROUNDS = 20;
+
+  /** Sixty election timeouts, which is also how long a group sleeps. */
+  private static final int LONGEST_REST_ROUNDS = 60 * RemoteMember.POLLS_UNTIL_LOST;
+
+  /** More would hold up the members, which may be electing leaders just then. */
+  private static final int TURNS_IN_A_ROUND = 50;
+
+  /** What a client is told. */
+  sealed interface Message extends DeadLetterSuppression {}
+
+  enum Visit implements Message {
+    /** To a client that is in use. */
+    ROUND,
+    /** To a resting client whose turn has come. */
+    REFRESH
+  }
+
+  record ConnectionClosed(String process) implements Message {}
+
+  private final ActorSystem<?> system;
+  private final Duration interval;
+  private final Set<Client> awake = new LinkedHashSet<>();
+
+  /** The round of each resting client's last visit, oldest first. */
+  private final Map<Client, Long> resting = new LinkedHashMap<>();
+
+  /** The clients that watch each process. */
+  private final Map<String, Set<Client>> watchers = new TreeMap<>();
+
+  private long round;
+  private long contactChangedInRound = -1;
+  private @Nullable Runnable stop;
+
+  PollTimer(ActorSystem<?> system) {
+    this.system = system;
+    this.interval =
+        system
+            .settings()
+            .config()
+            .getDuration("pekko-raft.election-timeout")
+            .dividedBy(RemoteMember.POLLS_UNTIL_LOST);
+  }
+
+  /** The time from one round to the next. */
+  Duration interval() {
+    return interval;
+  }
+
+  /**
+   * Adds a client, which is awake.
+   *
+   * @param tell must not block
+   */
+  synchronized Client add(Consumer<Message> tell) {
+    if (stop == null) {
+      stop = start();
+    }
+    Client client = new Client(tell);
+    awake.add(client);
+    return client;
+  }
+
+  private Runnable start() {
+    Cancellable rounds =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                interval,
+                interval,
+                this::nextRound,
+                system
+                    .dispatchers()
+                    .lookup(DispatcherSelector.fromConfig(MemberActors.DISPATCHER)));
+    Runnable unwatch =
+        Transport.of(system).watch(this::watched, this::onClosed, this::onContactChanged);
+    return () -> {
+      rounds.cancel();
+      unwatch.run();
+    };
+  }
+
+  private synchronized void nextRound() {
+    round++;
+    awake.forEach(client -> client.tell.accept(Visit.ROUND));
+    long restRounds = Math.min(LONGEST_REST_ROUNDS, (long) IDLE_ROUNDS * resting.size());
+    long dueIfVisitedBy = Math.max(round - restRounds, contactChangedInRound);
+    for (int turns = 0; turns < TURNS_IN_A_ROUND && !resting.isEmpty(); turns++) {
+      Map.Entry<Client, Long> oldest = resting.entrySet().iterator().next();
+      if (oldest.getValue() > dueIfVisitedBy) {
+        return;
+      }
+      Client client = oldest.getKey();
+      resting.remove(client);
+      resting.put(client, round);
+      client.tell.accept(Visit.REFRESH);
+    }
+  }
+
+  private synchronized List<String> watched() {
+    return List.copyOf(watchers.keySet());
+  }
+
+  private synchronized void onClosed(String process) {
+    ConnectionClosed closed = new ConnectionClosed(process);
+    watchers.getOrDefault(process, Set.of()).forEach(client -> client.tell.accept(closed));
+  }
+
+  private synchronized void onContactChanged() {
+    contactChangedInRound = round;
+  }
+
+  /** One client's place in the timer. Used by that client's actor. */
+  final class Client {
+    private final Consumer<Message> tell;
+    private List<String> processes = List.of();
+
+    private Client(Consumer<Message> tell) {
+      this.tell = tell;
+    }
+
+    void rest() {
+      synchronized (PollTimer.this) {
+        if (awake.remove(this)) {
+          resting.put(this, round);
+        }
+      }
+    }
+
+    void wake() {
+      synchronized (PollTimer.this) {
+        resting.remove(this);
+        awake.add(this);
+      }
+    }
+
+    /** Keeps connections to these processes, and no longer to those that were named before. */
+    void watch(List<String> wanted) {
+      if (wanted.equals(processes)) {
+        return;
+      }
+      synchronized (PollTimer.this) {
+        for (String process : processes) {
+          watchers.computeIfPresent(
+              process, (same, clients) -> clients.remove(this) && clients.isEmpty() ? null : clients);
+        }
+        for (String process : wanted) {
+          watchers.computeIfAbsent(process, first -> new LinkedHashSet<>()).add(this);
+        }
+        processes = wanted;
+      }
+    }
+
+    void remove() {
+      watch(List.of());
+      synchronized (PollTimer.this) {
+        awake.remove(this);
+        resting.remove(this);
+        if (awake.isEmpty() && resting.isEmpty() && stop != null) {
+          stop.run();
+          stop = null;
+        }
+      }
+    }
+  }
+}
