@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientSession implements RaftSession {
   /** How many keep-alives are sent within the time to live. */
-  private static final int KEEP_ALIVES = 3;
+  static final int KEEP_ALIVES = 3;
 
   private static final Outcome READY = new Outcome.Committed(0, new byte[0]);
 
@@ -29,6 +29,7 @@ public final class ClientSession implements RaftSession {
   private final Duration timeToLive;
   private final EpochBinding ofView;
   private final SessionWindow window = new SessionWindow();
+  private final IdleCheck idleCheck = new IdleCheck();
 
   /** The index of the entry that opened it; 0 if none has. */
   private long id;
@@ -105,6 +106,7 @@ public final class ClientSession implements RaftSession {
         return CompletableFuture.completedFuture(new Outcome.Overloaded(channel.retryAfter()));
       }
       number = window.add();
+      idleCheck.used();
     }
     return client
         .retryIdempotent(ResultType.COMMAND, timeout, left -> ask(number, command, ofCommand, left))
@@ -272,6 +274,15 @@ public final class ClientSession implements RaftSession {
             timeout,
             left -> channel.submitOnce(keepAlive, left, inEpoch).thenApply(noted))
         .thenApply(outcome -> over != null);
+  }
+
+  /** For the owner of a session that the library has opened for itself; see {@link IdleCheck}. */
+  synchronized boolean closeIfIdle() {
+    boolean isIdle = idleCheck.isIdle(!window.isEmpty());
+    if (isIdle) {
+      close();
+    }
+    return isIdle;
   }
 
   @Override

@@ -41,7 +41,7 @@ public final class PatientClient {
     this.client = client;
     this.scheduler = scheduler;
     this.maxRequests = maxRequests;
-    this.sessions = new SessionPool(client, scheduler::monotonicNanos, probe);
+    this.sessions = new SessionPool(client, scheduler, probe);
     this.leaderWait = new LeaderWait(scheduler::monotonicNanos, scheduler::sleep);
     this.memberEnd = new MemberEnd(client, scheduler::monotonicNanos);
   }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client of a group whose members run in other processes. It sends each command through one of
  * its own sessions. A session holds a limited number of unanswered commands, so it opens as many as
- * it needs.
+ * it needs, and closes those that are {@linkplain IdleCheck idle}.
  */
 public final class RemoteClient implements RaftClient, AutoCloseable {
   /** Room in the queue for opening, keeping alive and closing sessions. */
@@ -168,7 +168,18 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
     }
     ClientSession another = retries.session(timeToLive, EpochBinding.NONE);
     sessions.add(another);
+    IdleCheck.repeat(scheduler, timeToLive, () -> closeIfIdle(another));
     return another;
+  }
+
+  private boolean closeIfIdle(ClientSession session) {
+    synchronized (sessions) {
+      boolean isClosed = session.closeIfIdle();
+      if (isClosed) {
+        sessions.remove(session);
+      }
+      return isClosed;
+    }
   }
 
   /** A request that has waited for a leader all the time is told why there was none. */

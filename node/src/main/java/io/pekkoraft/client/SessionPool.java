@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends commands through sessions of any {@link RaftClient}. It opens as many sessions as the
- * outstanding commands need, and replaces a session that has ended. Thread-safe.
+ * outstanding commands need, replaces a session that has ended, and closes one that is {@linkplain
+ * IdleCheck idle}. Thread-safe.
  */
 final class SessionPool {
   private static final Duration TIME_TO_LIVE = Duration.ofMinutes(1);
@@ -26,6 +26,7 @@ final class SessionPool {
   private static final class Slot {
     final RaftSession session;
     final AtomicInteger outstanding = new AtomicInteger();
+    final IdleCheck idleCheck = new IdleCheck();
 
     Slot(RaftSession session) {
       this.session = session;
@@ -33,7 +34,7 @@ final class SessionPool {
   }
 
   private final RaftClient client;
-  private final LongSupplier clock;
+  private final ClientScheduler scheduler;
   private final byte[] probe;
   private final List<Slot> slots = new ArrayList<>();
   private boolean closed;
@@ -41,14 +42,14 @@ final class SessionPool {
   /**
    * @param probe a command that changes nothing
    */
-  SessionPool(RaftClient client, LongSupplier clock, byte[] probe) {
+  SessionPool(RaftClient client, ClientScheduler scheduler, byte[] probe) {
     this.client = client;
-    this.clock = clock;
+    this.scheduler = scheduler;
     this.probe = probe;
   }
 
   CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    long endNanos = clock.getAsLong() + timeout.toNanos();
+    long endNanos = scheduler.monotonicNanos() + timeout.toNanos();
     Slot slot = take();
     if (slot == null) {
       return CompletableFuture.completedFuture(PatientClient.CLOSED);
@@ -88,7 +89,7 @@ final class SessionPool {
   }
 
   private Duration left(long endNanos) {
-    return Duration.ofNanos(endNanos - clock.getAsLong());
+    return Duration.ofNanos(endNanos - scheduler.monotonicNanos());
   }
 
   private synchronized @Nullable Slot take() {
@@ -98,13 +99,26 @@ final class SessionPool {
     for (Slot slot : slots) {
       if (slot.outstanding.get() < COMMANDS_PER_SESSION) {
         slot.outstanding.incrementAndGet();
+        slot.idleCheck.used();
         return slot;
       }
     }
     Slot another = new Slot(client.session(TIME_TO_LIVE));
     another.outstanding.incrementAndGet();
     slots.add(another);
+    IdleCheck.repeat(scheduler, TIME_TO_LIVE, () -> closeIfIdle(another));
     return another;
+  }
+
+  private boolean closeIfIdle(Slot slot) {
+    synchronized (this) {
+      if (!slot.idleCheck.isIdle(slot.outstanding.get() > 0)) {
+        return false;
+      }
+      slots.remove(slot);
+    }
+    slot.session.close();
+    return true;
   }
 
   private static void release(Slot slot) {
