@@ -49,6 +49,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   private final RequestQueue queue;
   private final RemoteClientActor.Handle actor;
   private final int maxRequests;
+  private final RequestCredits.Account credits;
   private final AtomicInteger waiting = new AtomicInteger();
   private final List<ClientSession> sessions = new ArrayList<>();
   private final RaftClient unbound = new Access(true, EpochBinding.NONE);
@@ -71,6 +72,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
     this.scheduler = ClientScheduler.of(system);
     this.timeToLive = timeToLive;
     maxRequests = system.settings().config().getInt("pekko-raft.max-requests");
+    credits = RequestCredits.ofRemoteClients(system).newAccount();
     queue =
         new RequestQueue(
             maxRequests + SPARE_REQUESTS,
@@ -122,10 +124,29 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
       return CompletableFuture.completedFuture(
           type.failed(new Outcome.Overloaded(queue.retryAfter())));
     }
+    return withCredit(type, request, waiting::decrementAndGet);
+  }
+
+  /**
+   * Limits the unanswered requests of all remote clients of the process. Keep-alives need no credit.
+   *
+   * @param ended is run before the caller gets the result
+   */
+  private <R> CompletionStage<R> withCredit(
+      ResultType<R> type, Supplier<CompletionStage<R>> request, Runnable ended) {
+    if (!credits.take()) {
+      ended.run();
+      return CompletableFuture.completedFuture(
+          type.failed(new Outcome.Overloaded(queue.retryAfter())));
+    }
     return scheduler.handOver(
         request
             .get()
-            .whenComplete((result, failure) -> waiting.decrementAndGet())
+            .whenComplete(
+                (result, failure) -> {
+                  credits.giveBack();
+                  ended.run();
+                })
             .thenApply(result -> type.mapFailure(result, this::explained)));
   }
 
@@ -286,6 +307,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
         byte[] query, ReadConsistency consistency, Duration timeout) {
       Objects.requireNonNull(query, "query");
       Objects.requireNonNull(consistency, "consistency");
+      Objects.requireNonNull(timeout, "timeout");
       Function<Duration, CompletionStage<ReadOutcome>> attempt =
           left -> queue.submitRead(query, consistency, left, epoch::admits);
       // A read has no effect, so nothing about it is indeterminate.
@@ -313,7 +335,10 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
 
         @Override
         public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-          return session.propose(command, timeout).thenApply(RemoteClient.this::explained);
+          Objects.requireNonNull(command, "command");
+          Objects.requireNonNull(timeout, "timeout");
+          return withCredit(
+              ResultType.COMMAND, () -> session.propose(command, timeout, epoch), () -> {});
         }
 
         @Override
@@ -326,6 +351,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
     @Override
     public CompletionStage<Outcome> proposeOnce(
         String key, Duration remembered, byte[] command, Duration timeout) {
+      Objects.requireNonNull(timeout, "timeout");
       SessionRequest request =
           SessionRequest.Keyed.of(key, RequestQueue.bounded(remembered), command);
       return admitted(ResultType.COMMAND, () -> retries.submitOnce(request, timeout, epoch));

@@ -3,19 +3,33 @@ package io.pekkoraft.client;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * Limits the unanswered requests of all members in a process: {@code
  * pekko-raft.total-max-requests}. A member may use the credits that the others leave, and always
  * gets an equal share among the members that have requests. So a group that is stuck cannot make
  * another one refuse all requests. Thread-safe, and without locks.
+ *
+ * <p>The remote clients of the process share a second set of credits in the same way, so they take
+ * none from its members.
  */
-public final class RequestCredits {
+public final class RequestCredits implements Extension {
   private static final String TOTAL = "pekko-raft.total-max-requests";
   private static final String OF_MEMBER = "pekko-raft.max-requests";
 
   /** By default, this many members can reach their own limits at the same time. */
   private static final long AUTO_MEMBERS = 8;
+
+  private static final ExtensionId<RequestCredits> OF_REMOTE_CLIENTS =
+      new ExtensionId<>() {
+        @Override
+        public RequestCredits createExtension(ActorSystem<?> system) {
+          return from(system.settings().config());
+        }
+      };
 
   private final long total;
   private final AtomicInteger used = new AtomicInteger();
@@ -43,6 +57,13 @@ public final class RequestCredits {
       throw new ConfigException.BadValue(config.getValue(TOTAL).origin(), TOTAL, advice);
     }
     return new RequestCredits(total);
+  }
+
+  /**
+   * @throws ConfigException naming the key that is out of range
+   */
+  static RequestCredits ofRemoteClients(ActorSystem<?> system) {
+    return OF_REMOTE_CLIENTS.apply(system);
   }
 
   /** For a queue that shares no limit with others. */
