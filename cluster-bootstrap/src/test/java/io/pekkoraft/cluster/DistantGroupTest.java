@@ -200,15 +200,78 @@ class DistantGroupTest {
     }
   }
 
+  @Test
+  void a_single_idle_client_follows_when_all_members_are_replaced_at_once() {
+    List<String> newcomers = List.of("d", "e", "f");
+    try (ApplicationCluster cluster = withNewcomers(newcomers)) {
+      DistantGroup client = client(cluster, "g", "a");
+      cluster.elapse(Duration.ofSeconds(10));
+      newcomers.forEach(cluster::start);
+      cluster.elapse(Duration.ofSeconds(1));
+      replaceFoundersBy(cluster, newcomers);
+      cluster.elapse(Duration.ofSeconds(3));
+      Stream.of(MEMBERS).forEach(cluster::crash);
+      assertAllDone(cluster, proposeAll(cluster, "g", client, "first ", 1));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void many_idle_clients_follow_when_the_members_are_replaced_one_by_one(boolean goSilent) {
+    List<String> newcomers = List.of("d", "e", "f");
+    try (ApplicationCluster cluster = withNewcomers(newcomers)) {
+      List<DistantGroup> clients =
+          Stream.generate(() -> client(cluster, "g", "a")).limit(60).toList();
+      cluster.elapse(Duration.ofSeconds(5));
+      Duration begin = cluster.now();
+      for (int i = MEMBERS.length - 1; i >= 0; i--) {
+        String leaving = MEMBERS[i];
+        cluster.start(newcomers.get(i));
+        Configuration present = awaitVoters(cluster, List.of(newcomers.get(i)));
+        change(cluster, present, present.without(NodeId.of(leaving)));
+        if (goSilent) {
+          cluster.isolate(leaving);
+        } else {
+          cluster.crash(leaving);
+        }
+        cluster.elapse(Duration.ofSeconds(2));
+      }
+      assertThat(cluster.now().minus(begin)).as("within one rest").isLessThan(SOON.plusSeconds(5));
+      for (DistantGroup client : clients) {
+        assertAllDone(cluster, proposeAll(cluster, "g", client, "first ", 1));
+      }
+    }
+  }
+
+  /** The newcomers join when they are started. The client's process is g. */
+  private static ApplicationCluster withNewcomers(List<String> newcomers) {
+    ApplicationTestKit kit = kit(7);
+    for (String name : newcomers) {
+      kit = kit.config(name, listed("a", name) + "pekko-raft.node.join = true\n");
+    }
+    ApplicationCluster cluster = kit.start();
+    newcomers.forEach(cluster::crash);
+    leader(cluster);
+    return cluster;
+  }
+
   private static void replaceFoundersBy(ApplicationCluster cluster, List<String> newcomers) {
+    Configuration all = awaitVoters(cluster, newcomers);
+    change(
+        cluster, all, all.without(NodeId.of("a")).without(NodeId.of("b")).without(NodeId.of("c")));
+  }
+
+  private static Configuration awaitVoters(ApplicationCluster cluster, List<String> newcomers) {
     Configuration all = members(cluster);
     while (all.isJoint() || !newcomers.stream().map(NodeId::of).allMatch(all::isVoter)) {
       cluster.elapse(Duration.ofMillis(100));
       all = members(cluster);
     }
-    Configuration present = all;
-    Configuration later =
-        all.without(NodeId.of("a")).without(NodeId.of("b")).without(NodeId.of("c"));
+    return all;
+  }
+
+  private static void change(
+      ApplicationCluster cluster, Configuration present, Configuration later) {
     String leader = leader(cluster);
     RaftMember by = member(cluster, leader);
     MembershipOutcome changed =

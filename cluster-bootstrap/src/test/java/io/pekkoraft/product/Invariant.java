@@ -39,6 +39,7 @@ enum Invariant {
   IDLE_GROUPS_SLEEP("an idle group falls asleep"),
   SLEEP_IS_SILENT("a group whose members all sleep sends nothing"),
   WAKES_AT_ONCE("a sleeping group serves without an election"),
+  IDLE_CLIENT_IS_SERVED("a remote client that was idle is served at once"),
   LEADERS_SPREAD("the leaders spread evenly"),
   NOBODY_STARVES("nobody starves"),
   MEMBERS_RETURN("the intended members return"),

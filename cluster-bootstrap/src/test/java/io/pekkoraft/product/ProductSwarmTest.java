@@ -81,6 +81,7 @@ class ProductSwarmTest {
     Sweep sweep = Sweep.of(Catalog.FIRST_SLEEP_SEED, 3, THREADS, false);
     sweep.requirePassed();
     assertThat(sweep.counts()).containsKeys(IdleGroups.FAULT_IN_SLEEP, IdleGroups.LEADER_LOST);
+    assertThat(sweep.counts()).containsKey(IdleClients.SERVED);
   }
 
   @Test

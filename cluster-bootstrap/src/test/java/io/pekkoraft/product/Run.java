@@ -26,6 +26,7 @@ final class Run {
   final JournalHistory journal;
   final StateHistory states;
   final IdleGroups idle;
+  private final IdleClients idleClients = new IdleClients(this);
   final EffectReceiver effects;
   final RealFiles files;
   final Deployment deployment;
@@ -95,6 +96,7 @@ final class Run {
     mix.workloads.forEach(kind -> workloads.add(kind.factory().apply(this)));
     deployment.nodes.forEach(deployment::start);
     service.await();
+    idleClients.check();
     idle.check();
     for (Operation operation : mix.operations) {
       story.tell("--- " + operation.name());
@@ -102,6 +104,7 @@ final class Run {
       operation.perform(this);
       Storm.blow(this);
       service.await();
+      idleClients.check();
       idle.check();
     }
   }

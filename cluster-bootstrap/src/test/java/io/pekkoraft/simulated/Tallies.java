@@ -25,6 +25,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /** A group on a, b and c that counts its commands, and a process d without a member. */
 final class Tallies implements AutoCloseable {
@@ -93,12 +95,16 @@ final class Tallies implements AutoCloseable {
   }
 
   Tallies() {
+    this(UnaryOperator.identity());
+  }
+
+  Tallies(UnaryOperator<ApplicationTestKit> options) {
     ApplicationTestKit kit =
         ApplicationTestKit.of(
                 system -> {
                   String name = system.settings().config().getString("pekko-raft.node.id");
                   if (MEMBERS.contains(name)) {
-                    members.put(name, PekkoRaft.get(system).start("tally", new Tally()));
+                    startMember(name, system);
                   }
                 })
             .processes(4)
@@ -106,8 +112,12 @@ final class Tallies implements AutoCloseable {
     for (String name : MEMBERS) {
       kit = kit.config(name, LISTED);
     }
-    cluster = kit.start();
+    cluster = options.apply(kit).start();
     leader();
+  }
+
+  void startMember(String name, ActorSystem<?> system) {
+    members.put(name, PekkoRaft.get(system).start("tally", new Tally()));
   }
 
   static byte[] bytes(String text) {
@@ -154,6 +164,18 @@ final class Tallies implements AutoCloseable {
     MEMBERS.forEach(cluster::crash);
     MEMBERS.forEach(name -> cluster.machine(name).disk().wipe());
     MEMBERS.forEach(cluster::start);
+    leader();
+  }
+
+  /** As {@link #formAgain}, but the processes keep running, so no connection closes. */
+  void deleteAndFormAgain() {
+    MEMBERS.forEach(name -> in(name, () -> member(name).stop(PATIENCE)));
+    for (String name : MEMBERS) {
+      in(name, () -> PekkoRaft.get(cluster.system(name)).delete("tally", PATIENCE));
+    }
+    for (String name : MEMBERS) {
+      cluster.machine(name).run(() -> startMember(name, cluster.system(name)));
+    }
     leader();
   }
 

@@ -1,0 +1,70 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.cluster.DistantGroup;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remote clients that do nothing during the operations and faults. After each round, one of them is
+ * used for the first time. Only seeds with sleep have them.
+ */
+final class IdleClients {
+  static final String SERVED = "an idle remote client is served";
+
+  /** Enough for the clients of their process to poll as rarely as they ever do. */
+  private static final int CLIENTS = 20;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private final Run run;
+  private final Deque<DistantGroup> unused = new ArrayDeque<>();
+  private @Nullable AppProcess owner;
+
+  IdleClients(Run run) {
+    this.run = run;
+  }
+
+  /** Begins when all is served. */
+  void check() {
+    if (!run.mix.hasSleep()) {
+      return;
+    }
+    for (Node node : run.deployment.select(one -> one.kind == Node.Kind.CLIENT)) {
+      AppProcess process = node.process();
+      if (process.equals(owner)) {
+        requireService(process, unused.remove());
+      } else {
+        owner = process;
+        unused.clear();
+        node.machine.run(() -> open(process));
+      }
+    }
+  }
+
+  private void open(AppProcess process) {
+    for (int i = 0; i < CLIENTS; i++) {
+      unused.add(DistantGroup.find(process.system, Group.LEDGER.id));
+    }
+  }
+
+  /** The view would refuse the read if the client sent it in an epoch that is over. */
+  private void requireService(AppProcess process, DistantGroup client) {
+    RaftClient view = client.inEpoch(0);
+    ReadOutcome read =
+        process.ask(() -> view.read(new byte[0], ReadConsistency.linearizable(), TIMEOUT));
+    long epoch =
+        Objects.requireNonNull(run.deployment.leader(Group.LEDGER)).process().client.epoch();
+    run.require(
+        (read instanceof ReadOutcome.Answered || run.mix.has(Mix.Feature.THROWING_CODE))
+            && view.epoch() == epoch,
+        Invariant.IDLE_CLIENT_IS_SERVED,
+        () -> "it got %s in epoch %x, and the group is in %x".formatted(read, view.epoch(), epoch));
+    run.story.count(SERVED);
+  }
+}
