@@ -136,7 +136,8 @@ class IdleSessionsTest {
       String listed = "pekko-raft.node.members = [{id = a, host = a, port = 2551}]\n";
       return ApplicationTestKit.of(this::open)
           .processes(2)
-          .config("include classpath(\"pekko-raft-application.conf\")\npekko-raft.sleep.after = 1 s")
+          .config(
+              "include classpath(\"pekko-raft-application.conf\")\npekko-raft.sleep.after = 1 s")
           .config("a", listed)
           .config("b", listed + "pekko-raft.node { id = \"\", data-dir = \"\" }")
           .start();

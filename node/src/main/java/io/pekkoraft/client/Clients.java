@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the {@link ClientEnvelope}s that reach this process: requests to its {@link
- * ClientEndpoint}, and answers to its own remote clients, which also share its {@link PollTimer}. One
- * for each actor system. Thread-safe.
+ * ClientEndpoint}, and answers to its own remote clients, which also share its {@link PollTimer}.
+ * One for each actor system. Thread-safe.
  */
 public final class Clients implements Extension {
   /** Below {@code /system}; no group's member has it, whatever the group is called. */

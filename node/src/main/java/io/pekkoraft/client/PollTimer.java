@@ -170,7 +170,8 @@ final class PollTimer {
       synchronized (PollTimer.this) {
         for (String process : processes) {
           watchers.computeIfPresent(
-              process, (same, clients) -> clients.remove(this) && clients.isEmpty() ? null : clients);
+              process,
+              (same, clients) -> clients.remove(this) && clients.isEmpty() ? null : clients);
         }
         for (String process : wanted) {
           watchers.computeIfAbsent(process, first -> new LinkedHashSet<>()).add(this);

@@ -128,7 +128,8 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   }
 
   /**
-   * Limits the unanswered requests of all remote clients of the process. Keep-alives need no credit.
+   * Limits the unanswered requests of all remote clients of the process. Keep-alives need no
+   * credit.
    *
    * @param ended is run before the caller gets the result
    */

@@ -123,9 +123,7 @@ final class RemoteClientActor {
         new RemoteGroup(groupName, system.address().toString(), weakReads, queue, this::endpoint);
     this.window =
         new SendWindow(
-            maxSent,
-            time::monotonicNanos,
-            pause -> timers.startSingleTimer(Signal.RESUME, pause));
+            maxSent, time::monotonicNanos, pause -> timers.startSingleTimer(Signal.RESUME, pause));
     this.sender = new RequestSender(queue, group, window);
     PollTimer pollTimer = clients.pollTimer();
     this.trustedNanos = TRUSTED_ROUNDS * pollTimer.interval().toNanos();

@@ -29,8 +29,7 @@ record MemberTimers(
     }
     Host host = Host.of(context.getSystem());
     TimeAndChance time = TimeAndChance.of(context.getSystem());
-    WakeSlots slots =
-        new WakeSlots(settings.protocol().electionTimeoutNanos(), host::memberCount);
+    WakeSlots slots = new WakeSlots(settings.protocol().electionTimeoutNanos(), host::memberCount);
     ActorRef<NodeCommand> self = context.getSelf();
     return new MemberTimers(
         timers,
