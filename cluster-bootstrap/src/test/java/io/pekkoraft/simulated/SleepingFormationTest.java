@@ -2,6 +2,7 @@ package io.pekkoraft.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.cluster.formation.FormationMessage;
@@ -66,7 +67,11 @@ class SleepingFormationTest extends SleepFixture {
   }
 
   private ApplicationCluster startAsleep(Shape shape, String leader) {
-    ApplicationCluster cluster = start(kit(shape));
+    return startAsleep(kit(shape), leader);
+  }
+
+  private ApplicationCluster startAsleep(ApplicationTestKit kit, String leader) {
+    ApplicationCluster cluster = start(kit);
     awaitSleepOf(cluster.names());
     var unused = call(leader(), member -> member.transferLeadership(NodeId.of(leader), LIMIT));
     write(leader, ADD, LIMIT);
@@ -97,19 +102,21 @@ class SleepingFormationTest extends SleepFixture {
 
   @ParameterizedTest
   @EnumSource(Shape.class)
-  void a_sleeping_group_sends_only_its_beats(Shape shape) {
+  void a_sleeping_group_sends_only_its_periodic_heartbeats(Shape shape) {
     ApplicationCluster cluster = startAsleep(shape, "b");
     long before = messages;
 
     cluster.elapse(Duration.ofSeconds(65));
 
     assertThat(formationMessages).isEmpty();
-    assertThat(messages - before).as("two beats of six messages to two members").isEqualTo(24);
+    assertThat(messages - before)
+        .as("two wake-ups with six messages for each follower")
+        .isEqualTo(24);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"LEARNER", "WITNESS"})
-  void a_member_that_never_stands_asks_again_when_it_loses_its_sleeping_leader(Shape shape) {
+  void a_learner_or_witness_asks_again_when_it_loses_its_sleeping_leader(Shape shape) {
     ApplicationCluster cluster = startAsleep(shape, "b");
     cluster.elapse(Duration.ofSeconds(2));
 
@@ -162,6 +169,51 @@ class SleepingFormationTest extends SleepFixture {
     awaitSleepOf(cluster.others("a"));
 
     assertThat(sendersTo("a", MembersReply.class)).contains("c");
+  }
+
+  /** The leader reaches the founder, but c would not notice when the founder goes away. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void a_follower_without_a_connection_to_the_founder_tells_it_in_time(int seed) {
+    ApplicationCluster cluster = startAsleep(kit(Shape.GROWN).seed(seed), "b");
+    cluster.cut("a", "c");
+    cluster.elapse(Duration.ofSeconds(10));
+    awaitSleepOf(cluster.names());
+    cluster.elapse(Duration.ofMillis(3000 + 137L * seed));
+
+    cluster.losePower("b");
+    cluster.losePower("a");
+    cluster.heal();
+
+    requireNoWriteAfterLossOfFoundersDisk();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "pekko-raft.formation.ask-again-after = 10 s",
+        "pekko-raft { election-timeout = 150 ms, heartbeat-interval = 15 ms }"
+      })
+  void the_founder_is_told_within_an_election_timeout_whatever_the_settings(String settings) {
+    ApplicationCluster cluster = startAsleep(kit(Shape.GROWN).config(settings), "b");
+    cluster.losePower("b");
+    cluster.losePower("a");
+    cluster.elapse(Duration.ofMillis(2100));
+
+    requireNoWriteAfterLossOfFoundersDisk();
+  }
+
+  /** With b away the first group has no majority, so only a second group could confirm a write. */
+  private void requireNoWriteAfterLossOfFoundersDisk() {
+    cluster().machine("a").disk().wipe();
+    cluster().start("a");
+    List<Outcome> outcomes = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      var unused =
+          cluster().on("a", system -> member("a").propose(ADD, FAILOVER).thenAccept(outcomes::add));
+      cluster().elapse(Duration.ofMillis(20));
+    }
+    assertThat(outcomes).noneMatch(Outcome.Committed.class::isInstance);
   }
 
   @Test

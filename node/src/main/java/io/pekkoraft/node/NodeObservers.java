@@ -293,9 +293,9 @@ public final class NodeObservers extends Setup {
     }
 
     @Override
-    public void sleepsWithout(List<NodeId> absent) {
-      one.sleepsWithout(absent);
-      other.sleepsWithout(absent);
+    public void fellAsleep(List<NodeId> absent) {
+      one.fellAsleep(absent);
+      other.fellAsleep(absent);
     }
 
     @Override

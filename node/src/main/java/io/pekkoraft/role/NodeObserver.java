@@ -112,10 +112,10 @@ public interface NodeObserver {
   /**
    * Called right after the member has fallen asleep.
    *
-   * @param absent the members that do not sleep with the group because the leader does not reach
-   *     their processes; usually none
+   * @param absent the members that can come or go without waking this one, because the leader or
+   *     this member has no connection to their processes; usually none
    */
-  default void sleepsWithout(List<NodeId> absent) {}
+  default void fellAsleep(List<NodeId> absent) {}
 
   /**
    * Called when the member stops applying commands. It still votes and replicates.

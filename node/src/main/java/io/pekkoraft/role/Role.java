@@ -77,8 +77,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     Role next;
     try {
       Configuration committed = state().committedConfiguration();
-      if (!(command instanceof NodeCommand.GetFitFollowers)
-          && subsystems.sleeping.isWokenBy(command)) {
+      if (subsystems.sleeping.isWokenBy(command)) {
         subsystems.sleeping.wake(command);
         onWoken();
       }

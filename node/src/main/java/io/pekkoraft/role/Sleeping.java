@@ -47,7 +47,11 @@ final class Sleeping {
 
   void fallAsleep(Sleep order) {
     setAsleep(true);
-    node.observer().sleepsWithout(order.absent());
+    node.observer()
+        .fellAsleep(
+            node.state().configuration().others(node.self()).stream()
+                .filter(other -> order.absent().contains(other) || !node.isWatched(other))
+                .toList());
   }
 
   private void setAsleep(boolean now) {
@@ -58,11 +62,17 @@ final class Sleeping {
 
   /** Called before each command is handled. Returns true if the command wakes this member. */
   boolean isWokenBy(NodeCommand command) {
-    if (command instanceof NodeCommand.GetStatus || command instanceof NodeCommand.Explain) {
+    if (isQuestion(command)) {
       return false;
     }
     hadWork |= !isPartOfHeartbeat(command);
     return asleep && !isLateReply(command);
+  }
+
+  private static boolean isQuestion(NodeCommand command) {
+    return command instanceof NodeCommand.GetStatus
+        || command instanceof NodeCommand.Explain
+        || command instanceof NodeCommand.GetFitFollowers;
   }
 
   /**

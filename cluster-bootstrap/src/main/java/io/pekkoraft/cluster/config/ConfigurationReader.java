@@ -14,6 +14,7 @@ import io.pekkoraft.persistence.file.StoreDirectories;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -88,7 +89,7 @@ public final class ConfigurationReader {
         member ? valid(StoreDirectories.DATA_DIR, ConfigurationReader::directory) : null,
         members,
         addresses,
-        config.getDuration("pekko-raft.formation.ask-again-after"),
+        askAgainAfter(),
         SettingsReader.protocol(config.getConfig(ROOT)),
         valid("pekko-raft.journal-plugin", this::plugin),
         valid("pekko-raft.snapshot-plugin", this::plugin),
@@ -97,6 +98,13 @@ public final class ConfigurationReader {
         valid("pekko-raft.coordination.start", ConfigurationReader::atOnce),
         valid("pekko-raft.node.readmission", ConfigurationReader::readmitsItself),
         config.getBoolean(LEARNER));
+  }
+
+  /** A founder that has lost its disk must hear of its group within one election timeout. */
+  private Duration askAgainAfter() {
+    Duration wanted = config.getDuration("pekko-raft.formation.ask-again-after");
+    Duration longest = config.getDuration("pekko-raft.election-timeout");
+    return wanted.compareTo(longest) < 0 ? wanted : longest;
   }
 
   /** A process with a data directory means to be a member: as a client it would wait in silence. */

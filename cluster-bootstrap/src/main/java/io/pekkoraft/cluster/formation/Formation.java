@@ -222,8 +222,8 @@ public final class Formation {
   }
 
   /** The node's member has fallen asleep, together with all members except these. */
-  public void sleepsWithout(List<NodeId> absent) {
-    sleep.sleepsWithout(absent);
+  public void fellAsleep(List<NodeId> absent) {
+    sleep.fellAsleep(absent);
   }
 
   /** The node's member has woken, or has stopped in its sleep. */

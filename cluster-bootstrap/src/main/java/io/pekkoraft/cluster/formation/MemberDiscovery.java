@@ -142,15 +142,15 @@ final class MemberDiscovery {
   }
 
   /**
-   * A learner or a witness asks for no election, so nothing says when it has lost its leader. It
-   * sleeps only while it has one.
+   * A learner or a witness asks for no election, so the formation does not hear when such a member
+   * has lost its leader. Only a sleeping member is known to have one.
    */
   private boolean mayLackLeader() {
     NodeId self = settings.identity().node();
     return members != null
         && isAdmitted()
         && (!members.isVoter(self) || members.isWitness(self))
-        && !sleep.includes(self);
+        && !sleep.watchSleepWith(self);
   }
 
   private List<String> addressesOfMembers() {
@@ -173,7 +173,7 @@ final class MemberDiscovery {
     NodeId founder = proposal.configuration().members().get(0).id();
     boolean isOther = !founder.equals(settings.identity().node());
     boolean areBothMembers = members.member(founder) != null && isAdmitted();
-    return isOther && areBothMembers && !sleep.includes(founder) ? founder : null;
+    return isOther && areBothMembers && !sleep.watchSleepWith(founder) ? founder : null;
   }
 
   // --- what this node's own member reports
@@ -202,8 +202,9 @@ final class MemberDiscovery {
   }
 
   /**
-   * The next round is due after half the usual pause. A group that has woken only for its regular
-   * heartbeats sleeps again by then, and a founder that has lost its disk still hears in time.
+   * The next round is due after half the usual pause, so a founder that has lost its disk still
+   * hears in time. With the default settings, a group that has woken only for its regular
+   * heartbeats sleeps again by then.
    */
   void onWoken(FormationState state) {
     keepRounds(state, settings.askAgainAfter().dividedBy(2));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberSleep {
   private final Runnable tellWoken;
 
-  /** The members that the group sleeps without. Null while the member is awake. */
+  /** The members that can come or go without waking this one. Null while the member is awake. */
   private @Nullable List<NodeId> absent;
 
   private boolean wasSeenAsleep;
@@ -21,7 +21,7 @@ final class MemberSleep {
     this.tellWoken = tellWoken;
   }
 
-  synchronized void sleepsWithout(List<NodeId> members) {
+  synchronized void fellAsleep(List<NodeId> members) {
     absent = members;
   }
 
@@ -34,10 +34,10 @@ final class MemberSleep {
   }
 
   /**
-   * Whether the member sleeps, and the given one sleeps with it. Any change of that wakes this
-   * member, and the formation is then told.
+   * Returns whether the member sleeps, and the given one sleeps with it. Any change of that wakes
+   * this member. If it sleeps now, this call also has the formation told when it wakes.
    */
-  synchronized boolean includes(NodeId member) {
+  synchronized boolean watchSleepWith(NodeId member) {
     wasSeenAsleep |= absent != null;
     return absent != null && !absent.contains(member);
   }

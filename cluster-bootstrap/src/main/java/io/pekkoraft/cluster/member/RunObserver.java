@@ -98,8 +98,8 @@ final class RunObserver implements NodeObserver {
   }
 
   @Override
-  public void sleepsWithout(List<NodeId> absent) {
-    formation.sleepsWithout(absent);
+  public void fellAsleep(List<NodeId> absent) {
+    formation.fellAsleep(absent);
   }
 
   @Override
