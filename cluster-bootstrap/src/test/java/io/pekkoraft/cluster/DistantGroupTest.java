@@ -245,7 +245,7 @@ class DistantGroupTest {
 
   /** The newcomers join when they are started. The client's process is g. */
   private static ApplicationCluster withNewcomers(List<String> newcomers) {
-    ApplicationTestKit kit = kit(7);
+    ApplicationTestKit kit = kit(7).config("pekko-raft.sleep.clients = on");
     for (String name : newcomers) {
       kit = kit.config(name, listed("a", name) + "pekko-raft.node.join = true\n");
     }

@@ -134,7 +134,7 @@ class IdleClientsIT {
         pekko.actor.provider = remote
         pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
         pekko-raft.node { members = [ %s ], %s }
-        pekko-raft.sleep.after = 500 ms
+        pekko-raft.sleep { after = 500 ms, clients = on }
         """
             .formatted(port, members, nodeSettings);
     BlockingQueue<Long> answers = new LinkedBlockingQueue<>();

@@ -75,6 +75,7 @@ final class NodeConfig {
     }
     if (mix.hasSleep()) {
       text.append("sleep.after = %d ms\n".formatted(mix.stream("sleep").nextInt(1, 600)));
+      text.append("sleep.clients = %b\n".formatted(mix.stream("sleeping clients").nextInt(3) > 0));
     }
     if (mix.hasSpreading()) {
       text.append("spread-leaders { enabled = on, steady-for = 1 s }\n");

@@ -46,7 +46,7 @@ class IdleClientsTest {
   private final Tallies tallies =
       new Tallies(
           kit ->
-              kit.config("pekko-raft.sleep.after = 500 ms")
+              kit.config("pekko-raft.sleep { after = 500 ms, clients = on }")
                   .config("d", "pekko-raft.node.members = [{id = d, host = d, port = 2551}]"));
   private final ApplicationCluster cluster = tallies.cluster;
   private long clientMessages;

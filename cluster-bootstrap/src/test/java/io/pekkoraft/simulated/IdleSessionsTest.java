@@ -56,7 +56,8 @@ class IdleSessionsTest {
   class OfRemoteClient {
     private static final byte[] ADD = Tallies.bytes("add");
 
-    private final Tallies tallies = new Tallies(kit -> kit.config("pekko-raft.sleep.after = 1 s"));
+    private final Tallies tallies =
+        new Tallies(kit -> kit.config("pekko-raft.sleep { after = 1 s, clients = on }"));
     private final ApplicationCluster cluster = tallies.cluster;
     private final DistantGroup client = tallies.client();
 

@@ -63,11 +63,11 @@ class RemoteClientCreditsTest {
   }
 
   @Test
-  void the_commands_of_a_session_take_credits_too() {
+  void the_commands_of_a_session_need_no_credits() {
     fill(tallies.client());
     RaftSession session = tallies.client().session(PATIENCE);
 
-    assertThat(admitted(() -> session.propose(ADD, TIMEOUT))).hasSize(12 / 2);
+    assertThat(admitted(() -> session.propose(ADD, TIMEOUT))).hasSize(15);
   }
 
   @Test

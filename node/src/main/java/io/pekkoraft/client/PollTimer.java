@@ -20,16 +20,17 @@ import org.jspecify.annotations.Nullable;
  * Tells the remote clients of a process when to poll their members, with one timer and one watch of
  * the transport. Both exist only while there are clients. Thread-safe.
  *
- * <p>A client that is in use is visited in each round. Resting clients take turns, so the more
- * there are, the more rarely each of them polls. When a member's process goes away or returns, all
- * get a turn, because that process may have been replaced.
+ * <p>A client that is in use is visited in each round, and a resting one once in {@link
+ * #IDLE_ROUNDS}. With {@code pekko-raft.sleep.clients}, the resting clients share that one visit,
+ * so the more there are, the more rarely each of them polls. When a member's process goes away or
+ * returns, all get a turn, because that process may have been replaced.
  */
 final class PollTimer {
   /** A client polls members that owe it no answer at most once in so many rounds. */
   static final int IDLE_ROUNDS = 20;
 
   /** Sixty election timeouts, which is also how long a group sleeps. */
-  private static final int LONGEST_REST_ROUNDS = 60 * RemoteMember.POLLS_UNTIL_LOST;
+  private static final int SLEEP_ROUNDS = 60 * RemoteMember.POLLS_UNTIL_LOST;
 
   /** More would hold up the members, which may be electing leaders just then. */
   private static final int TURNS_IN_A_ROUND = 50;
@@ -48,6 +49,7 @@ final class PollTimer {
 
   private final ActorSystem<?> system;
   private final Duration interval;
+  private final int longestRestRounds;
   private final Set<Client> awake = new LinkedHashSet<>();
 
   /** The round of each resting client's last visit, oldest first. */
@@ -68,6 +70,7 @@ final class PollTimer {
             .config()
             .getDuration("pekko-raft.election-timeout")
             .dividedBy(RemoteMember.POLLS_UNTIL_LOST);
+    this.longestRestRounds = RemoteClient.sleepsIn(system) ? SLEEP_ROUNDS : IDLE_ROUNDS;
   }
 
   /** The time from one round to the next. */
@@ -111,7 +114,7 @@ final class PollTimer {
   private synchronized void nextRound() {
     round++;
     awake.forEach(client -> client.tell.accept(Visit.ROUND));
-    long restRounds = Math.min(LONGEST_REST_ROUNDS, (long) IDLE_ROUNDS * resting.size());
+    long restRounds = Math.min(longestRestRounds, (long) IDLE_ROUNDS * resting.size());
     long dueIfVisitedBy = Math.max(round - restRounds, contactChangedInRound);
     for (int turns = 0; turns < TURNS_IN_A_ROUND && !resting.isEmpty(); turns++) {
       Map.Entry<Client, Long> oldest = resting.entrySet().iterator().next();

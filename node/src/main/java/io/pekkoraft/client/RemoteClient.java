@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client of a group whose members run in other processes. It sends each command through one of
  * its own sessions. A session holds a limited number of unanswered commands, so it opens as many as
- * it needs, and closes those that are {@linkplain IdleCheck idle}.
+ * it needs. A state machine can see when a session ends, so the client closes those that are
+ * {@linkplain IdleCheck idle} only with {@code pekko-raft.sleep.clients}.
  */
 public final class RemoteClient implements RaftClient, AutoCloseable {
   /** Room in the queue for opening, keeping alive and closing sessions. */
@@ -49,6 +50,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   private final RequestQueue queue;
   private final RemoteClientActor.Handle actor;
   private final int maxRequests;
+  private final boolean closesIdleSessions;
   private final RequestCredits.Account credits;
   private final AtomicInteger waiting = new AtomicInteger();
   private final List<ClientSession> sessions = new ArrayList<>();
@@ -72,6 +74,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
     this.scheduler = ClientScheduler.of(system);
     this.timeToLive = timeToLive;
     maxRequests = system.settings().config().getInt("pekko-raft.max-requests");
+    closesIdleSessions = sleepsIn(system);
     credits = RequestCredits.ofRemoteClients(system).newAccount();
     queue =
         new RequestQueue(
@@ -107,36 +110,28 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
             });
   }
 
+  static boolean sleepsIn(ActorSystem<?> system) {
+    return system.settings().config().getBoolean("pekko-raft.sleep.clients");
+  }
+
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
     return unbound.propose(command, timeout);
   }
 
-  /** Limits the unanswered requests. The queue cannot: it does not see those between attempts. */
+  /**
+   * Limits the unanswered requests of this client, and of all remote clients of the process. The
+   * queue cannot: it does not see those between attempts. The commands of a caller's own session
+   * are limited by that session instead, because they may renew or release a lock.
+   */
   private <R> CompletionStage<R> admitted(
       ResultType<R> type, Supplier<CompletionStage<R>> request) {
     if (closed) {
       return CompletableFuture.completedFuture(
           type.failed(new Outcome.Rejected("this client was closed")));
     }
-    if (waiting.incrementAndGet() > maxRequests) {
+    if (waiting.incrementAndGet() > maxRequests || !credits.take()) {
       waiting.decrementAndGet();
-      return CompletableFuture.completedFuture(
-          type.failed(new Outcome.Overloaded(queue.retryAfter())));
-    }
-    return withCredit(type, request, waiting::decrementAndGet);
-  }
-
-  /**
-   * Limits the unanswered requests of all remote clients of the process. Keep-alives need no
-   * credit.
-   *
-   * @param ended is run before the caller gets the result
-   */
-  private <R> CompletionStage<R> withCredit(
-      ResultType<R> type, Supplier<CompletionStage<R>> request, Runnable ended) {
-    if (!credits.take()) {
-      ended.run();
       return CompletableFuture.completedFuture(
           type.failed(new Outcome.Overloaded(queue.retryAfter())));
     }
@@ -146,7 +141,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
             .whenComplete(
                 (result, failure) -> {
                   credits.giveBack();
-                  ended.run();
+                  waiting.decrementAndGet();
                 })
             .thenApply(result -> type.mapFailure(result, this::explained)));
   }
@@ -190,7 +185,9 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
     }
     ClientSession another = retries.session(timeToLive, EpochBinding.NONE);
     sessions.add(another);
-    IdleCheck.repeat(scheduler, timeToLive, () -> closeIfIdle(another));
+    if (closesIdleSessions) {
+      IdleCheck.repeat(scheduler, timeToLive, () -> closeIfIdle(another));
+    }
     return another;
   }
 
@@ -336,10 +333,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
 
         @Override
         public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-          Objects.requireNonNull(command, "command");
-          Objects.requireNonNull(timeout, "timeout");
-          return withCredit(
-              ResultType.COMMAND, () -> session.propose(command, timeout, epoch), () -> {});
+          return session.propose(command, timeout).thenApply(RemoteClient.this::explained);
         }
 
         @Override

@@ -92,13 +92,17 @@ final class RemoteClientActor {
   private final Listener listener;
   private final long number;
   private final TimeAndChance time;
-  private final long trustedNanos;
+  private final long roundNanos;
   private final PollTimer.Client polls;
   private final RemoteGroup group;
   private final SendWindow window;
   private final RequestSender sender;
   private final List<GetHealth> healthQuestions = new ArrayList<>();
   private boolean isResting;
+
+  /** During a rest, the rounds until this time have been counted. */
+  private long countedNanos;
+
   private boolean closing;
   private int idleRounds;
 
@@ -126,7 +130,7 @@ final class RemoteClientActor {
             maxSent, time::monotonicNanos, pause -> timers.startSingleTimer(Signal.RESUME, pause));
     this.sender = new RequestSender(queue, group, window);
     PollTimer pollTimer = clients.pollTimer();
-    this.trustedNanos = TRUSTED_ROUNDS * pollTimer.interval().toNanos();
+    this.roundNanos = pollTimer.interval().toNanos();
     this.polls = pollTimer.add(self::tell);
   }
 
@@ -283,6 +287,7 @@ final class RemoteClientActor {
         return Behaviors.stopped();
       }
       isResting = true;
+      countedNanos = time.monotonicNanos();
       polls.rest();
     }
     sender.send();
@@ -291,6 +296,7 @@ final class RemoteClientActor {
 
   /** A resting client follows the members, so that it still knows one when it is needed. */
   private Behavior<Object> onRefresh() {
+    countRoundsOfRest();
     group.contacts().forEach(this::poll);
     if (group.routeToLeader() == null) {
       discover();
@@ -305,13 +311,24 @@ final class RemoteClientActor {
     group.poll(contact);
   }
 
+  /** The time without a leader goes on during a rest, and decides when a follower is used. */
+  private void countRoundsOfRest() {
+    if (isResting) {
+      long rounds = (time.monotonicNanos() - countedNanos) / roundNanos;
+      countedNanos += rounds * roundNanos;
+      group.skipRounds(rounds);
+    }
+  }
+
   private void wake() {
     idleRounds = 0;
     if (isResting) {
+      countRoundsOfRest();
       isResting = false;
       polls.wake();
       boolean hasNoLeader = group.routeToLeader() == null;
-      group.distrustAnswersBefore(time.monotonicNanos() - (hasNoLeader ? 0 : trustedNanos));
+      long trustedNanos = hasNoLeader ? 0 : TRUSTED_ROUNDS * roundNanos;
+      group.distrustAnswersBefore(time.monotonicNanos() - trustedNanos);
       if (hasNoLeader) {
         discover();
       }
@@ -320,6 +337,7 @@ final class RemoteClientActor {
 
   /** The process may have died, or only the connection. */
   private Behavior<Object> onConnectionClosed(PollTimer.ConnectionClosed closed) {
+    countRoundsOfRest();
     RemoteMember contact = group.contact(closed.process());
     if (contact != null) {
       contact.missedPolls = Math.max(contact.missedPolls, POLLS_UNTIL_SUSPECTED);

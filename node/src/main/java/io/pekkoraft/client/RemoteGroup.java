@@ -85,6 +85,15 @@ final class RemoteGroup {
     return ++round;
   }
 
+  /** These rounds have passed during a rest, and the client has learned nothing in them. */
+  void skipRounds(long rounds) {
+    round += rounds;
+    RemoteMember direct = contacts.get(leader);
+    if (direct != null && serves(direct)) {
+      leaderSeenInRound = round;
+    }
+  }
+
   void poll(RemoteMember contact) {
     contact.tell(new Look(name, contact.overdue(round)));
   }
