@@ -221,7 +221,7 @@ public final class Formation {
     tell(new Hears(leader));
   }
 
-  /** The node's member has fallen asleep, together with all members except these. */
+  /** The node's member has fallen asleep. These members can come or go without waking it. */
   public void fellAsleep(List<NodeId> absent) {
     sleep.fellAsleep(absent);
   }

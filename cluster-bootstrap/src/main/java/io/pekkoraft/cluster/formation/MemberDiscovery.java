@@ -163,7 +163,7 @@ final class MemberDiscovery {
   /**
    * The other member that formed the group alone; null if there is none. Its settings may list
    * nobody else, so it has nobody to ask when it loses its disk, and is told of the group unasked.
-   * Also null while it sleeps with the group, because it cannot leave without waking the others.
+   * Also null while this member sleeps and would be woken by the loss of the founder.
    */
   private @Nullable NodeId founderToTell(FormationState state) {
     Proposal proposal = state.proposal();
