@@ -32,7 +32,7 @@ final class PollTimer {
   /** Sixty election timeouts, which is also how long a group sleeps. */
   private static final int SLEEP_ROUNDS = 60 * RemoteMember.POLLS_UNTIL_LOST;
 
-  /** More would hold up the members, which may be electing leaders just then. */
+  /** Spreads the polls after the loss of a process, when the members may be electing leaders. */
   private static final int TURNS_IN_A_ROUND = 50;
 
   /** What a client is told. */
@@ -116,7 +116,8 @@ final class PollTimer {
     awake.forEach(client -> client.tell.accept(Visit.ROUND));
     long restRounds = Math.min(longestRestRounds, (long) IDLE_ROUNDS * resting.size());
     long dueIfVisitedBy = Math.max(round - restRounds, contactChangedInRound);
-    for (int turns = 0; turns < TURNS_IN_A_ROUND && !resting.isEmpty(); turns++) {
+    int mostTurns = Math.max(TURNS_IN_A_ROUND, resting.size() / longestRestRounds + 1);
+    for (int turns = 0; turns < mostTurns && !resting.isEmpty(); turns++) {
       Map.Entry<Client, Long> oldest = resting.entrySet().iterator().next();
       if (oldest.getValue() > dueIfVisitedBy) {
         return;

@@ -38,14 +38,14 @@ import org.slf4j.LoggerFactory;
  * to the {@link RequestSender}.
  *
  * <p>A client that has not been used for a while <i>rests</i>: the {@link PollTimer} then visits it
- * only rarely. The next request or question about its health wakes it. If the members' answers are
- * old by then, it asks them again before it sends anything, since the group may have another leader
- * or be in another epoch.
+ * only when a poll is due. The next request or question about its health wakes it. With {@code
+ * pekko-raft.sleep.clients}, the members' answers may be old by then. The client then asks them
+ * again before it sends anything, since the group may have another leader or be in another epoch.
  */
 final class RemoteClientActor {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteClientActor.class);
 
-  /** After a rest, answers of members are trusted if they are at most so many rounds old. */
+  /** A sleeping client trusts the answers of members if they are at most so many rounds old. */
   private static final int TRUSTED_ROUNDS = IDLE_ROUNDS * 3 / 2;
 
   private enum Signal {
@@ -93,6 +93,7 @@ final class RemoteClientActor {
   private final long number;
   private final TimeAndChance time;
   private final long roundNanos;
+  private final boolean sleeps;
   private final PollTimer.Client polls;
   private final RemoteGroup group;
   private final SendWindow window;
@@ -131,6 +132,7 @@ final class RemoteClientActor {
     this.sender = new RequestSender(queue, group, window);
     PollTimer pollTimer = clients.pollTimer();
     this.roundNanos = pollTimer.interval().toNanos();
+    this.sleeps = RemoteClient.sleepsIn(system);
     this.polls = pollTimer.add(self::tell);
   }
 
@@ -269,7 +271,9 @@ final class RemoteClientActor {
     sender.forgetDone();
     boolean isIdle = sender.isIdle();
     boolean hasNoLeader = group.routeToLeader() == null;
-    boolean pollsAll = round % IDLE_ROUNDS == 0 || (hasNoLeader && !isIdle);
+    idleRounds = isIdle && queue.isEmpty() ? idleRounds + 1 : 0;
+    boolean isLastRound = idleRounds > IDLE_ROUNDS;
+    boolean pollsAll = round % IDLE_ROUNDS == 0 || isLastRound || (hasNoLeader && !isIdle);
     for (RemoteMember contact : group.contacts()) {
       if (pollsAll || !contact.sent.isEmpty() || contact.isAwaited()) {
         poll(contact);
@@ -281,8 +285,7 @@ final class RemoteClientActor {
     listener.polled(hasNoLeader ? group.whyNoLeader() : null);
     polls.watch(group.inUse());
     answerHealthQuestions();
-    idleRounds = isIdle && queue.isEmpty() ? idleRounds + 1 : 0;
-    if (idleRounds > IDLE_ROUNDS) {
+    if (isLastRound) {
       if (closing) {
         return Behaviors.stopped();
       }
@@ -327,9 +330,12 @@ final class RemoteClientActor {
       isResting = false;
       polls.wake();
       boolean hasNoLeader = group.routeToLeader() == null;
-      long trustedNanos = hasNoLeader ? 0 : TRUSTED_ROUNDS * roundNanos;
-      group.distrustAnswersBefore(time.monotonicNanos() - trustedNanos);
+      listener.polled(hasNoLeader ? group.whyNoLeader() : null);
+      if (sleeps) {
+        group.distrustAnswersBefore(time.monotonicNanos() - TRUSTED_ROUNDS * roundNanos);
+      }
       if (hasNoLeader) {
+        group.pollAll();
         discover();
       }
     }

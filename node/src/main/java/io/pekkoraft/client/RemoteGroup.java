@@ -153,8 +153,11 @@ final class RemoteGroup {
   /** A process has answered a poll. */
   void onView(RemoteMember contact, View view, long nowNanos) {
     contact.answeredNanos = nowNanos;
-    contact.isOutdated = false;
     contact.knowsLeader = !view.leader().isEmpty();
+    if (contact.isOutdated && !contact.knowsLeader) {
+      forgetIfLeader(contact);
+    }
+    contact.isOutdated = false;
     contact.trouble = view.reason().isEmpty() ? "knows no leader" : view.reason();
     contact.epoch = view.epoch();
     followEpochOf(contact);
