@@ -114,7 +114,7 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
   }
 
   static DistantGroup find(ActorSystem<?> system, String group, WeakReads weakReads) {
-    NodeConfiguration configuration = NodeConfiguration.of(system.settings().config());
+    NodeConfiguration configuration = ClientConfiguration.of(system);
     OwnAddress own = OwnAddress.of(system);
     if (configuration.addresses().from() == AddressSettings.From.CONFIGURATION) {
       Collection<String> listed = own.known(configuration, null).values();

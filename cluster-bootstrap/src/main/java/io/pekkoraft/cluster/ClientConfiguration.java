@@ -1,0 +1,27 @@
+package io.pekkoraft.cluster;
+
+import io.pekkoraft.cluster.config.NodeConfiguration;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/**
+ * The configuration of a process's remote clients. It is checked only once, because that takes much
+ * longer than opening a client.
+ */
+record ClientConfiguration(NodeConfiguration checked) implements Extension {
+  private static final ExtensionId<ClientConfiguration> ID =
+      new ExtensionId<>() {
+        @Override
+        public ClientConfiguration createExtension(ActorSystem<?> system) {
+          return new ClientConfiguration(NodeConfiguration.of(system.settings().config()));
+        }
+      };
+
+  /**
+   * @throws OperatorException naming the key that is wrong
+   */
+  static NodeConfiguration of(ActorSystem<?> system) {
+    return ID.apply(system).checked();
+  }
+}
