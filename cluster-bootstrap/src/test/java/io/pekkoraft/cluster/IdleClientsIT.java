@@ -83,7 +83,10 @@ class IdleClientsIT {
   /** Each client writes once, and is then left alone. */
   private Cost idleCost(List<Running> client, List<Running> members, int clients)
       throws InterruptedException {
+    long began = System.nanoTime();
     assertThat(sum(client, "write", clients)).isEqualTo(clients);
+    System.out.printf(
+        "the first write of %d: %.1f s%n", clients, (System.nanoTime() - began) / 1e9);
     Board.elapse(UNTIL_QUIET);
     long clientNanos = sum(client, "cpu", clients);
     long memberNanos = sum(members, "cpu", GROUPS);

@@ -50,6 +50,7 @@ final class PollTimer {
   private final ActorSystem<?> system;
   private final Duration interval;
   private final int longestRestRounds;
+  private final PollBacklog backlog = new PollBacklog();
   private final Set<Client> awake = new LinkedHashSet<>();
 
   /** The round of each resting client's last visit, oldest first. */
@@ -73,7 +74,11 @@ final class PollTimer {
     this.longestRestRounds = RemoteClient.sleepsIn(system) ? SLEEP_ROUNDS : IDLE_ROUNDS;
   }
 
-  /** The time from one round to the next. */
+  PollBacklog backlog() {
+    return backlog;
+  }
+
+  /** The time from one round to the next, unless the {@link PollBacklog} delays it. */
   Duration interval() {
     return interval;
   }
@@ -112,8 +117,14 @@ final class PollTimer {
   }
 
   private synchronized void nextRound() {
+    if (!backlog.admitsRound()) {
+      return;
+    }
     round++;
-    awake.forEach(client -> client.tell.accept(Visit.ROUND));
+    for (Client client : awake) {
+      backlog.add();
+      client.tell.accept(Visit.ROUND);
+    }
     long restRounds = Math.min(longestRestRounds, (long) IDLE_ROUNDS * resting.size());
     long dueIfVisitedBy = Math.max(round - restRounds, contactChangedInRound);
     int mostTurns = Math.max(TURNS_IN_A_ROUND, resting.size() / longestRestRounds + 1);

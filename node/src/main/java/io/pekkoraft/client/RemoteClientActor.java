@@ -8,6 +8,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.message.ClientMessage;
+import io.pekkoraft.message.ClientMessage.Look;
 import io.pekkoraft.message.ClientMessage.Outcomes;
 import io.pekkoraft.message.ClientMessage.Part;
 import io.pekkoraft.message.ClientMessage.View;
@@ -95,6 +96,7 @@ final class RemoteClientActor {
   private final long roundNanos;
   private final boolean sleeps;
   private final PollTimer.Client polls;
+  private final PollBacklog backlog;
   private final RemoteGroup group;
   private final SendWindow window;
   private final RequestSender sender;
@@ -133,6 +135,7 @@ final class RemoteClientActor {
     PollTimer pollTimer = clients.pollTimer();
     this.roundNanos = pollTimer.interval().toNanos();
     this.sleeps = RemoteClient.sleepsIn(system);
+    this.backlog = pollTimer.backlog();
     this.polls = pollTimer.add(self::tell);
   }
 
@@ -193,7 +196,12 @@ final class RemoteClientActor {
 
   private Consumer<ClientMessage> endpoint(String process) {
     Transport.Recipient recipient = clients.at(process);
-    return message -> recipient.tell(new ClientEnvelope(clients.own(), number, true, message));
+    return message -> {
+      if (message instanceof Look) {
+        backlog.add();
+      }
+      recipient.tell(new ClientEnvelope(clients.own(), number, true, message));
+    };
   }
 
   // --- requests and answers
@@ -232,6 +240,7 @@ final class RemoteClientActor {
     } else if (message instanceof Part part) {
       sender.onPart(from, part);
     } else if (message instanceof View view) {
+      backlog.remove();
       group.onView(from, view, time.monotonicNanos());
       if (group.abandons(view) && !from.sent.isEmpty()) {
         group.doesNotLead(from);
@@ -267,6 +276,7 @@ final class RemoteClientActor {
   }
 
   private Behavior<Object> onRound() {
+    backlog.remove();
     long round = group.nextRound();
     sender.forgetDone();
     boolean isIdle = sender.isIdle();
