@@ -56,7 +56,7 @@ class BusyClientsTest {
         .allMatch(count -> count <= CLIENTS);
   }
 
-  /** The members take 1,000 messages a second, and the clients could send 12,000 polls. */
+  /** Each member takes 500 messages a second, and the clients could send it 4,000 polls. */
   @Test
   void their_polls_do_not_crowd_out_their_requests() {
     cluster
@@ -67,7 +67,12 @@ class BusyClientsTest {
     while (!areDone(answers)) {
       List<Flight> queued = cluster.network().held();
       assertThat(queued.size()).as("messages on their way").isLessThan(10 * CLIENTS);
-      queued.stream().limit(10).toList().forEach(cluster.network()::release);
+      for (String member : Tallies.MEMBERS) {
+        queued.stream()
+            .filter(flight -> flight.to().name().equals(member))
+            .limit(5)
+            .forEach(cluster.network()::release);
+      }
       cluster.elapse(Duration.ofMillis(10));
     }
 

@@ -1,39 +1,47 @@
 package io.pekkoraft.client;
 
+import java.util.function.LongSupplier;
+
 /**
- * Counts the visits and polls of the {@link PollTimer}'s last round that are still under way. A
- * thousand clients can send more polls in a round than they or the members can handle in that time.
- * Further rounds would only add to the queue, and each client would take the delay for a lost
- * member. So the next round waits while that queue is long and moves. Thread-safe.
+ * The polls that the remote clients of this process have sent to one other process, numbered in
+ * order. A thousand clients can send more polls than that process can answer. Further polls would
+ * only add to its queue, and each client would take the delay for a lost member. So a client waits
+ * while its poll is in a long queue that moves. That wait ends when the process falls silent or
+ * answers a later poll. Thread-safe.
  */
 final class PollBacklog {
-  /** A queue up to this length delays no round. */
+  /** A queue up to this length makes no client wait. */
   private static final int HARMLESS = 100;
 
-  private int underWay;
-  private boolean hasMoved;
-
-  /** A visit or a poll has been sent. */
-  synchronized void add() {
-    underWay++;
-  }
-
-  /** A visit has been handled, or a poll has been answered. */
-  synchronized void remove() {
-    underWay = Math.max(0, underWay - 1);
-    hasMoved = true;
-  }
+  private final LongSupplier monotonicNanos;
+  private final long silenceNanos;
+  private long newestSent;
+  private long newestAnswered;
+  private long answeredNanos;
 
   /**
-   * Called whenever a round is due. If nothing has moved since the last call, the remaining polls
-   * count as lost, so a member that does not answer delays a round only once.
+   * @param silenceNanos after this time without an answer, the queue no longer counts as moving
    */
-  synchronized boolean admitsRound() {
-    boolean admits = underWay <= HARMLESS || !hasMoved;
-    hasMoved = false;
-    if (admits) {
-      underWay = 0;
-    }
-    return admits;
+  PollBacklog(LongSupplier monotonicNanos, long silenceNanos) {
+    this.monotonicNanos = monotonicNanos;
+    this.silenceNanos = silenceNanos;
+    this.answeredNanos = monotonicNanos.getAsLong() - silenceNanos;
+  }
+
+  /** Returns the number of a poll that is sent now. The first is 1. */
+  synchronized long add() {
+    return ++newestSent;
+  }
+
+  synchronized void answered(long poll) {
+    newestAnswered = Math.max(newestAnswered, poll);
+    answeredNanos = monotonicNanos.getAsLong();
+  }
+
+  /** Whether this poll probably still waits in a long queue that moves. */
+  synchronized boolean holds(long poll) {
+    return poll > newestAnswered
+        && newestSent - newestAnswered > HARMLESS
+        && monotonicNanos.getAsLong() - answeredNanos < silenceNanos;
   }
 }

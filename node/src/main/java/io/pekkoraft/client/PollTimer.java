@@ -1,5 +1,6 @@
 package io.pekkoraft.client;
 
+import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.MemberActors;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
@@ -35,6 +36,9 @@ final class PollTimer {
   /** Spreads the polls after the loss of a process, when the members may be electing leaders. */
   private static final int TURNS_IN_A_ROUND = 50;
 
+  /** The backlogs of so many processes are remembered for further clients. */
+  private static final int MOST_BACKLOGS = 1_000;
+
   /** What a client is told. */
   sealed interface Message extends DeadLetterSuppression {}
 
@@ -50,7 +54,6 @@ final class PollTimer {
   private final ActorSystem<?> system;
   private final Duration interval;
   private final int longestRestRounds;
-  private final PollBacklog backlog = new PollBacklog();
   private final Set<Client> awake = new LinkedHashSet<>();
 
   /** The round of each resting client's last visit, oldest first. */
@@ -58,6 +61,9 @@ final class PollTimer {
 
   /** The clients that watch each process. */
   private final Map<String, Set<Client>> watchers = new TreeMap<>();
+
+  /** By process; the one that was asked for least recently comes first. */
+  private final Map<String, PollBacklog> backlogs = new LinkedHashMap<>(16, 0.75f, true);
 
   private long round;
   private long contactChangedInRound = -1;
@@ -74,13 +80,19 @@ final class PollTimer {
     this.longestRestRounds = RemoteClient.sleepsIn(system) ? SLEEP_ROUNDS : IDLE_ROUNDS;
   }
 
-  PollBacklog backlog() {
-    return backlog;
-  }
-
-  /** The time from one round to the next, unless the {@link PollBacklog} delays it. */
+  /** The time from one round to the next. */
   Duration interval() {
     return interval;
+  }
+
+  /** The backlog that all clients share for this process. */
+  synchronized PollBacklog backlogOf(String process) {
+    if (backlogs.size() > MOST_BACKLOGS) {
+      backlogs.remove(backlogs.keySet().iterator().next());
+    }
+    return backlogs.computeIfAbsent(
+        process,
+        first -> new PollBacklog(TimeAndChance.of(system)::monotonicNanos, 2 * interval.toNanos()));
   }
 
   /**
@@ -117,14 +129,8 @@ final class PollTimer {
   }
 
   private synchronized void nextRound() {
-    if (!backlog.admitsRound()) {
-      return;
-    }
     round++;
-    for (Client client : awake) {
-      backlog.add();
-      client.tell.accept(Visit.ROUND);
-    }
+    awake.forEach(client -> client.tell.accept(Visit.ROUND));
     long restRounds = Math.min(longestRestRounds, (long) IDLE_ROUNDS * resting.size());
     long dueIfVisitedBy = Math.max(round - restRounds, contactChangedInRound);
     int mostTurns = Math.max(TURNS_IN_A_ROUND, resting.size() / longestRestRounds + 1);

@@ -8,7 +8,6 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.message.ClientMessage;
-import io.pekkoraft.message.ClientMessage.Look;
 import io.pekkoraft.message.ClientMessage.Outcomes;
 import io.pekkoraft.message.ClientMessage.Part;
 import io.pekkoraft.message.ClientMessage.View;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -96,7 +94,6 @@ final class RemoteClientActor {
   private final long roundNanos;
   private final boolean sleeps;
   private final PollTimer.Client polls;
-  private final PollBacklog backlog;
   private final RemoteGroup group;
   private final SendWindow window;
   private final RequestSender sender;
@@ -127,7 +124,7 @@ final class RemoteClientActor {
     this.number = clients.add(self);
     this.time = TimeAndChance.of(system);
     this.group =
-        new RemoteGroup(groupName, system.address().toString(), weakReads, queue, this::endpoint);
+        new RemoteGroup(groupName, system.address().toString(), weakReads, queue, this::newContact);
     this.window =
         new SendWindow(
             maxSent, time::monotonicNanos, pause -> timers.startSingleTimer(Signal.RESUME, pause));
@@ -135,7 +132,6 @@ final class RemoteClientActor {
     PollTimer pollTimer = clients.pollTimer();
     this.roundNanos = pollTimer.interval().toNanos();
     this.sleeps = RemoteClient.sleepsIn(system);
-    this.backlog = pollTimer.backlog();
     this.polls = pollTimer.add(self::tell);
   }
 
@@ -194,14 +190,12 @@ final class RemoteClientActor {
         .build();
   }
 
-  private Consumer<ClientMessage> endpoint(String process) {
+  private RemoteMember newContact(String process) {
     Transport.Recipient recipient = clients.at(process);
-    return message -> {
-      if (message instanceof Look) {
-        backlog.add();
-      }
-      recipient.tell(new ClientEnvelope(clients.own(), number, true, message));
-    };
+    return new RemoteMember(
+        process,
+        message -> recipient.tell(new ClientEnvelope(clients.own(), number, true, message)),
+        clients.pollTimer().backlogOf(process));
   }
 
   // --- requests and answers
@@ -240,7 +234,6 @@ final class RemoteClientActor {
     } else if (message instanceof Part part) {
       sender.onPart(from, part);
     } else if (message instanceof View view) {
-      backlog.remove();
       group.onView(from, view, time.monotonicNanos());
       if (group.abandons(view) && !from.sent.isEmpty()) {
         group.doesNotLead(from);
@@ -276,7 +269,6 @@ final class RemoteClientActor {
   }
 
   private Behavior<Object> onRound() {
-    backlog.remove();
     long round = group.nextRound();
     sender.forgetDone();
     boolean isIdle = sender.isIdle();
@@ -318,7 +310,7 @@ final class RemoteClientActor {
   }
 
   private void poll(RemoteMember contact) {
-    if (++contact.missedPolls == POLLS_UNTIL_LOST) {
+    if (!contact.isPollQueued() && ++contact.missedPolls == POLLS_UNTIL_LOST) {
       lose(contact, "does not answer");
     }
     group.poll(contact);
