@@ -56,7 +56,7 @@ class BusyClientsTest {
         .allMatch(count -> count <= CLIENTS);
   }
 
-  /** Each member takes 500 messages a second, and the clients could send it 4,000 polls. */
+  /** Each member takes 1,200 messages a second, and the clients could send it 4,000 polls. */
   @Test
   void their_polls_do_not_crowd_out_their_requests() {
     cluster
@@ -70,7 +70,7 @@ class BusyClientsTest {
       for (String member : Tallies.MEMBERS) {
         queued.stream()
             .filter(flight -> flight.to().name().equals(member))
-            .limit(5)
+            .limit(12)
             .forEach(cluster.network()::release);
       }
       cluster.elapse(Duration.ofMillis(10));

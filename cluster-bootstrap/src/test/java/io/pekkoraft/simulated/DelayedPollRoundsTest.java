@@ -28,6 +28,10 @@ class DelayedPollRoundsTest {
     return tallies.cluster.on("d", system -> client.propose(ADD, TIMEOUT).toCompletableFuture());
   }
 
+  private static void startAdding(Tallies tallies, DistantGroup client) {
+    var unused = add(tallies, client);
+  }
+
   private static List<DistantGroup> readyClients(Tallies tallies, int count) {
     List<DistantGroup> clients = Stream.generate(tallies::client).limit(count).toList();
     clients.forEach(client -> tallies.in("d", () -> client.whenReady(PATIENCE)));
@@ -67,14 +71,15 @@ class DelayedPollRoundsTest {
   }
 
   private static void openAndCloseAClient(Tallies tallies) {
-    tallies.cluster.on(
-        "d",
-        system -> {
-          DistantGroup client =
-              DistantGroup.at(
-                  system, "tally", "pekko://application@a:2551", "pekko://application@b:2551");
-          return client.whenReady(TIMEOUT).whenComplete((done, failure) -> client.close());
-        });
+    var unused =
+        tallies.cluster.on(
+            "d",
+            system -> {
+              DistantGroup client =
+                  DistantGroup.at(
+                      system, "tally", "pekko://application@a:2551", "pekko://application@b:2551");
+              return client.whenReady(TIMEOUT).whenComplete((done, failure) -> client.close());
+            });
   }
 
   @Test
@@ -102,7 +107,7 @@ class DelayedPollRoundsTest {
       List<CompletableFuture<Outcome>> answers =
           first.stream().map(client -> add(tallies, client)).toList();
 
-      assertThat(awaitWhile(tallies, answers.get(0), () -> add(tallies, later.next()).isDone()))
+      assertThat(awaitWhile(tallies, answers.get(0), () -> startAdding(tallies, later.next())))
           .isInstanceOf(Outcome.Committed.class);
     }
   }
@@ -117,9 +122,10 @@ class DelayedPollRoundsTest {
           .network()
           .hold(
               flight ->
-                  flight.message() instanceof ClientEnvelope
-                      && flight.from() == cluster.machine("e"));
-      others.forEach(other -> cluster.on("d", system -> other.propose(ADD, Duration.ofMinutes(1))));
+                  flight.message() instanceof ClientEnvelope && flight.from().name().equals("e"));
+      for (DistantGroup other : others) {
+        var unused = cluster.on("d", system -> other.propose(ADD, Duration.ofMinutes(1)));
+      }
       Runnable passOneAnswer =
           () -> cluster.network().held().stream().limit(1).forEach(cluster.network()::release);
       for (int step = 0; step < MANY; step++) {
@@ -138,7 +144,7 @@ class DelayedPollRoundsTest {
     try (Tallies tallies = withSecondGroup()) {
       List<DistantGroup> others = clientsOfSecondGroup(tallies, MANY);
       tallies.cluster.crash("e");
-      others.forEach(other -> add(tallies, other).isDone());
+      others.forEach(other -> startAdding(tallies, other));
       Tallies.MEMBERS.forEach(tallies.cluster::crash);
       Tallies.MEMBERS.forEach(tallies.cluster::start);
       DistantGroup client = tallies.client();

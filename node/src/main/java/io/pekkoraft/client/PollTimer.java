@@ -1,6 +1,5 @@
 package io.pekkoraft.client;
 
-import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.MemberActors;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
@@ -36,8 +35,11 @@ final class PollTimer {
   /** Spreads the polls after the loss of a process, when the members may be electing leaders. */
   private static final int TURNS_IN_A_ROUND = 50;
 
-  /** The backlogs of so many processes are remembered for further clients. */
-  private static final int MOST_BACKLOGS = 1_000;
+  /**
+   * A round with more polls takes correspondingly longer. A thousand clients could otherwise send
+   * so many that they crowd out the requests, and take the delay of the answers for lost members.
+   */
+  private static final int POLLS_IN_AN_INTERVAL = 300;
 
   /** What a client is told. */
   sealed interface Message extends DeadLetterSuppression {}
@@ -62,8 +64,8 @@ final class PollTimer {
   /** The clients that watch each process. */
   private final Map<String, Set<Client>> watchers = new TreeMap<>();
 
-  /** By process; the one that was asked for least recently comes first. */
-  private final Map<String, PollBacklog> backlogs = new LinkedHashMap<>(16, 0.75f, true);
+  /** The polls of past rounds for which no interval has passed yet. */
+  private int recentPolls;
 
   private long round;
   private long contactChangedInRound = -1;
@@ -80,19 +82,9 @@ final class PollTimer {
     this.longestRestRounds = RemoteClient.sleepsIn(system) ? SLEEP_ROUNDS : IDLE_ROUNDS;
   }
 
-  /** The time from one round to the next. */
+  /** The shortest time from one round to the next. */
   Duration interval() {
     return interval;
-  }
-
-  /** The backlog that all clients share for this process. */
-  synchronized PollBacklog backlogOf(String process) {
-    if (backlogs.size() > MOST_BACKLOGS) {
-      backlogs.remove(backlogs.keySet().iterator().next());
-    }
-    return backlogs.computeIfAbsent(
-        process,
-        first -> new PollBacklog(TimeAndChance.of(system)::monotonicNanos, 2 * interval.toNanos()));
   }
 
   /**
@@ -129,6 +121,10 @@ final class PollTimer {
   }
 
   private synchronized void nextRound() {
+    recentPolls = Math.max(0, recentPolls - POLLS_IN_AN_INTERVAL);
+    if (recentPolls > 0) {
+      return;
+    }
     round++;
     awake.forEach(client -> client.tell.accept(Visit.ROUND));
     long restRounds = Math.min(longestRestRounds, (long) IDLE_ROUNDS * resting.size());
@@ -166,6 +162,13 @@ final class PollTimer {
 
     private Client(Consumer<Message> tell) {
       this.tell = tell;
+    }
+
+    /** The client has sent a poll in its {@link Visit#ROUND}. */
+    void countPoll() {
+      synchronized (PollTimer.this) {
+        recentPolls++;
+      }
     }
 
     void rest() {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -124,7 +125,7 @@ final class RemoteClientActor {
     this.number = clients.add(self);
     this.time = TimeAndChance.of(system);
     this.group =
-        new RemoteGroup(groupName, system.address().toString(), weakReads, queue, this::newContact);
+        new RemoteGroup(groupName, system.address().toString(), weakReads, queue, this::endpoint);
     this.window =
         new SendWindow(
             maxSent, time::monotonicNanos, pause -> timers.startSingleTimer(Signal.RESUME, pause));
@@ -190,12 +191,9 @@ final class RemoteClientActor {
         .build();
   }
 
-  private RemoteMember newContact(String process) {
+  private Consumer<ClientMessage> endpoint(String process) {
     Transport.Recipient recipient = clients.at(process);
-    return new RemoteMember(
-        process,
-        message -> recipient.tell(new ClientEnvelope(clients.own(), number, true, message)),
-        clients.pollTimer().backlogOf(process));
+    return message -> recipient.tell(new ClientEnvelope(clients.own(), number, true, message));
   }
 
   // --- requests and answers
@@ -279,6 +277,7 @@ final class RemoteClientActor {
     for (RemoteMember contact : group.contacts()) {
       if (pollsAll || !contact.sent.isEmpty() || contact.isAwaited()) {
         poll(contact);
+        polls.countPoll();
       }
     }
     if (hasNoLeader && round % (isIdle ? IDLE_ROUNDS : 2 * POLLS_UNTIL_LOST) == 0) {
@@ -310,7 +309,7 @@ final class RemoteClientActor {
   }
 
   private void poll(RemoteMember contact) {
-    if (!contact.isPollQueued() && ++contact.missedPolls == POLLS_UNTIL_LOST) {
+    if (++contact.missedPolls == POLLS_UNTIL_LOST) {
       lose(contact, "does not answer");
     }
     group.poll(contact);

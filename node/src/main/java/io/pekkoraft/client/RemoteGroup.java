@@ -1,10 +1,13 @@
 package io.pekkoraft.client;
 
+import io.pekkoraft.message.ClientMessage;
+import io.pekkoraft.message.ClientMessage.Look;
 import io.pekkoraft.message.ClientMessage.View;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +25,7 @@ final class RemoteGroup {
   private final String ownProcess;
   private final WeakReads weakReads;
   private final RequestQueue queue;
-  private final Function<String, RemoteMember> newContact;
+  private final Function<String, Consumer<ClientMessage>> endpoints;
 
   /** By Artery address. */
   private final Map<String, RemoteMember> contacts = new TreeMap<>();
@@ -43,20 +46,20 @@ final class RemoteGroup {
   /**
    * @param ownProcess the Artery address of the client's process
    * @param queue holds the epoch, where other threads can read it
-   * @param newContact makes the contact for a process; throws {@link IllegalArgumentException} if
-   *     the text is not an address
+   * @param endpoints how to send to a process; throws {@link IllegalArgumentException} if the text
+   *     is not an address
    */
   RemoteGroup(
       String name,
       String ownProcess,
       WeakReads weakReads,
       RequestQueue queue,
-      Function<String, RemoteMember> newContact) {
+      Function<String, Consumer<ClientMessage>> endpoints) {
     this.name = name;
     this.ownProcess = ownProcess;
     this.weakReads = weakReads;
     this.queue = queue;
-    this.newContact = newContact;
+    this.endpoints = endpoints;
   }
 
   String name() {
@@ -92,7 +95,7 @@ final class RemoteGroup {
   }
 
   void poll(RemoteMember contact) {
-    contact.poll(name, round);
+    contact.tell(new Look(name, contact.overdue(round)));
   }
 
   void pollAll() {
@@ -134,7 +137,7 @@ final class RemoteGroup {
     RemoteMember contact = contacts.get(process);
     if (contact == null) {
       try {
-        contact = newContact.apply(process);
+        contact = new RemoteMember(process, endpoints.apply(process));
       } catch (IllegalArgumentException noAddress) {
         LOG.debug("{}: {}", name, noAddress.toString());
         return null;
@@ -149,7 +152,6 @@ final class RemoteGroup {
 
   /** A process has answered a poll. */
   void onView(RemoteMember contact, View view, long nowNanos) {
-    contact.pollAnswered(view);
     contact.answeredNanos = nowNanos;
     contact.knowsLeader = !view.leader().isEmpty();
     if (contact.isOutdated && !contact.knowsLeader) {

@@ -22,12 +22,6 @@ final class RemoteMember {
   /** A poll asks about no more overdue requests than this. */
   private static final int MAX_OVERDUE = 1_000;
 
-  /**
-   * A poll names its own number plus this among the overdue requests. No request has such an id, so
-   * members of all versions return it as unknown, and that tells which poll they answer.
-   */
-  private static final long POLL_IDS = 1L << 52;
-
   /** Its Artery address. */
   final String process;
 
@@ -52,13 +46,8 @@ final class RemoteMember {
   String trouble = "does not answer";
 
   private final Consumer<ClientMessage> endpoint;
-  private final PollBacklog backlog;
 
-  /** The number of the last poll in the backlog; 0 if there was none. */
-  private long lastPoll;
-
-  RemoteMember(String process, Consumer<ClientMessage> endpoint, PollBacklog backlog) {
-    this.backlog = backlog;
+  RemoteMember(String process, Consumer<ClientMessage> endpoint) {
     this.process = process;
     this.endpoint = endpoint;
   }
@@ -76,31 +65,8 @@ final class RemoteMember {
     endpoint.accept(message);
   }
 
-  /** Whether the last poll has no answer only because the process is busy with earlier ones. */
-  boolean isPollQueued() {
-    return backlog.holds(lastPoll);
-  }
-
-  /** Sends a poll, unless the last one is still queued. */
-  void poll(String group, long round) {
-    if (!isPollQueued()) {
-      lastPoll = backlog.add();
-      List<Long> ids = overdue(round);
-      ids.add(POLL_IDS + lastPoll);
-      tell(new ClientMessage.Look(group, ids));
-    }
-  }
-
-  void pollAnswered(ClientMessage.View view) {
-    for (long id : view.unknown()) {
-      if (id > POLL_IDS) {
-        backlog.answered(id - POLL_IDS);
-      }
-    }
-  }
-
   /** The ids of the requests that were sent at least an election timeout before this round. */
-  private List<Long> overdue(long round) {
+  List<Long> overdue(long round) {
     List<Long> ids = new ArrayList<>();
     for (Map.Entry<Long, SentRequest> request : sent.entrySet()) {
       if (round - request.getValue().round < POLLS_UNTIL_LOST || ids.size() == MAX_OVERDUE) {
