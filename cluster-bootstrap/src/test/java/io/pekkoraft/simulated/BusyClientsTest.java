@@ -79,6 +79,18 @@ class BusyClientsTest {
     assertEachCountedOnce(answers);
   }
 
+  @Test
+  void longer_rounds_do_not_delay_sending_through_a_follower() {
+    List<DistantGroup> clients = openClients();
+    cluster.elapse(Duration.ofSeconds(1));
+    cluster.cut("d", tallies.leader());
+
+    List<CompletableFuture<Outcome>> answers = addOnce(clients);
+    cluster.await("all answers", Duration.ofSeconds(3), () -> areDone(answers));
+
+    assertEachCountedOnce(answers);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void their_unanswered_polls_do_not_hold_up_a_failover(boolean isKilled) {

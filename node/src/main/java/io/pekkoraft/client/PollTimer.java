@@ -36,8 +36,9 @@ final class PollTimer {
   private static final int TURNS_IN_A_ROUND = 50;
 
   /**
-   * A round with more polls takes correspondingly longer. A thousand clients could otherwise send
-   * so many that they crowd out the requests, and take the delay of the answers for lost members.
+   * After a round with more polls, the clients in use are left out of some rounds. A thousand
+   * clients could otherwise send so many that they crowd out the requests, and take the delay of
+   * the answers for lost members.
    */
   private static final int POLLS_IN_AN_INTERVAL = 300;
 
@@ -82,7 +83,7 @@ final class PollTimer {
     this.longestRestRounds = RemoteClient.sleepsIn(system) ? SLEEP_ROUNDS : IDLE_ROUNDS;
   }
 
-  /** The shortest time from one round to the next. */
+  /** The time from one round to the next. */
   Duration interval() {
     return interval;
   }
@@ -121,12 +122,13 @@ final class PollTimer {
   }
 
   private synchronized void nextRound() {
-    recentPolls = Math.max(0, recentPolls - POLLS_IN_AN_INTERVAL);
-    if (recentPolls > 0) {
-      return;
-    }
     round++;
-    awake.forEach(client -> client.tell.accept(Visit.ROUND));
+    recentPolls = Math.max(0, recentPolls - POLLS_IN_AN_INTERVAL);
+    if (recentPolls == 0) {
+      awake.forEach(client -> client.tell.accept(Visit.ROUND));
+    } else {
+      awake.forEach(client -> client.leftOutRounds++);
+    }
     long restRounds = Math.min(longestRestRounds, (long) IDLE_ROUNDS * resting.size());
     long dueIfVisitedBy = Math.max(round - restRounds, contactChangedInRound);
     int mostTurns = Math.max(TURNS_IN_A_ROUND, resting.size() / longestRestRounds + 1);
@@ -159,6 +161,7 @@ final class PollTimer {
   final class Client {
     private final Consumer<Message> tell;
     private List<String> processes = List.of();
+    private int leftOutRounds;
 
     private Client(Consumer<Message> tell) {
       this.tell = tell;
@@ -168,6 +171,15 @@ final class PollTimer {
     void countPoll() {
       synchronized (PollTimer.this) {
         recentPolls++;
+      }
+    }
+
+    /** Returns in how many rounds the client was awake but not visited, since the last call. */
+    int takeLeftOutRounds() {
+      synchronized (PollTimer.this) {
+        int rounds = leftOutRounds;
+        leftOutRounds = 0;
+        return rounds;
       }
     }
 
@@ -212,6 +224,7 @@ final class PollTimer {
         if (awake.isEmpty() && resting.isEmpty() && stop != null) {
           stop.run();
           stop = null;
+          recentPolls = 0;
         }
       }
     }

@@ -267,7 +267,7 @@ final class RemoteClientActor {
   }
 
   private Behavior<Object> onRound() {
-    long round = group.nextRound();
+    long round = group.nextRound(polls.takeLeftOutRounds());
     sender.forgetDone();
     boolean isIdle = sender.isIdle();
     boolean hasNoLeader = group.routeToLeader() == null;

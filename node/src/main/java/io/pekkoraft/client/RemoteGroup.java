@@ -81,7 +81,12 @@ final class RemoteGroup {
     return round;
   }
 
-  long nextRound() {
+  /**
+   * @param leftOut the rounds since the last one in which this client was not visited; they count
+   *     towards the time without a leader
+   */
+  long nextRound(int leftOut) {
+    leaderSeenInRound -= leftOut;
     return ++round;
   }
 
