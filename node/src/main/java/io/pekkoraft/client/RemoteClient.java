@@ -104,6 +104,11 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
               }
 
               @Override
+              public boolean hasPausedRequests() {
+                return retries.hasPausedRequests();
+              }
+
+              @Override
               public void ended() {
                 leaveTimer.run();
               }
@@ -238,9 +243,11 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   }
 
   private CompletionStage<RaftHealth> health() {
-    return closed
-        ? CompletableFuture.completedFuture(new RaftHealth(false, false, "this client was closed"))
-        : actor.health();
+    if (closed || queue.isClosed()) {
+      String reason = closed ? "this client was closed" : "the actor system has ended";
+      return CompletableFuture.completedFuture(new RaftHealth(false, false, reason));
+    }
+    return actor.health();
   }
 
   @Override

@@ -62,6 +62,9 @@ final class RemoteClientActor {
      */
     void polled(@Nullable String whyNoLeader);
 
+    /** Whether a request is between two attempts, and so neither queued nor sent. */
+    boolean hasPausedRequests();
+
     /** Nothing is sent any more. */
     void ended();
   }
@@ -271,7 +274,8 @@ final class RemoteClientActor {
     sender.forgetDone();
     boolean isIdle = sender.isIdle();
     boolean hasNoLeader = group.routeToLeader() == null;
-    idleRounds = isIdle && queue.isEmpty() ? idleRounds + 1 : 0;
+    boolean awaitsRetry = closing && listener.hasPausedRequests();
+    idleRounds = isIdle && queue.isEmpty() && !awaitsRetry ? idleRounds + 1 : 0;
     boolean isLastRound = idleRounds > IDLE_ROUNDS;
     boolean pollsAll = round % IDLE_ROUNDS == 0 || isLastRound || (hasNoLeader && !isIdle);
     for (RemoteMember contact : group.contacts()) {

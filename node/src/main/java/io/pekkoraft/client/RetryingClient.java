@@ -4,6 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ public final class RetryingClient {
 
   private final ClientScheduler scheduler;
   private final RequestChannel channel;
+  private final AtomicInteger paused = new AtomicInteger();
 
   public RetryingClient(ClientScheduler scheduler, RequestChannel channel) {
     this.scheduler = scheduler;
@@ -57,6 +59,11 @@ public final class RetryingClient {
   CompletionStage<Outcome> retryWhileNotDone(
       Duration timeout, Function<Duration, CompletionStage<Outcome>> attempt) {
     return new Retry<>(ResultType.COMMAND, false, timeout, attempt).start();
+  }
+
+  /** Whether a request waits for its next attempt. The channel does not know such requests. */
+  boolean hasPausedRequests() {
+    return paused.get() > 0;
   }
 
   /** Retries after each failure that may pass, and backs off while the group is overloaded. */
@@ -102,9 +109,16 @@ public final class RetryingClient {
         hasDeadlineTimer = true;
         scheduler.completeAfter(answer, Duration.ofNanos(leftNanos()), this::failureOfAll);
       }
-      if (!scheduler.schedule(pause, this::attempt)) {
+      paused.incrementAndGet();
+      if (!scheduler.schedule(pause, this::resume)) {
+        paused.decrementAndGet();
         giveUp();
       }
+    }
+
+    private void resume() {
+      paused.decrementAndGet();
+      attempt();
     }
   }
 }

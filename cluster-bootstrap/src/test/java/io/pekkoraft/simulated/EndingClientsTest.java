@@ -1,0 +1,90 @@
+package io.pekkoraft.simulated;
+
+import static io.pekkoraft.simulated.Tallies.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.apache.pekko.Done;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What becomes of the requests of a remote client that is closed, or whose actor system ends. */
+@ExtendWith(QuietLog.class)
+class EndingClientsTest {
+  private static final byte[] ADD = Tallies.bytes("add");
+
+  private final Tallies tallies = new Tallies(EndingClientsTest::withSmallAndSlowMembers);
+  private final ApplicationCluster cluster = tallies.cluster;
+
+  /** Such a member takes one request, and asks the senders of further ones to wait a second. */
+  private static ApplicationTestKit withSmallAndSlowMembers(ApplicationTestKit kit) {
+    ApplicationTestKit result = kit;
+    for (String member : Tallies.MEMBERS) {
+      result =
+          result.config(
+              member,
+              "pekko-raft { max-requests = 1, heartbeat-interval = 1 s, election-timeout = 5 s }");
+    }
+    return result;
+  }
+
+  @AfterEach
+  void end() {
+    tallies.close();
+  }
+
+  private void occupyLeaderFor(Duration time) {
+    String leader = tallies.leader();
+    var unused =
+        cluster.on(
+            leader,
+            system -> tallies.member(leader).read(ADD, ReadConsistency.notBefore(1_000_000), time));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_closed_client_goes_on_retrying_after_a_long_pause(boolean hasOwnSession) {
+    DistantGroup client = tallies.client();
+    tallies.in("d", () -> client.whenReady(PATIENCE));
+    occupyLeaderFor(Duration.ofSeconds(10));
+
+    CompletableFuture<Outcome> answer =
+        cluster
+            .on(
+                "d",
+                system ->
+                    hasOwnSession
+                        ? client.session(PATIENCE).propose(ADD, PATIENCE)
+                        : client.propose(ADD, PATIENCE))
+            .toCompletableFuture();
+    cluster.machine("d").run(client::close);
+
+    assertThat(Tallies.count(cluster.await("the answer", PATIENCE, answer))).isEqualTo(1);
+  }
+
+  @Test
+  void a_client_is_never_ready_after_its_actor_system_has_ended() {
+    DistantGroup client = tallies.client();
+    tallies.in("d", () -> client.whenReady(PATIENCE));
+    cluster.terminate("d");
+    cluster.await("the end of d", PATIENCE, () -> !cluster.isRunning("d"));
+
+    CompletableFuture<Done> ready = client.whenReady(Duration.ZERO).toCompletableFuture();
+
+    assertThat(ready)
+        .failsWithin(Duration.ZERO)
+        .withThrowableOfType(ExecutionException.class)
+        .withCauseInstanceOf(IllegalStateException.class);
+  }
+}
