@@ -2,6 +2,7 @@ package io.pekkoraft.cluster.address;
 
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -44,8 +45,9 @@ public final class DiscoveryCandidates implements Candidates {
 
   @Override
   public CompletionStage<Set<String>> look() {
-    return discovery
-        .lookup(lookup, timeout)
+    // An application's own method may throw, which must not stop the actor that asks.
+    return CompletableFuture.completedFuture(lookup)
+        .thenCompose(service -> discovery.lookup(service, timeout))
         .thenApply(
             resolved ->
                 resolved.getAddresses().stream()
