@@ -175,7 +175,8 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
 
   /**
    * Refuses new requests, and ends the client's session once the pending requests are answered.
-   * This method does not block.
+   * Sessions from {@link #session} refuse new commands too, and expire unless you close them. This
+   * method does not block.
    */
   @Override
   public void close() {

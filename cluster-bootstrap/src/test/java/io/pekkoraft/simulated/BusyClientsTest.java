@@ -80,7 +80,7 @@ class BusyClientsTest {
   }
 
   @Test
-  void longer_rounds_do_not_delay_sending_through_a_follower() {
+  void left_out_rounds_do_not_delay_sending_through_a_follower() {
     List<DistantGroup> clients = openClients();
     cluster.elapse(Duration.ofSeconds(1));
     cluster.cut("d", tallies.leader());

@@ -4,12 +4,15 @@ import static io.pekkoraft.simulated.Tallies.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.pekko.Done;
@@ -71,6 +74,34 @@ class EndingClientsTest {
     cluster.machine("d").run(client::close);
 
     assertThat(Tallies.count(cluster.await("the answer", PATIENCE, answer))).isEqualTo(1);
+  }
+
+  @Test
+  void a_closed_client_refuses_the_commands_of_sessions() {
+    DistantGroup client = tallies.client();
+    RaftSession earlier = client.session(PATIENCE);
+    cluster.machine("d").run(client::close);
+
+    for (RaftSession session : List.of(earlier, client.session(PATIENCE))) {
+      assertThat(tallies.in("d", () -> session.propose(ADD, PATIENCE)))
+          .isEqualTo(new Outcome.Rejected("this client was closed"));
+    }
+  }
+
+  @Test
+  void a_closed_client_falls_silent_although_a_session_was_left_open() {
+    DistantGroup client = tallies.client();
+    RaftSession session = client.session(Duration.ofSeconds(3));
+    assertThat(Tallies.count(tallies.in("d", () -> session.propose(ADD, PATIENCE)))).isEqualTo(1);
+    cluster.machine("d").run(client::close);
+    cluster.elapse(PATIENCE);
+
+    cluster
+        .network()
+        .hold(flight -> flight.message() instanceof ClientEnvelope sent && sent.fromClient());
+    cluster.elapse(PATIENCE);
+
+    assertThat(cluster.network().held()).isEmpty();
   }
 
   @Test

@@ -82,6 +82,9 @@ public final class ClientSession implements RaftSession {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    if (client.isClosed()) {
+      return CompletableFuture.completedFuture(RetryingClient.CLOSED);
+    }
     // The caller gets a stage of its own: to cancel the inner one would skip the bookkeeping.
     return scheduler.handOver(propose(command, timeout, ofView).thenApply(outcome -> outcome));
   }
@@ -236,7 +239,7 @@ public final class ClientSession implements RaftSession {
   }
 
   private synchronized void keepAlive() {
-    if (ended || channel.isClosed()) {
+    if (ended || channel.isClosed() || (client.isClosed() && window.isEmpty())) {
       return;
     }
     var unused =

@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  * Tells the remote clients of a process when to poll their members, with one timer and one watch of
  * the transport. Both exist only while there are clients. Thread-safe.
  *
- * <p>A client that is in use is visited in each round, and a resting one once in {@link
- * #IDLE_ROUNDS}. With {@code pekko-raft.sleep.clients}, the resting clients share that one visit,
- * so the more there are, the more rarely each of them polls. When a member's process goes away or
- * returns, all get a turn, because that process may have been replaced.
+ * <p>A client that is in use is visited in each round, unless there were too many polls. A resting
+ * one is visited once in {@link #IDLE_ROUNDS}. With {@code pekko-raft.sleep.clients}, the resting
+ * clients share that one visit, so the more there are, the more rarely each of them polls. When a
+ * member's process goes away or returns, all get a turn, because that process may have been
+ * replaced.
  */
 final class PollTimer {
   /** A client polls members that owe it no answer at most once in so many rounds. */
@@ -36,9 +37,9 @@ final class PollTimer {
   private static final int TURNS_IN_A_ROUND = 50;
 
   /**
-   * After a round with more polls, the clients in use are left out of some rounds. A thousand
-   * clients could otherwise send so many that they crowd out the requests, and take the delay of
-   * the answers for lost members.
+   * After a round with more polls than this, the clients in use are left out of some rounds. A
+   * thousand clients could otherwise send so many that they crowd out the requests, and take the
+   * delay of the answers for lost members.
    */
   private static final int POLLS_IN_AN_INTERVAL = 300;
 

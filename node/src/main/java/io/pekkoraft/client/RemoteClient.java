@@ -56,7 +56,6 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   private final List<ClientSession> sessions = new ArrayList<>();
   private final RaftClient unbound = new Access(true, EpochBinding.NONE);
   private volatile @Nullable String whyNoLeader = "no member has answered yet";
-  private volatile boolean closed;
 
   /**
    * @param candidates Artery addresses of processes that may have members; asked while no leader is
@@ -131,9 +130,8 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
    */
   private <R> CompletionStage<R> admitted(
       ResultType<R> type, Supplier<CompletionStage<R>> request) {
-    if (closed) {
-      return CompletableFuture.completedFuture(
-          type.failed(new Outcome.Rejected("this client was closed")));
+    if (retries.isClosed()) {
+      return CompletableFuture.completedFuture(type.failed(RetryingClient.CLOSED));
     }
     if (waiting.incrementAndGet() > maxRequests || !credits.take()) {
       waiting.decrementAndGet();
@@ -243,8 +241,8 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   }
 
   private CompletionStage<RaftHealth> health() {
-    if (closed || queue.isClosed()) {
-      String reason = closed ? "this client was closed" : "the actor system has ended";
+    if (retries.isClosed() || queue.isClosed()) {
+      String reason = retries.isClosed() ? "this client was closed" : "this client has ended";
       return CompletableFuture.completedFuture(new RaftHealth(false, false, reason));
     }
     return actor.health();
@@ -263,7 +261,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   /** Takes nothing more, and ends its sessions when those that wait have their answers. */
   @Override
   public void close() {
-    closed = true;
+    retries.close();
     synchronized (sessions) {
       sessions.forEach(ClientSession::close);
     }

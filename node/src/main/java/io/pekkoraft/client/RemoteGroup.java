@@ -286,8 +286,8 @@ final class RemoteGroup {
   }
 
   /**
-   * The leader; or, if the client has not reached it for two election timeouts, a member that knows
-   * the leader and can forward to it. Null if there is neither.
+   * The leader; or, if the client has not reached it for about two election timeouts, a member that
+   * knows the leader and can forward to it. Null if there is neither.
    */
   @Nullable RemoteMember routeToLeader() {
     RemoteMember direct = contacts.get(leader);

@@ -19,9 +19,12 @@ public final class RetryingClient {
   /** The pause doubles with each refusal, this often: a refusal may cost an entry of the log. */
   private static final int MOST_DOUBLINGS = 3;
 
+  static final Outcome CLOSED = new Outcome.Rejected("this client was closed");
+
   private final ClientScheduler scheduler;
   private final RequestChannel channel;
   private final AtomicInteger paused = new AtomicInteger();
+  private volatile boolean closed;
 
   public RetryingClient(ClientScheduler scheduler, RequestChannel channel) {
     this.scheduler = scheduler;
@@ -59,6 +62,18 @@ public final class RetryingClient {
   CompletionStage<Outcome> retryWhileNotDone(
       Duration timeout, Function<Duration, CompletionStage<Outcome>> attempt) {
     return new Retry<>(ResultType.COMMAND, false, timeout, attempt).start();
+  }
+
+  /**
+   * Makes the application's sessions refuse new commands. Pending requests go on. Sessions that are
+   * still open are left to expire, because their owners may rely on the time to live.
+   */
+  void close() {
+    closed = true;
+  }
+
+  boolean isClosed() {
+    return closed;
   }
 
   /** Whether a request waits for its next attempt. The channel does not know such requests. */
