@@ -175,8 +175,8 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
 
   /**
    * Refuses new requests, and ends the client's session once the pending requests are answered.
-   * Sessions from {@link #session} refuse new commands too, and expire unless you close them. This
-   * method does not block.
+   * Close the sessions from {@link #session} first: otherwise they answer new commands with {@code
+   * NoLeader}, and expire. This method does not block.
    */
   @Override
   public void close() {

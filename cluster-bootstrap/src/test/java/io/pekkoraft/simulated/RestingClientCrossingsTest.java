@@ -196,10 +196,7 @@ class RestingClientCrossingsTest {
   void a_lock_is_kept_while_another_client_uses_up_the_credits(int readsOfOther) {
     try (ApplicationCluster cluster = kit(4, Structures::new).start()) {
       DistantGroup client = client(cluster, "d");
-      RaftStructures structures =
-          cluster.on("d", system -> RaftStructures.of(system, client, Duration.ofSeconds(3)));
-      RaftHolding holding =
-          in(cluster, "d", () -> structures.lock("lock").acquire(PATIENCE)).answer();
+      RaftHolding holding = acquire(cluster, client);
 
       startWaitingReads(cluster, client(cluster, "d"), readsOfOther);
       startWaitingReads(cluster, client, 6);
@@ -207,6 +204,26 @@ class RestingClientCrossingsTest {
 
       assertThat(holding.isHeld()).as("the lock is held").isTrue();
     }
+  }
+
+  @Test
+  void a_lock_passes_on_after_its_holders_client_was_closed_and_is_never_held_twice() {
+    try (ApplicationCluster cluster = kit(4, Structures::new).start()) {
+      DistantGroup closed = client(cluster, "d");
+      RaftHolding first = acquire(cluster, closed);
+
+      cluster.machine("d").run(closed::close);
+      RaftHolding second = acquire(cluster, client(cluster, "d"));
+
+      assertThat(cluster.<List<Boolean>>on("d", system -> List.of(first.isHeld(), second.isHeld())))
+          .containsExactly(false, true);
+    }
+  }
+
+  private static RaftHolding acquire(ApplicationCluster cluster, DistantGroup client) {
+    RaftStructures structures =
+        cluster.on("d", system -> RaftStructures.of(system, client, Duration.ofSeconds(3)));
+    return in(cluster, "d", () -> structures.lock("lock").acquire(PATIENCE)).answer();
   }
 
   private static void startWaitingReads(ApplicationCluster cluster, DistantGroup by, int count) {

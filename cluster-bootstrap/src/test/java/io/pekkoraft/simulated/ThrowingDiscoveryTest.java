@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.discovery.Discovery;
 import org.apache.pekko.discovery.Lookup;
@@ -46,11 +47,14 @@ class ThrowingDiscoveryTest {
   }
 
   @Test
-  void a_remote_client_looks_again() {
+  void a_remote_client_says_why_and_looks_again() {
     try (Tallies tallies = new Tallies(kit -> kit.config("d", CONFIG))) {
       DistantGroup client = tallies.cluster.on("d", system -> DistantGroup.find(system, "tally"));
 
       byte[] add = Tallies.bytes("add");
+      assertThat(tallies.in("d", () -> client.propose(add, Duration.ofMillis(500))))
+          .asString()
+          .contains("NoLeader", "the registry is down");
       assertThat(Tallies.count(tallies.in("d", () -> client.propose(add, PATIENCE)))).isEqualTo(1);
     }
   }

@@ -16,7 +16,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * }</pre>
  *
  * <p>The group ends a session when it has not heard from it for its time to live. The session sends
- * heartbeats automatically, so it stays open while the process runs and can reach the group. A
+ * heartbeats automatically, so it stays open while its client is open and can reach the group. A
  * session also ends with its {@linkplain RaftClient#epoch epoch}, and when the member that opened
  * it has to rejoin as a new member. A session that has ended never continues under another id.
  */

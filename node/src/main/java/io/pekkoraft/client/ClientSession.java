@@ -83,7 +83,8 @@ public final class ClientSession implements RaftSession {
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
     if (client.isClosed()) {
-      return CompletableFuture.completedFuture(RetryingClient.CLOSED);
+      // Rejected would tell the caller to open another session, which is refused too.
+      return CompletableFuture.completedFuture(new Outcome.NoLeader("this client was closed"));
     }
     // The caller gets a stage of its own: to cancel the inner one would skip the bookkeeping.
     return scheduler.handOver(propose(command, timeout, ofView).thenApply(outcome -> outcome));

@@ -131,7 +131,8 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   private <R> CompletionStage<R> admitted(
       ResultType<R> type, Supplier<CompletionStage<R>> request) {
     if (retries.isClosed()) {
-      return CompletableFuture.completedFuture(type.failed(RetryingClient.CLOSED));
+      return CompletableFuture.completedFuture(
+          type.failed(new Outcome.Rejected("this client was closed")));
     }
     if (waiting.incrementAndGet() > maxRequests || !credits.take()) {
       waiting.decrementAndGet();

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -87,6 +88,8 @@ final class RemoteClientActor {
   private record GetHealth(CompletableFuture<RaftHealth> answer) {}
 
   private record Discovered(Set<String> processes) {}
+
+  private record LookupFailed(Throwable cause) {}
 
   private final ActorRef<Object> self;
   private final Clients clients;
@@ -187,6 +190,7 @@ final class RemoteClientActor {
         .onMessageEquals(PollTimer.Visit.REFRESH, this::onRefresh)
         .onMessageEquals(Signal.RESUME, this::onResume)
         .onMessage(Discovered.class, this::onDiscovered)
+        .onMessage(LookupFailed.class, this::onLookupFailed)
         .onMessage(PollTimer.ConnectionClosed.class, this::onConnectionClosed)
         .onMessage(GetHealth.class, this::onGetHealth)
         .onMessageEquals(Signal.CLOSE, this::onClose)
@@ -259,13 +263,21 @@ final class RemoteClientActor {
                   if (failure == null) {
                     self.tell(new Discovered(processes));
                   } else {
-                    LOG.debug("{}: no members are found: {}", group.name(), failure.toString());
+                    self.tell(new LookupFailed(failure));
                   }
                 });
   }
 
   private Behavior<Object> onDiscovered(Discovered discovered) {
     group.discovered(discovered.processes());
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> onLookupFailed(LookupFailed failed) {
+    Throwable cause = failed.cause();
+    String why = String.valueOf(cause instanceof CompletionException ? cause.getCause() : cause);
+    LOG.debug("{}: no members are found: {}", group.name(), why);
+    group.lookupFailed(why);
     return Behaviors.same();
   }
 

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RemoteGroup {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteGroup.class);
+  private static final String NO_ADDRESS = "no member's address is known";
 
   private final String name;
   private final String ownProcess;
@@ -31,6 +32,7 @@ final class RemoteGroup {
   private final Map<String, RemoteMember> contacts = new TreeMap<>();
 
   private Set<String> discovered = Set.of();
+  private String whyNoContacts = NO_ADDRESS;
   private List<String> members = List.of();
   private long membersTerm;
   private long membersIndex;
@@ -123,6 +125,7 @@ final class RemoteGroup {
 
   /** The application's discovery has named these processes. */
   void discovered(Set<String> processes) {
+    whyNoContacts = NO_ADDRESS;
     discovered = processes;
     processes.stream()
         .sorted() // the same in each run of a simulation
@@ -343,13 +346,17 @@ final class RemoteGroup {
         .toList();
   }
 
+  void lookupFailed(String why) {
+    whyNoContacts = NO_ADDRESS + ", because the lookup has failed: " + why;
+  }
+
   /** Why there is no route to a leader. */
   String whyNoLeader() {
     return "no leader of the group '%s' is found: %s"
         .formatted(
             name,
             contacts.isEmpty()
-                ? "no member's address is known"
+                ? whyNoContacts
                 : contacts.values().stream()
                     .limit(5)
                     .map(contact -> contact.process + ": " + contact.trouble)

@@ -19,8 +19,6 @@ public final class RetryingClient {
   /** The pause doubles with each refusal, this often: a refusal may cost an entry of the log. */
   private static final int MOST_DOUBLINGS = 3;
 
-  static final Outcome CLOSED = new Outcome.Rejected("this client was closed");
-
   private final ClientScheduler scheduler;
   private final RequestChannel channel;
   private final AtomicInteger paused = new AtomicInteger();

@@ -45,7 +45,7 @@ public final class DiscoveryCandidates implements Candidates {
 
   @Override
   public CompletionStage<Set<String>> look() {
-    // An application's own method may throw, which must not stop the actor that asks.
+    // A discovery method may throw, which must not stop the actor that asks.
     return CompletableFuture.completedFuture(lookup)
         .thenCompose(service -> discovery.lookup(service, timeout))
         .thenApply(
