@@ -74,6 +74,22 @@ class EndingClientsTest {
     cluster.machine("d").run(client::close);
 
     assertThat(Tallies.count(cluster.await("the answer", PATIENCE, answer))).isEqualTo(1);
+    assertClientFallsSilent();
+  }
+
+  /** The command is tried after 0, 1, 3 and 7 s, which is later than the session would end. */
+  @Test
+  void a_closed_client_keeps_a_session_alive_while_its_command_is_pending() {
+    DistantGroup client = tallies.client();
+    RaftSession session = client.session(Duration.ofSeconds(6));
+    assertThat(Tallies.count(tallies.in("d", () -> session.propose(ADD, PATIENCE)))).isEqualTo(1);
+    occupyLeaderFor(Duration.ofSeconds(4));
+
+    CompletableFuture<Outcome> answer =
+        cluster.on("d", system -> session.propose(ADD, PATIENCE)).toCompletableFuture();
+    cluster.machine("d").run(client::close);
+
+    assertThat(Tallies.count(cluster.await("the answer", PATIENCE, answer))).isEqualTo(2);
   }
 
   @Test
@@ -94,6 +110,11 @@ class EndingClientsTest {
     RaftSession session = client.session(Duration.ofSeconds(3));
     assertThat(Tallies.count(tallies.in("d", () -> session.propose(ADD, PATIENCE)))).isEqualTo(1);
     cluster.machine("d").run(client::close);
+
+    assertClientFallsSilent();
+  }
+
+  private void assertClientFallsSilent() {
     cluster.elapse(PATIENCE);
 
     cluster
