@@ -50,6 +50,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The public address of the Git repository. bin/release sets it for the published POMs. -->
     <repository.url/>
+    <!-- The directory of this file, for modules at any depth. -->
+    <checkout>${maven.multiModuleProjectDirectory}</checkout>
 
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.0</pekko.version>
@@ -70,6 +72,7 @@
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.13.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <archunit.version>1.4.2</archunit.version>
 
     <!-- 2.42.0 is the newest ErrorProne that runs on JDK 17. -->
@@ -284,6 +287,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>${awaitility.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId>
       <scope>test</scope>
@@ -301,7 +310,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>${project.basedir}/..</directory>
+        <directory>${checkout}</directory>
         <includes>
           <include>LICENSE</include>
         </includes>
@@ -337,41 +346,8 @@
               <arg>-Xlint:all,-processing,-classfile</arg>
               <!-- Javadoc that exists must be well formed and its links must resolve. -->
               <arg>-Xdoclint:all,-missing</arg>
-              <!-- ErrorProne needs whole compilation units, and all errors at once. -->
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne ${errorprone.options}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.test.options}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -427,7 +403,7 @@
           <configuration>
             <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
             <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
-            <settingsFile>${project.basedir}/../testkit/src/it/settings.xml</settingsFile>
+            <settingsFile>${checkout}/testkit/src/it/settings.xml</settingsFile>
             <skipInstallation>${skipTests}</skipInstallation>
             <skipInvocation>${skipTests}</skipInvocation>
             <streamLogsOnFailures>true</streamLogsOnFailures>
@@ -458,8 +434,8 @@
                 <goal>install-file</goal>
               </goals>
               <configuration>
-                <file>${project.basedir}/../cluster-bootstrap/src/poms/bom/pom.xml</file>
-                <pomFile>${project.basedir}/../cluster-bootstrap/src/poms/bom/pom.xml</pomFile>
+                <file>${checkout}/cluster-bootstrap/src/poms/bom/pom.xml</file>
+                <pomFile>${checkout}/cluster-bootstrap/src/poms/bom/pom.xml</pomFile>
                 <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
               </configuration>
             </execution>
@@ -470,8 +446,8 @@
                 <goal>install-file</goal>
               </goals>
               <configuration>
-                <file>${project.basedir}/../cluster-bootstrap/src/poms/journal/pom.xml</file>
-                <pomFile>${project.basedir}/../cluster-bootstrap/src/poms/journal/pom.xml</pomFile>
+                <file>${checkout}/cluster-bootstrap/src/poms/journal/pom.xml</file>
+                <pomFile>${checkout}/cluster-bootstrap/src/poms/journal/pom.xml</pomFile>
                 <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
               </configuration>
             </execution>
@@ -482,8 +458,8 @@
                 <goal>install-file</goal>
               </goals>
               <configuration>
-                <file>${project.basedir}/../cluster-bootstrap/src/poms/pom.xml</file>
-                <pomFile>${project.basedir}/../cluster-bootstrap/src/poms/pom.xml</pomFile>
+                <file>${checkout}/cluster-bootstrap/src/poms/pom.xml</file>
+                <pomFile>${checkout}/cluster-bootstrap/src/poms/pom.xml</pomFile>
                 <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
               </configuration>
             </execution>
@@ -556,68 +532,6 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- What users have been offered stays: see CONTRIBUTING.md, "What users rely on". -->
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <version>0.27.0</version>
-        <configuration>
-          <newVersion>
-            <file>
-              <path>${project.build.directory}/${project.build.finalName}.jar</path>
-            </file>
-          </newVersion>
-          <parameter>
-            <onlyModified>true</onlyModified>
-            <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-            <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-            <skipXmlReport>true</skipXmlReport>
-            <skipHtmlReport>true</skipHtmlReport>
-            <excludes>
-              <!-- A new element of an annotation breaks nothing if it has a default, but japicmp takes it for an abstract method. -->
-              <exclude>io.pekkoraft.testkit.junit.RaftTest#replicated()</exclude>
-            </excludes>
-            <overrideCompatibilityChangeParameters>
-              <!-- Said of every new class below a new interface. What is added to an offered interface is said of that one. -->
-              <overrideCompatibilityChangeParameter>
-                <compatibilityChange>METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE</compatibilityChange>
-                <binaryCompatible>true</binaryCompatible>
-                <sourceCompatible>true</sourceCompatible>
-              </overrideCompatibilityChangeParameter>
-            </overrideCompatibilityChangeParameters>
-          </parameter>
-        </configuration>
-        <executions>
-          <execution>
-            <id>de3b604</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/../cluster-bootstrap/src/test/compatibility/${project.artifactId}.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>f2333219</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/../cluster-bootstrap/src/test/compatibility/f2333219/${project.artifactId}.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.0.0</version>
@@ -647,15 +561,6 @@
             </format>
           </formats>
         </configuration>
-        <executions>
-          <execution>
-            <!-- At verify, so that the inner loop of compile and test is not held up by layout. -->
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -733,7 +638,7 @@
             <version>3.12.0</version>
             <configuration>
               <sourcepath>${project.build.directory}/documented</sourcepath>
-              <overview>${project.basedir}/../cluster-bootstrap/src/main/javadoc/overview.html</overview>
+              <overview>${checkout}/cluster-bootstrap/src/main/javadoc/overview.html</overview>
               <doclint>all,-missing</doclint>
               <!-- The names of our modules are for class paths: pages have the addresses that readers know. -->
               <legacyMode>true</legacyMode>
@@ -801,7 +706,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Whoever leaves out the tests wants the jars, soon: what checks the code is left out too. -->
+      <!-- A build without tests also leaves out the projects in src/it. -->
       <id>jars-alone</id>
       <activation>
         <property>
@@ -810,11 +715,159 @@
         </property>
       </activation>
       <properties>
-        <errorprone.options>-XepDisableAllChecks</errorprone.options>
-        <japicmp.skip>true</japicmp.skip>
         <skipTests>true</skipTests>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- The linter, and the checks of nulls, formatting and compatibility, without tests: mvn -Plint verify -->
+      <id>lint</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- The linter is part of the compiler, which would skip classes that are up to date. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compile-again</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <!-- ErrorProne needs whole compilation units, and all errors at once. -->
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${errorprone.options}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.test.options}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- What users have been offered stays: see CONTRIBUTING.md, "What users rely on". -->
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.27.0</version>
+            <configuration>
+              <newVersion>
+                <file>
+                  <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                </file>
+              </newVersion>
+              <parameter>
+                <onlyModified>true</onlyModified>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <skipXmlReport>true</skipXmlReport>
+                <skipHtmlReport>true</skipHtmlReport>
+                <excludes>
+                  <!-- A new element of an annotation breaks nothing if it has a default, but japicmp takes it for an abstract method. -->
+                  <exclude>io.pekkoraft.testkit.junit.RaftTest#replicated()</exclude>
+                </excludes>
+                <overrideCompatibilityChangeParameters>
+                  <!-- Said of every new class below a new interface. What is added to an offered interface is said of that one. -->
+                  <overrideCompatibilityChangeParameter>
+                    <compatibilityChange>METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE</compatibilityChange>
+                    <binaryCompatible>true</binaryCompatible>
+                    <sourceCompatible>true</sourceCompatible>
+                  </overrideCompatibilityChangeParameter>
+                </overrideCompatibilityChangeParameters>
+              </parameter>
+            </configuration>
+            <executions>
+              <execution>
+                <id>de3b604</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${checkout}/cluster-bootstrap/src/test/compatibility/${project.artifactId}.jar</path>
+                    </file>
+                  </oldVersion>
+                </configuration>
+              </execution>
+              <execution>
+                <id>f2333219</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${checkout}/cluster-bootstrap/src/test/compatibility/f2333219/${project.artifactId}.jar</path>
+                    </file>
+                  </oldVersion>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- The second tier, which .ci/run runs after mvn verify: sweeps, mutants and slow tests. -->
@@ -823,8 +876,6 @@
         <test.groups>sweep,slow</test.groups>
         <test.compiler/>
         <test.excludedGroups>extended</test.excludedGroups>
-        <japicmp.skip>true</japicmp.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <profile>
@@ -836,8 +887,6 @@
         <test.forks>1</test.forks>
         <test.compiler/>
         <test.excludedGroups/>
-        <japicmp.skip>true</japicmp.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <profile>
@@ -847,8 +896,6 @@
         <test.groups>sweep,slow,extended</test.groups>
         <test.compiler/>
         <test.excludedGroups>mutants</test.excludedGroups>
-        <japicmp.skip>true</japicmp.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <profile>
@@ -858,8 +905,6 @@
         <test.groups>mutants</test.groups>
         <test.compiler/>
         <test.excludedGroups/>
-        <japicmp.skip>true</japicmp.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <profile>
