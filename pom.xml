@@ -825,7 +825,7 @@
             </configuration>
             <executions>
               <execution>
-                <id>de3b604</id>
+                <id>0.1.0</id>
                 <phase>verify</phase>
                 <goals>
                   <goal>cmp</goal>
@@ -833,13 +833,13 @@
                 <configuration>
                   <oldVersion>
                     <file>
-                      <path>${checkout}/cluster-bootstrap/src/test/compatibility/${project.artifactId}.jar</path>
+                      <path>${checkout}/cluster-bootstrap/src/test/compatibility/0.1.0/${project.artifactId}.jar</path>
                     </file>
                   </oldVersion>
                 </configuration>
               </execution>
               <execution>
-                <id>f2333219</id>
+                <id>0.2.0</id>
                 <phase>verify</phase>
                 <goals>
                   <goal>cmp</goal>
@@ -847,7 +847,21 @@
                 <configuration>
                   <oldVersion>
                     <file>
-                      <path>${checkout}/cluster-bootstrap/src/test/compatibility/f2333219/${project.artifactId}.jar</path>
+                      <path>${checkout}/cluster-bootstrap/src/test/compatibility/0.2.0/${project.artifactId}.jar</path>
+                    </file>
+                  </oldVersion>
+                </configuration>
+              </execution>
+              <execution>
+                <id>0.3.0</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${checkout}/cluster-bootstrap/src/test/compatibility/0.3.0/${project.artifactId}.jar</path>
                     </file>
                   </oldVersion>
                 </configuration>

@@ -35,10 +35,10 @@ import org.objectweb.asm.tree.MethodNode;
  * run:
  *
  * <pre>{@code
- * java -cp 'asm/*' Baseline.java RELEASE COMMIT
+ * java -cp 'asm/*' Baseline.java RELEASE VERSION
  * }</pre>
  *
- * <p>The older baselines of {@code de3b604} have the types that {@code offered-types.txt} lists.
+ * <p>The older baselines of 0.1.0 have the types that {@code offered-types.txt} lists.
  */
 final class Baseline {
   private static final List<String> MODULES =

@@ -30,8 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -40,51 +38,28 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotOffer;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Data directories of three nodes that were written by earlier releases, and crashed, are opened by
  * the present code: {@code src/test/compatibility/StoredData.java} has made them, and says what is
  * in them.
  */
-public class StoredDataTest {
-  private static final Path STORED = Path.of("src", "test", "compatibility");
-  private static final String FIRST = "de3b604.zip";
-  private static final String SECOND = "f2333219/nodes.zip";
+class StoredDataTest {
   private static final List<String> IDS = List.of("a", "b", "c");
 
   @TempDir Path temp;
-
-  public static void unpack(Path into) throws IOException {
-    unpack(FIRST, into);
-  }
-
-  static void unpack(String archive, Path into) throws IOException {
-    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(STORED.resolve(archive)))) {
-      for (@Nullable ZipEntry entry = zip.getNextEntry();
-          entry != null;
-          entry = zip.getNextEntry()) {
-        Path file = into.resolve(entry.getName());
-        if (entry.isDirectory()) {
-          Files.createDirectories(file);
-        } else {
-          Files.copy(zip, file);
-        }
-      }
-    }
-  }
 
   /**
    * Terms, votes, members, and the hash of all entries up to each: line by line, as it was said.
    */
   @ParameterizedTest
-  @ValueSource(strings = {FIRST, SECOND})
-  void every_event_and_snapshot_is_read_as_by_the_release(String archive) throws IOException {
-    unpack(archive, temp);
+  @EnumSource(names = {"V0_1_0", "V0_2_0"})
+  void every_event_and_snapshot_is_read_as_by_the_release(Release release) throws IOException {
+    release.unpack("nodes.zip", temp);
     for (String id : IDS) {
       ByteArrayOutputStream said = new ByteArrayOutputStream();
       LogTool.run(
@@ -107,9 +82,9 @@ public class StoredDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {FIRST, SECOND})
-  void an_application_that_is_rebuilt_goes_on_where_it_was(String archive) throws Exception {
-    unpack(archive, temp);
+  @EnumSource(names = {"V0_1_0", "V0_2_0"})
+  void an_application_that_is_rebuilt_goes_on_where_it_was(Release release) throws Exception {
+    release.unpack("nodes.zip", temp);
     Map<String, KeyValueStore> keys = new TreeMap<>();
     Map<String, KeyValueStore> stock = new TreeMap<>();
     AtomicLong token = new AtomicLong();
@@ -151,7 +126,7 @@ public class StoredDataTest {
   /** The application's own persistent actor is there, too. */
   @Test
   void the_last_member_recovers_its_groups() throws Exception {
-    unpack(temp);
+    Release.V0_1_0.unpack("nodes.zip", temp);
     try (LostMajority lost = LostMajorityTest.look(temp.resolve("a"))) {
       lost.recoverInPlace(new Random(1)::nextLong);
     }
@@ -172,7 +147,7 @@ public class StoredDataTest {
 
   @Test
   void the_members_of_its_groups_change() throws Exception {
-    unpack(temp);
+    Release.V0_1_0.unpack("nodes.zip", temp);
     String settings = "pekko-raft.node.cluster = stored\n";
     try (Systems systems = new Systems(temp, "a", "b", "c", "d")) {
       List<RaftGroup> groups = new ArrayList<>();

@@ -51,7 +51,7 @@ class StoredGroupsTest {
 
   @BeforeEach
   void unpack() throws IOException {
-    StoredDataTest.unpack("f2333219/groups.zip", temp);
+    Release.V0_2_0.unpack("groups.zip", temp);
   }
 
   @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Release f2333219 has left these data directories stuck at a command which Jackson cannot read.
+ * Release 0.2.0 has left these data directories stuck at a command which Jackson cannot read.
  * {@code src/test/compatibility/StuckGroup.java} made them.
  */
 @Tag("slow")
@@ -30,7 +30,7 @@ class StuckGroupTest {
   @Test
   void after_the_upgrade_every_member_has_the_earlier_writes_and_takes_new_ones(@TempDir Path temp)
       throws IOException {
-    StoredDataTest.unpack("f2333219/stuck.zip", temp);
+    Release.V0_2_0.unpack("stuck.zip", temp);
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       var members = Stream.of("a", "b", "c").map(id -> start(systems, id)).toList();
 

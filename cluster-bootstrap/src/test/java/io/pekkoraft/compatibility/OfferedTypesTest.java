@@ -2,6 +2,7 @@ package io.pekkoraft.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cluster.Release;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A {@code switch} of a user names all constants of an enum, all types that a sealed one permits,
@@ -27,8 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * compares everything else of these types, takes additions for harmless.
  */
 class OfferedTypesTest {
-  private static final Path BASELINES = Path.of("src", "test", "compatibility");
-
   /** Types of the protocol and of its recordings. Tests name single cases, and never all. */
   private static final Set<String> MAY_GROW =
       Set.of(
@@ -56,11 +55,10 @@ class OfferedTypesTest {
           "io.pekkoraft.rules.AutopilotSettings", List.of("boolean demoteExtraVoters"),
           "io.pekkoraft.structures.RaftMap$Entries", List.of("long epoch"));
 
-  /** The baselines of de3b604 are in the directory itself. */
   @ParameterizedTest
-  @ValueSource(strings = {".", "f2333219"})
-  void sealed_types_and_enums_have_the_cases_of_the_release(String release) throws Exception {
-    List<Path> jars = jars(BASELINES.resolve(release));
+  @EnumSource
+  void sealed_types_and_enums_have_the_cases_of_the_release(Release release) throws Exception {
+    List<Path> jars = jars(release.baselines());
     TreeMap<String, List<String>> before = new TreeMap<>();
     TreeMap<String, List<String>> now = new TreeMap<>();
     try (URLClassLoader baselines = loader(jars)) {
@@ -79,8 +77,8 @@ class OfferedTypesTest {
   /** A record cannot match both releases where they differ, so the newer one counts. */
   @Test
   void records_have_the_components_of_the_newest_release_that_has_them() throws Exception {
-    List<Path> jars = jars(BASELINES.resolve("f2333219"));
-    jars.addAll(jars(BASELINES));
+    List<Path> jars = jars(Release.V0_2_0.baselines());
+    jars.addAll(jars(Release.V0_1_0.baselines()));
     List<String> records = new ArrayList<>();
     try (URLClassLoader baselines = loader(jars)) {
       for (String name : names(jars)) {

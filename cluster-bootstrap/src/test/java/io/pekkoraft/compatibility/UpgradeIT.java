@@ -99,7 +99,7 @@ class UpgradeIT {
   @BeforeAll
   static void buildPreviousRelease(@TempDir Path built) throws Exception {
     release = built.toString();
-    previous = Release.build(PREVIOUS, built);
+    previous = ReleaseBuild.build(PREVIOUS, built);
   }
 
   @AfterEach

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftRequestException;
+import io.pekkoraft.cluster.Release;
 import io.pekkoraft.cluster.address.Introduction;
 import io.pekkoraft.cluster.address.IntroductionSerializer;
 import io.pekkoraft.cluster.formation.FormationExamples;
@@ -29,10 +30,8 @@ import io.pekkoraft.transport.ListenAddressSerializer;
 import io.pekkoraft.transport.artery.PartSerializer;
 import java.io.IOException;
 import java.io.NotSerializableException;
-import java.lang.module.ModuleDescriptor.Version;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +40,6 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -49,18 +47,18 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Processes of two versions understand each other. {@code src/test/compatibility/wire-VERSION.txt}
- * has an example of all that they say, as the version under development writes it; {@code
- * -Draft.wire.record=VERSION} writes it. A release has a copy, {@code COMMIT/wire.txt}, that never
- * changes. What may change is in {@code docs/format.md}.
+ * Processes of two versions understand each other. {@code src/test/compatibility/wire.txt} has an
+ * example of all that they say, as the version under development writes it; {@code
+ * -Draft.wire.record=true} writes it. Each release has a copy that never changes. What may change
+ * is in {@code docs/format.md}.
  */
 class WireTest {
-  private static final Path FILES = Path.of("src", "test", "compatibility");
-  private static final List<String> RELEASES = List.of("f2333219");
-  private static final String PREFIX = "wire-";
-  private static final String SUFFIX = ".txt";
+  private static final String FILE = "wire.txt";
+  private static final Path RECORDED = Release.newest().baselines().resolveSibling(FILE);
   private static final HexFormat HEX = HexFormat.of();
 
   /** Reads what was said, and writes it as today. The first word of an example is one of these. */
@@ -110,37 +108,37 @@ class WireTest {
 
   @Test
   void what_is_said_today_is_recorded() throws IOException {
-    String recorded = System.getProperty("raft.wire.record");
-    if (recorded != null) {
+    if (Boolean.getBoolean("raft.wire.record")) {
       List<String> lines = new ArrayList<>();
       examples().forEach((example, said) -> lines.add(example + " = " + HEX.formatHex(said)));
-      Files.write(FILES.resolve(PREFIX + recorded + SUFFIX), lines);
+      Files.write(RECORDED, lines);
     }
-    Version newest = versions().lastKey();
 
     Map<String, String> today = new TreeMap<>();
     examples().forEach((example, said) -> today.put(example, HEX.formatHex(said)));
     assertThat(today)
-        .as("-Draft.wire.record=%s records it; first read 'Side by side' in docs/format.md", newest)
-        .isEqualTo(versions().get(newest));
+        .as("-Draft.wire.record=true records it; first read 'Side by side' in docs/format.md")
+        .isEqualTo(read(RECORDED));
   }
 
   /** What has come since stands behind it. */
-  @Test
-  void what_any_release_says_is_read() throws IOException {
-    List<Map<String, String>> all = new ArrayList<>(versions().values());
-    for (String release : RELEASES) {
-      all.add(read(FILES.resolve(release).resolve("wire.txt")));
-    }
-    for (Map<String, String> release : all) {
-      release.forEach(
-          (example, said) -> {
-            byte[] today = again(example, HEX.parseHex(said));
-            assertThat(HEX.formatHex(today).substring(2 * bodyAt(example)))
-                .as(example)
-                .startsWith(said.substring(2 * bodyAt(example)));
-          });
-    }
+  @ParameterizedTest
+  @MethodSource("releases")
+  void what_a_release_says_is_read(Release release) throws IOException {
+    Map<String, String> examples = read(release.baselines().resolve(FILE));
+    assertThat(examples).hasSizeGreaterThan(50);
+    examples.forEach(
+        (example, said) -> {
+          byte[] today = again(example, HEX.parseHex(said));
+          assertThat(HEX.formatHex(today).substring(2 * bodyAt(example)))
+              .as(example)
+              .startsWith(said.substring(2 * bodyAt(example)));
+        });
+  }
+
+  /** Members of 0.1.0 talk to no later version. */
+  static List<Release> releases() {
+    return Release.since(Release.V0_2_0);
   }
 
   @Test
@@ -234,19 +232,7 @@ class WireTest {
     return all;
   }
 
-  /** For each version its examples, in hexadecimal. */
-  private static NavigableMap<Version, Map<String, String>> versions() throws IOException {
-    TreeMap<Version, Map<String, String>> versions = new TreeMap<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(FILES, PREFIX + "*" + SUFFIX)) {
-      for (Path file : files) {
-        String name = file.getFileName().toString();
-        String version = name.substring(PREFIX.length(), name.length() - SUFFIX.length());
-        versions.put(Version.parse(version), read(file));
-      }
-    }
-    return versions;
-  }
-
+  /** Returns the examples of a file, in hexadecimal. */
   private static Map<String, String> read(Path file) throws IOException {
     Map<String, String> examples = new TreeMap<>();
     for (String line : Files.readAllLines(file)) {

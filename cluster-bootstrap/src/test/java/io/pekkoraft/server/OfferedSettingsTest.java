@@ -10,6 +10,7 @@ import io.pekkoraft.bootstrap.Main;
 import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.bootstrap.local.RecoverTool;
 import io.pekkoraft.bootstrap.local.RestoreTool;
+import io.pekkoraft.cluster.Release;
 import io.pekkoraft.persistence.tool.LogTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,11 +42,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes.
  */
 class OfferedSettingsTest {
-  private static final Path ROOT = Path.of("..");
-  private static final Config FIRST = read("offered-settings.conf");
+  private static final Path ROOT = Release.checkout();
+  private static final Config FIRST = read(Release.V0_1_0);
 
   /** Has all variables and arguments of the first release too. */
-  private static final Config OFFERED = read("f2333219/offered-settings.conf");
+  private static final Config OFFERED = read(Release.V0_2_0);
 
   /** Defaults of the first release that did harm. Each key is still there. */
   private static final Set<String> CORRECTED =
@@ -57,8 +58,8 @@ class OfferedSettingsTest {
 
   @TempDir Path temporary;
 
-  private static Config read(String file) {
-    return ConfigFactory.parseFile(Path.of("src/test/compatibility", file).toFile());
+  private static Config read(Release release) {
+    return ConfigFactory.parseFile(release.baselines().resolve("offered-settings.conf").toFile());
   }
 
   @Test

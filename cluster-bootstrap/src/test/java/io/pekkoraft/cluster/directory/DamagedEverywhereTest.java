@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.Damage;
 import io.pekkoraft.cluster.LostMajority;
-import io.pekkoraft.cluster.StoredDataTest;
+import io.pekkoraft.cluster.Release;
 import io.pekkoraft.cluster.address.Incarnation;
 import io.pekkoraft.cluster.recovery.Survivor;
 import io.pekkoraft.log.JournalEvent;
@@ -203,7 +203,7 @@ public class DamagedEverywhereTest {
       })
   void a_lost_descriptor_takes_neither_the_log_nor_the_snapshot_with_it(String damage)
       throws IOException {
-    StoredDataTest.unpack(directory);
+    Release.V0_1_0.unpack("nodes.zip", directory);
     Map<String, String> sound = ends(directory.resolve("a"), 0);
     damage(damage);
     goesOnWith(sound);
@@ -212,7 +212,7 @@ public class DamagedEverywhereTest {
   @ParameterizedTest
   @ValueSource(strings = {"identity: a", "descriptor of kv: a"})
   void the_last_snapshot_counts_although_its_log_is_gone(String more) throws IOException {
-    StoredDataTest.unpack(directory);
+    Release.V0_1_0.unpack("nodes.zip", directory);
     Map<String, String> sound = ends(directory.resolve("a"), 0);
     damage("snapshot of kv: b c; " + more);
     try (Stream<Path> files = Files.list(directory.resolve("a/journal"))) {
@@ -223,7 +223,7 @@ public class DamagedEverywhereTest {
 
   @Test
   void the_last_snapshot_counts_also_of_a_member_that_once_came_back() throws IOException {
-    StoredDataTest.unpack(directory);
+    Release.V0_1_0.unpack("nodes.zip", directory);
     Path a = directory.resolve("a");
     Map<String, String> sound = ends(a, 0);
     damage("snapshot of kv: b c");
@@ -241,7 +241,7 @@ public class DamagedEverywhereTest {
 
   @Test
   void the_plan_names_what_is_lost_behind_an_entry_that_is_damaged_on_all() throws IOException {
-    StoredDataTest.unpack(directory);
+    Release.V0_1_0.unpack("nodes.zip", directory);
     damage("kv, entry 107: a b c");
     try (LostMajority lost = look()) {
       assertThat(lost.describe())
@@ -255,7 +255,7 @@ public class DamagedEverywhereTest {
   void each_part_is_damaged_on_one_member_and_nothing_is_lost() throws Exception {
     for (int seed = 1; seed <= SEEDS; seed++) {
       Path run = Files.createDirectory(directory.resolve("seed-" + seed));
-      StoredDataTest.unpack(run);
+      Release.V0_1_0.unpack("nodes.zip", run);
       Map<String, String> sound = ends(run.resolve("a"), 0);
       assertThat(sound).containsOnlyKeys("coordination", "kv", "stock");
       Parts parts = new Parts();

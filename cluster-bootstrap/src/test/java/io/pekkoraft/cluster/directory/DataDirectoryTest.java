@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pekkoraft.cluster.Damage;
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.cluster.StoredDataTest;
+import io.pekkoraft.cluster.Release;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.file.DurableText;
@@ -280,7 +280,7 @@ class DataDirectoryTest {
   @ParameterizedTest
   @EnumSource
   void without_its_identity_a_directory_is_known_by_its_log(Damage damage) throws IOException {
-    StoredDataTest.unpack(temporary);
+    Release.V0_1_0.unpack("nodes.zip", temporary);
     Path path = temporary.resolve("a");
     damage.to(path.resolve("IDENTITY"));
     Map<String, String> before = LostMajorityTest.contents(path);
@@ -306,7 +306,7 @@ class DataDirectoryTest {
   @ParameterizedTest
   @CsvSource({"IDENTITY, data directory", "INCARNATIONS, incarnations"})
   void a_file_of_a_newer_version_is_no_damage(String file, String what) throws IOException {
-    StoredDataTest.unpack(temporary);
+    Release.V0_1_0.unpack("nodes.zip", temporary);
     Path path = temporary.resolve("a");
     Files.writeString(
         path.resolve(file), DurableText.withChecksum("pekko-raft " + what + ", format 2\n"));

@@ -11,7 +11,7 @@ import io.pekkoraft.cluster.Counter;
 import io.pekkoraft.cluster.LostMajority;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.PekkoRaft;
-import io.pekkoraft.cluster.StoredDataTest;
+import io.pekkoraft.cluster.Release;
 import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.cluster.recovery.RecoveredGroup;
 import io.pekkoraft.log.NodeId;
@@ -165,7 +165,7 @@ public class LostMajorityTest {
 
   @Test
   void a_directory_that_was_not_written_to_its_end_is_taken_by_nobody() throws IOException {
-    StoredDataTest.unpack(directory);
+    Release.V0_1_0.unpack("nodes.zip", directory);
     Path recovered = directory.resolve("recovered");
     try (LostMajority lost = look(directory.resolve("a"))) {
       Files.move(directory.resolve("a/group-kv/snapshots"), directory.resolve("gone"));
@@ -188,7 +188,7 @@ public class LostMajorityTest {
 
   @Test
   void the_directory_of_a_survivor_is_refused_as_the_new_one_before_any_plan() throws IOException {
-    StoredDataTest.unpack(directory);
+    Release.V0_1_0.unpack("nodes.zip", directory);
     String survivor = directory.resolve("a").toString();
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     int code = RecoverTool.run(InputStream.nullInputStream(), said, survivor, "--into", survivor);
@@ -198,7 +198,7 @@ public class LostMajorityTest {
 
   @Test
   void what_is_left_is_ranked_and_a_majority_is_told_to_start() throws Exception {
-    StoredDataTest.unpack(directory);
+    Release.V0_1_0.unpack("nodes.zip", directory);
     Path a = directory.resolve("a");
     Path b = directory.resolve("b");
     try (LostMajority lost = look(b)) {

@@ -2,7 +2,7 @@ package io.pekkoraft.cluster.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cluster.StoredDataTest;
+import io.pekkoraft.cluster.Release;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.recovery.Survivor.Part;
 import io.pekkoraft.log.Configuration;
@@ -29,7 +29,7 @@ class JoinedLogTest {
 
   @BeforeEach
   void unpack() throws IOException {
-    StoredDataTest.unpack(directory);
+    Release.V0_1_0.unpack("nodes.zip", directory);
   }
 
   private static LogEntry entry(long previousHash, long index, long term) {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.cluster.Release;
 import io.pekkoraft.log.NodeId;
-import java.io.File;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -325,7 +325,8 @@ class HttpApiTest {
   void each_route_that_was_offered_is_there() {
     answer(put("/kv/KEY").withEntity("v"));
     List<String> routes =
-        ConfigFactory.parseFile(new File("src/test/compatibility/offered-settings.conf"))
+        ConfigFactory.parseFile(
+                Release.V0_1_0.baselines().resolve("offered-settings.conf").toFile())
             .getStringList("routes");
     assertThat(routes).hasSize(6);
     for (String route : routes) {

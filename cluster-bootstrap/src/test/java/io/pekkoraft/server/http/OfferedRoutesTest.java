@@ -3,6 +3,7 @@ package io.pekkoraft.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.cluster.Release;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * Answers may gain headers and fields.
  */
 class OfferedRoutesTest {
-  private static final Path REQUESTS = Path.of("src/test/compatibility/f2333219/requests.txt");
+  private static final Path REQUESTS = Release.V0_2_0.baselines().resolve("requests.txt");
   private static final Pattern FIELD = Pattern.compile("\"outcome\":\"\\w+\"|\"\\w+\":");
 
   private final ActorTestKit kit = ActorTestKit.create();

@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /** Builds a released commit from the Git history, against the libraries of the present build. */
-final class Release {
+final class ReleaseBuild {
   private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> MODULES = List.of("persistence", "node", "cluster-bootstrap");
 
-  private Release() {}
+  private ReleaseBuild() {}
 
   /**
    * @param directory gets the sources and classes

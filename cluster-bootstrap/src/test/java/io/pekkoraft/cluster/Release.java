@@ -1,0 +1,78 @@
+package io.pekkoraft.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The releases, oldest first. Each has a directory of baselines, which never change; see "What
+ * users rely on" in CONTRIBUTING.md.
+ */
+public enum Release {
+  V0_1_0("de3b604"),
+  V0_2_0("f2333219"),
+  V0_3_0("26adb3e9");
+
+  private static final String BASELINES = "cluster-bootstrap/src/test/compatibility";
+
+  private final String commit;
+
+  Release(String commit) {
+    this.commit = commit;
+  }
+
+  /** Returns the given release and all later ones. */
+  public static List<Release> since(Release first) {
+    return Stream.of(values()).filter(release -> release.compareTo(first) >= 0).toList();
+  }
+
+  public static Release newest() {
+    return values()[values().length - 1];
+  }
+
+  /** Returns the root of the checkout, whichever module's tests are running. */
+  public static Path checkout() {
+    Path directory = Path.of("").toAbsolutePath();
+    while (!Files.isDirectory(directory.resolve(BASELINES))) {
+      directory = Objects.requireNonNull(directory.getParent(), "not inside the checkout");
+    }
+    return directory;
+  }
+
+  public String commit() {
+    return commit;
+  }
+
+  /** Returns the directory of this release's baselines. */
+  public Path baselines() {
+    return checkout().resolve(BASELINES).resolve(toString());
+  }
+
+  /** Unpacks a zip file of the baselines. */
+  public void unpack(String archive, Path into) throws IOException {
+    try (var zip = new ZipInputStream(Files.newInputStream(baselines().resolve(archive)))) {
+      for (@Nullable ZipEntry entry = zip.getNextEntry();
+          entry != null;
+          entry = zip.getNextEntry()) {
+        Path file = into.resolve(entry.getName());
+        if (entry.isDirectory()) {
+          Files.createDirectories(file);
+        } else {
+          Files.copy(zip, file);
+        }
+      }
+    }
+  }
+
+  /** Returns the version, such as {@code 0.3.0}. */
+  @Override
+  public String toString() {
+    return name().substring(1).replace('_', '.');
+  }
+}
