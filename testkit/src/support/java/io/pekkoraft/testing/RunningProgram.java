@@ -1,0 +1,226 @@
+package io.pekkoraft.testing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A process that a {@link Program} has started. It is killed, with the processes that it has
+ * started, when this is closed or at the latest when this JVM exits.
+ */
+public final class RunningProgram implements AutoCloseable {
+  private static final Set<Process> ALIVE = ConcurrentHashMap.newKeySet();
+
+  static {
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(() -> ALIVE.forEach(RunningProgram::killTree), "kill programs"));
+  }
+
+  private final String command;
+  private final Process process;
+  private final @Nullable Path log;
+  private final PrintWriter input;
+  private final CompletableFuture<Void> endOfOutput = new CompletableFuture<>();
+
+  /** Also the lock for itself and for {@link #taken}. */
+  private final List<String> lines = new ArrayList<>();
+
+  private int taken;
+
+  private RunningProgram(String command, Process process, @Nullable Path log) {
+    this.command = command;
+    this.process = process;
+    this.log = log;
+    this.input = new PrintWriter(process.outputWriter(UTF_8), true);
+  }
+
+  static RunningProgram watch(
+      String command, Process process, @Nullable Path log, @Nullable Consumer<String> listener) {
+    ALIVE.removeIf(earlier -> !earlier.isAlive());
+    ALIVE.add(process);
+    RunningProgram running = new RunningProgram(command, process, log);
+    Consumer<String> reader = listener == null ? running::keep : listener;
+    Thread thread = new Thread(() -> running.read(reader), "output of " + process.pid());
+    thread.setDaemon(true);
+    thread.start();
+    return running;
+  }
+
+  private void read(Consumer<String> reader) {
+    try (BufferedReader output = process.inputReader(UTF_8)) {
+      for (String line = output.readLine(); line != null; line = output.readLine()) {
+        reader.accept(line);
+      }
+    } catch (IOException ended) {
+      // The process is gone, and with it its output.
+    } finally {
+      endOfOutput.complete(null);
+      synchronized (lines) {
+        lines.notifyAll();
+      }
+    }
+  }
+
+  private void keep(String line) {
+    synchronized (lines) {
+      lines.add(line);
+      lines.notifyAll();
+    }
+  }
+
+  public long pid() {
+    return process.pid();
+  }
+
+  public boolean isAlive() {
+    return process.isAlive();
+  }
+
+  /** Writes a line to its standard input. Nothing happens if it has ended. */
+  public void tell(String line) {
+    input.println(line);
+  }
+
+  public void closeInput() {
+    input.close();
+  }
+
+  /** The lines that it has written so far, without a line break after the last one. */
+  public String output() {
+    if (log != null) {
+      try {
+        return String.join("\n", new String(Files.readAllBytes(log), UTF_8).lines().toList());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    synchronized (lines) {
+      return String.join("\n", lines);
+    }
+  }
+
+  /** Waits until the output contains the text. Fails as soon as the process has ended without. */
+  public void awaitOutput(String text) {
+    Waiting.until(
+        command + " writes '" + text + "'",
+        () -> {
+          boolean ended = !isAlive() && endOfOutput.isDone();
+          boolean written = output().contains(text);
+          if (ended && !written) {
+            throw failure("ended without writing '" + text + "'");
+          }
+          return written;
+        },
+        this::output);
+  }
+
+  /**
+   * Waits for the first line in memory that this method has not yet returned. The result is empty
+   * at the end of the output.
+   */
+  public Optional<String> nextLine() {
+    long end = System.nanoTime() + Waiting.PATIENCE.toNanos();
+    synchronized (lines) {
+      while (taken == lines.size() && !endOfOutput.isDone()) {
+        long left = end - System.nanoTime();
+        if (left <= 0) {
+          throw failure("wrote no further line");
+        }
+        try {
+          TimeUnit.NANOSECONDS.timedWait(lines, left);
+        } catch (InterruptedException e) {
+          throw interrupted();
+        }
+      }
+      return taken == lines.size() ? Optional.empty() : Optional.of(lines.get(taken++));
+    }
+  }
+
+  /** Completes when the last line has been kept or handed to the listener. */
+  public CompletionStage<Void> endOfOutput() {
+    return endOfOutput;
+  }
+
+  /** Waits for its end and the last of its output, and returns the exit code. */
+  public int awaitEnd() {
+    return awaitEnd(Waiting.PATIENCE);
+  }
+
+  public int awaitEnd(Duration patience) {
+    if (!endsWithin(patience)) {
+      throw failure("still runs after " + patience.toMillis() + " ms");
+    }
+    return process.exitValue();
+  }
+
+  /** Waits for its end and the last of its output, and says whether it has ended in time. */
+  public boolean endsWithin(Duration patience) {
+    try {
+      if (!process.waitFor(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+        return false;
+      }
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+    // A process that it has left behind may hold the output open.
+    Waiting.within(Duration.ofSeconds(20), endOfOutput::isDone);
+    return true;
+  }
+
+  /** Sends SIGTERM and returns at once. Its input and output stay open. */
+  public void terminate() {
+    process.toHandle().destroy();
+  }
+
+  /** Sends SIGKILL to this process alone and returns at once. Its last output is still read. */
+  public void kill() {
+    process.toHandle().destroyForcibly();
+  }
+
+  /** Stops it with SIGSTOP until the result is closed. */
+  public Frozen freeze() {
+    return Frozen.of(pid());
+  }
+
+  /** Kills it and the processes that it has started, and waits for its end. */
+  @Override
+  public void close() {
+    killTree(process);
+    process.onExit().join();
+    closeInput();
+  }
+
+  private static void killTree(Process process) {
+    if (process.isAlive()) {
+      List<ProcessHandle> descendants = process.descendants().toList();
+      process.toHandle().destroyForcibly();
+      descendants.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  private AssertionError interrupted() {
+    Thread.currentThread().interrupt();
+    return failure("was still awaited when the test was interrupted");
+  }
+
+  private AssertionError failure(String what) {
+    return new AssertionError(command + " " + what + ". Its output:\n" + output());
+  }
+}
