@@ -9,12 +9,14 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The groups that a member's process has to start before it is ready. Otherwise a rolling restart
  * would stop the next process while the members of this one are not running yet.
  */
-final class AwaitedGroups {
+@InternalApi
+public final class AwaitedGroups {
   private static final String OPTIONAL = "pekko-raft.node.optional-groups";
   private static final String REQUIRED = "pekko-raft.node.required-groups";
 
@@ -48,7 +50,7 @@ final class AwaitedGroups {
   }
 
   /** The data directory does not hold this group any more. */
-  void forget(String group) {
+  public void forget(String group) {
     held.remove(group);
     if (!required.contains(group)) {
       awaited.remove(group);
@@ -56,7 +58,7 @@ final class AwaitedGroups {
   }
 
   /** Returns the groups that the data directory had at the start, and has not lost since. */
-  List<String> held() {
+  public List<String> held() {
     return List.copyOf(held);
   }
 

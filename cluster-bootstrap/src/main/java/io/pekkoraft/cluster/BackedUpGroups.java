@@ -5,9 +5,9 @@ import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.directory.GroupDirectory;
 import io.pekkoraft.cluster.directory.LocalDirectory;
+import io.pekkoraft.cluster.directory.PartitionNames;
 import io.pekkoraft.cluster.recovery.FormedGroups;
 import io.pekkoraft.cluster.recovery.RecoveredGroup;
-import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
@@ -113,7 +113,7 @@ public final class BackedUpGroups {
             .filter(backup -> FileList.isList(backup.header().contentHash()))
             .map(backup -> backup.group().group())
             .toList();
-    return Partitioning.missingBeside(withFiles).stream()
+    return PartitionNames.missingBeside(withFiles).stream()
         .filter(group -> !groups.containsKey(group))
         .toList();
   }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.Done;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * has one member at a time: a stopped one stays here until the group is started again or deleted.
  * Safe to use from any thread.
  */
-final class LocalGroups {
+@InternalApi
+public final class LocalGroups {
   private final ProcessContext here;
 
   /** Null in a client, which hosts no group. */
@@ -46,12 +48,12 @@ final class LocalGroups {
   }
 
   /** Null in a client. */
-  @Nullable DataDirectory data() {
+  public @Nullable DataDirectory data() {
     return data;
   }
 
   /** A view that follows later changes. */
-  Map<String, LocalMember> byName() {
+  public Map<String, LocalMember> byName() {
     return Collections.unmodifiableMap(members);
   }
 
@@ -61,7 +63,7 @@ final class LocalGroups {
   }
 
   /** Starts a group for the first time, or again. */
-  synchronized LocalMember start(RaftGroupSetup setup) {
+  public synchronized LocalMember start(RaftGroupSetup setup) {
     String group = setup.name();
     requireIdle(group, "started");
     DataDirectory directory = data;
@@ -120,7 +122,7 @@ final class LocalGroups {
    *
    * @param marked run as soon as the group counts as deleted
    */
-  synchronized CompletionStage<Done> delete(String group, Runnable marked) {
+  public synchronized CompletionStage<Done> delete(String group, Runnable marked) {
     requireIdle(group, "deleted");
     if (deletions == null) {
       throw notAMember(group, "deleted");

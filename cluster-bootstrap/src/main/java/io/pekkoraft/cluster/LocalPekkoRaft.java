@@ -13,7 +13,6 @@ import io.pekkoraft.cluster.config.AddressSettings.From;
 import io.pekkoraft.cluster.config.ConfigurationReader;
 import io.pekkoraft.cluster.config.ContactPoints;
 import io.pekkoraft.cluster.config.CoordinatorLeaseCheck;
-import io.pekkoraft.cluster.config.JournalConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.config.OwnAddress;
@@ -53,6 +52,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
@@ -78,17 +78,14 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
   private final LocalGroups groups;
   private final CoordinationGroup coordination;
-
-  /** Null unless the replicated journal is enabled. */
-  private final @Nullable JournalGroup journal;
-
+  private final List<SystemService> services;
   private final List<SystemGroup> systemGroups;
   private volatile boolean isEnding;
 
   private LocalPekkoRaft(
       ActorSystem<?> system,
       NodeConfiguration configuration,
-      @Nullable JournalConfiguration ofJournal,
+      List<Function<ServiceContext, SystemService>> factories,
       OwnAddress address,
       @Nullable DataDirectory data) {
     this.data = data;
@@ -109,11 +106,10 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     groups = new LocalGroups(here, data);
     coordination = new CoordinationGroup(here, groups);
 
-    journal = ofJournal == null ? null : new JournalGroup(here, groups, ofJournal, awaited);
+    ServiceContext context = new ServiceContext(here, groups, awaited);
+    services = factories.stream().map(factory -> factory.apply(context)).toList();
     systemGroups = new ArrayList<>(List.of(coordination));
-    if (journal != null) {
-      systemGroups.addAll(journal.systemGroups());
-    }
+    services.forEach(service -> systemGroups.addAll(service.systemGroups()));
     if (configuration.addresses().from() != From.CONFIGURATION) {
       // Last, because its listener needs the groups.
       addresses.set(
@@ -135,8 +131,11 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     Config config = system.settings().config();
     NodeConfiguration configuration = NodeConfiguration.of(config);
     BackupSchedule.Settings backups = BackupSchedule.Settings.of(config);
-    JournalConfiguration journal =
-        JournalConfiguration.of(config, configuration, system.dynamicAccess().classLoader());
+    ClassLoader loader = system.dynamicAccess().classLoader();
+    List<Function<ServiceContext, SystemService>> services =
+        SystemServices.enabledProviders(system).stream()
+            .map(provider -> provider.configure(config, configuration, loader))
+            .toList();
     OwnAddress address = OwnAddress.of(system);
     address.requireConfigured(configuration);
     RemotingRequirements.check(system, configuration);
@@ -146,7 +145,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
       releaseAtTheEnd(system, data);
     }
     openTransport(system, data);
-    LocalPekkoRaft raft = new LocalPekkoRaft(system, configuration, journal, address, data);
+    LocalPekkoRaft raft = new LocalPekkoRaft(system, configuration, services, address, data);
     List<String> withheld =
         raft.systemGroups.stream().filter(SystemGroup::isWithheld).map(SystemGroup::name).toList();
     withheld.forEach(Clients.of(system)::withhold);
@@ -156,9 +155,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     BackupSchedule.start(system, backups, raft.groups::byName, raft.groups::backupTroubled);
     raft.groups.resumeDeletions();
     raft.systemGroups.stream().filter(SystemGroup::startsAtOnce).forEach(SystemGroup::start);
-    if (raft.journal != null) {
-      raft.journal.start();
-    }
+    raft.services.forEach(SystemService::start);
     return raft;
   }
 
@@ -343,13 +340,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     } catch (IllegalArgumentException wrong) {
       throw OperatorException.configuration("group '" + group + "': " + wrong.getMessage() + ".");
     }
-    if (journal != null && journal.reserves(group)) {
-      throw OperatorException.configuration(
-          "the name '"
-              + group
-              + "' is reserved for the replicated journal (pekko-raft.journal.group). Choose"
-              + " another name.");
-    }
+    services.forEach(service -> service.requireUnreserved(group));
     for (SystemGroup system : systemGroups) {
       if (system.name().equals(group)) {
         throw OperatorException.configuration(
@@ -382,18 +373,12 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   public CompletionStage<RaftHealth> health() {
     CompletionStage<RaftHealth> ofGroups =
         awaited == null
-            ? healthOfClient()
+            ? CompletableFuture.completedFuture(RaftHealth.GOOD)
             : new ProcessHealth(awaited, groups, systemGroups).check();
-    if (awaited != null && journal != null && journal.isPlaced()) {
-      ofGroups = ofGroups.thenCombine(journal.healthOfPlacement(), RaftHealth::and);
+    for (SystemService service : services) {
+      ofGroups = ofGroups.thenCombine(service.health(), RaftHealth::and);
     }
     return ofGroups.thenApply(health -> health.and(DowningStatus.of(here.system()).health()));
-  }
-
-  private CompletionStage<RaftHealth> healthOfClient() {
-    return journal == null
-        ? CompletableFuture.completedFuture(RaftHealth.GOOD)
-        : journal.healthFromOutside();
   }
 
   @Override
@@ -401,9 +386,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     return coordination.session();
   }
 
-  /** Null unless the replicated journal is enabled. */
-  @Nullable JournalGroup journal() {
-    return journal;
+  List<SystemService> services() {
+    return services;
   }
 
   // --- members
@@ -421,10 +405,13 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   @Override
   public CompletionStage<MembershipReport> removeMember(String id, Duration timeout) {
     NodeId node = NodeId.of(id);
-    PlacementGroup placement = journal == null ? null : journal.placement();
-    return placement == null
-        ? membership().remove(node, timeout)
-        : placement.guardRemoval(node, timeout, left -> membership().remove(node, left));
+    Function<Duration, CompletionStage<MembershipReport>> removal =
+        left -> membership().remove(node, left);
+    for (SystemService service : services) {
+      Function<Duration, CompletionStage<MembershipReport>> guarded = removal;
+      removal = left -> service.guardRemoval(node, left, guarded);
+    }
+    return removal.apply(timeout);
   }
 
   @Override

@@ -1,14 +1,13 @@
 package io.pekkoraft.cluster;
 
-import io.pekkoraft.cluster.config.PlacementSettings;
 import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.directory.LocalDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
+import io.pekkoraft.cluster.directory.PartitionNames;
 import io.pekkoraft.cluster.recovery.LostGroup;
 import io.pekkoraft.cluster.recovery.RecoveredGroup;
 import io.pekkoraft.cluster.recovery.Survivor;
 import io.pekkoraft.cluster.recovery.Survivor.Part;
-import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.StoreDirectories;
@@ -128,14 +127,15 @@ public final class LostMajority implements AutoCloseable {
   /** Whether the group is a partition of a journal that has a placement group. */
   private static boolean isPlaced(String group, Set<String> all) {
     String journal = group.replaceFirst("-\\d+-of-\\d+$", "");
-    return all.contains(PlacementSettings.groupOf(journal));
+    return all.contains(PartitionNames.placementGroupOf(journal));
   }
 
   /** What is left of each group, and what may be lost, line by line. */
   public List<String> describe() {
     List<String> lines = new ArrayList<>();
     groups.forEach(group -> lines.addAll(group.describe()));
-    for (String group : Partitioning.missingBeside(groups.stream().map(LostGroup::name).toList())) {
+    for (String group :
+        PartitionNames.missingBeside(groups.stream().map(LostGroup::name).toList())) {
       lines.add("lost: all of the partition '" + group + "'. Name a directory that has it too");
     }
     return lines;

@@ -3,12 +3,14 @@ package io.pekkoraft.cluster;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A group that the library runs for its own purposes, in a process that needs it. The application
  * cannot start or delete a group of its name. Implementations are safe to use from any thread.
  */
-interface SystemGroup {
+@InternalApi
+public interface SystemGroup {
 
   String name();
 

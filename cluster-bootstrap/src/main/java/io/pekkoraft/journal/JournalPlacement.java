@@ -1,7 +1,7 @@
 package io.pekkoraft.journal;
 
-import io.pekkoraft.cluster.placement.PlacementRule;
-import io.pekkoraft.cluster.placement.PlacementTable;
+import io.pekkoraft.journal.placement.PlacementRule;
+import io.pekkoraft.journal.placement.PlacementTable;
 import io.pekkoraft.log.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;

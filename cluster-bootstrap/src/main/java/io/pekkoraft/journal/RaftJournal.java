@@ -1,11 +1,11 @@
 package io.pekkoraft.journal;
 
 import io.pekkoraft.callback.Completions;
-import io.pekkoraft.cluster.JournalGroup;
-import io.pekkoraft.cluster.JournalPartition;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.RaftMember;
-import io.pekkoraft.cluster.placement.PlacementTable;
+import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.group.JournalPartition;
+import io.pekkoraft.journal.placement.PlacementTable;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.RequestTimeout;
 import java.time.Duration;

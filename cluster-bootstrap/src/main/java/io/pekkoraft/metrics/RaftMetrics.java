@@ -4,9 +4,10 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.cluster.SystemService;
+import io.pekkoraft.cluster.SystemServices;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
@@ -92,8 +93,11 @@ public final class RaftMetrics {
     metrics.countFlushes();
     metrics.countDrops();
     ProcessMeters.bind(system, registry);
-    JournalGroup.ifEnabled(system)
-        .ifPresent(journal -> JournalMeters.bind(journal, registry, metrics.cluster));
+    if (SystemServices.isAnyEnabled(system)) {
+      for (SystemService service : SystemServices.of(system)) {
+        service.addMeters(new ServiceMeters(service, registry, metrics.cluster));
+      }
+    }
     var unused =
         system
             .scheduler()

@@ -1,8 +1,8 @@
 package io.pekkoraft.largestate;
 
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.StampedEvent;

@@ -1,8 +1,8 @@
 package io.pekkoraft.bootstrap.page;
 
-import io.pekkoraft.cluster.JournalGroup;
-import io.pekkoraft.cluster.JournalPartition;
+import io.pekkoraft.api.Explanation;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.SystemServices;
 import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.observe.GroupsSummary;
@@ -120,13 +120,13 @@ final class GroupsView {
   }
 
   private CompletionStage<Group> look(String name, Surveyor surveyor, @Nullable ServerFacts facts) {
-    Optional<JournalPartition> distant =
-        JournalGroup.ifEnabled(system)
-            .flatMap(journal -> journal.partition(name))
-            .filter(it -> it.member().isEmpty());
+    Optional<Supplier<CompletionStage<Explanation>>> distant =
+        SystemServices.of(system).stream()
+            .flatMap(service -> service.remoteExplanation(name).stream())
+            .findFirst();
     if (distant.isPresent()) {
       return surveyor
-          .surveyFrom(distant.get().fromOutside()::why)
+          .surveyFrom(distant.get())
           .thenApply(survey -> new Group(name, survey.verdict(), GroupFields.of(survey, Map.of())))
           .exceptionally(silent -> withoutMembers(name, "no member answers", UNREACHABLE));
     }

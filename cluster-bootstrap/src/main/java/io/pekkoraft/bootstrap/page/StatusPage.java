@@ -2,10 +2,8 @@ package io.pekkoraft.bootstrap.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.typesafe.config.Config;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.PekkoRaft;
-import io.pekkoraft.cluster.config.PlacementSettings;
+import io.pekkoraft.cluster.SystemServices;
 import io.pekkoraft.server.health.ServerFacts;
 import io.pekkoraft.server.json.Json;
 import java.io.IOException;
@@ -21,7 +19,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.annotation.InternalApi;
@@ -78,14 +75,11 @@ public final class StatusPage {
 
   private static List<String> withSystemGroups(ActorSystem<?> system, List<String> groups) {
     List<String> all = new ArrayList<>(groups);
-    JournalGroup.ifEnabled(system)
-        .ifPresent(journal -> journal.partitions().forEach(one -> all.add(one.name())));
-    Config config = system.settings().config();
-    Stream.of(
-            config.getString("pekko-raft.coordination.group"),
-            PlacementSettings.groupOf(config.getString("pekko-raft.journal.group")))
-        .filter(name -> !groups.contains(name) && PekkoRaft.get(system).group(name).isPresent())
-        .forEach(all::add);
+    SystemServices.of(system).forEach(service -> all.addAll(service.usedGroups()));
+    String coordination = system.settings().config().getString("pekko-raft.coordination.group");
+    if (PekkoRaft.get(system).group(coordination).isPresent()) {
+      all.add(coordination);
+    }
     return all;
   }
 

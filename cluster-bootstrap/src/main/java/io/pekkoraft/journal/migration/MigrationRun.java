@@ -1,9 +1,9 @@
 package io.pekkoraft.journal.migration;
 
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.JournalMigration;
 import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.MigrationLock.Mode;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.pekkoraft.journal.plugin;
 
 import com.typesafe.config.Config;
 import io.pekkoraft.callback.UserCode;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.time.TimeAndChance;

@@ -1,9 +1,9 @@
 package io.pekkoraft.journal.plugin;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.client.FoundSnapshot;
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import java.util.Optional;

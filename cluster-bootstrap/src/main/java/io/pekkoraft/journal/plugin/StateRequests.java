@@ -2,10 +2,10 @@ package io.pekkoraft.journal.plugin;
 
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.pekkoraft.journal.projection;
 
 import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.JournalPage;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

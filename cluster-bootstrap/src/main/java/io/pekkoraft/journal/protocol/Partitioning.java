@@ -1,11 +1,9 @@
 package io.pekkoraft.journal.protocol;
 
+import io.pekkoraft.cluster.directory.PartitionNames;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
  * How a journal divides the slices among its partitions, which are numbered from 0. The name of
@@ -18,7 +16,6 @@ public record Partitioning(String journal, int count) {
   public static final String SETTING = "pekko-raft.journal.partitions";
 
   private static final int MOST = 64;
-  private static final Pattern NAME = Pattern.compile("(.+)-\\d{1,2}-of-(2|4|8|16|32|64)");
 
   public Partitioning {
     JournalLimits.require(
@@ -28,32 +25,16 @@ public record Partitioning(String journal, int count) {
 
   /** Returns the partitioning that has a group of this name, if that group belongs to a journal. */
   public static Partitioning ofGroup(String group) {
-    Matcher name = NAME.matcher(group);
-    return name.matches()
-        ? new Partitioning(name.group(1), Integer.parseInt(name.group(2)))
-        : new Partitioning(group, 1);
-  }
-
-  /**
-   * Returns the missing groups of those journals that have other partitions among the groups.
-   * Groups that end with {@code NAME-N-of-N} count from 1, so they are not a journal.
-   */
-  public static List<String> missingBeside(Collection<String> groups) {
-    return groups.stream()
-        .map(Partitioning::ofGroup)
-        .distinct()
-        .filter(it -> !groups.contains(it.group(it.count)))
-        .flatMap(it -> it.groups().stream())
-        .filter(group -> !groups.contains(group))
-        .toList();
+    PartitionNames names = PartitionNames.ofGroup(group);
+    return new Partitioning(names.whole(), names.count());
   }
 
   public String group(int partition) {
-    return count == 1 ? journal : journal + "-" + partition + "-of-" + count;
+    return new PartitionNames(journal, count).group(partition);
   }
 
   public List<String> groups() {
-    return IntStream.range(0, count).mapToObj(this::group).toList();
+    return new PartitionNames(journal, count).groups();
   }
 
   public int ofSlice(int slice) {

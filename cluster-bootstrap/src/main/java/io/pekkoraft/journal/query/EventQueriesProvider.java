@@ -1,9 +1,9 @@
 package io.pekkoraft.journal.query;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.plugin.Payloads;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;

@@ -1,8 +1,8 @@
 package io.pekkoraft.journal.query;
 
 import io.pekkoraft.callback.UserCode;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.SerializedValue;

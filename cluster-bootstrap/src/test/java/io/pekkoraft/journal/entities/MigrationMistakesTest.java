@@ -8,10 +8,10 @@ import static io.pekkoraft.journal.entities.MigrationTest.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.journal.JournalMigration;
+import io.pekkoraft.journal.group.JournalGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.pekko.actor.typed.ActorSystem;

@@ -7,11 +7,11 @@ import static io.pekkoraft.journal.entities.MigrationTest.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.journal.JournalMigration;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.MigrationLock.Mode;
 import io.pekkoraft.journal.protocol.MigrationOperation.ChangeLock;
 import java.nio.file.Path;

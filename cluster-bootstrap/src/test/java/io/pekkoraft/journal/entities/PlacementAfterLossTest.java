@@ -7,11 +7,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.BackedUpGroups;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.LostMajority;
 import io.pekkoraft.cluster.member.LocalMember;
-import io.pekkoraft.cluster.placement.PlacementTable;
-import io.pekkoraft.cluster.placement.PlacementTable.Replicas;
+import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.placement.PlacementTable;
+import io.pekkoraft.journal.placement.PlacementTable.Replicas;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.StoreDirectories;
 import io.pekkoraft.testkit.fullstack.Disk;

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftHealth;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.MembershipReport;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
@@ -100,7 +100,13 @@ class PlacementTest {
           journal.entities.await(
               journal.cluster.on(
                   CLIENT,
-                  system -> JournalGroup.of(system).partitions().get(0).fromOutside().why()));
+                  system -> {
+                    JournalGroup group = JournalGroup.of(system);
+                    return group
+                        .remoteExplanation(group.partitions().get(0).name())
+                        .orElseThrow()
+                        .get();
+                  }));
       assertThat(why.status().configuration().describe()).isEqualTo("d, e, f");
     }
   }

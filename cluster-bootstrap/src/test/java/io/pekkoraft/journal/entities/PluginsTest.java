@@ -5,8 +5,8 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.MigrationOperation.ChangeLock;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;

@@ -3,9 +3,9 @@ package io.pekkoraft.journal.entities;
 import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
+import io.pekkoraft.journal.group.JournalGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,12 +7,12 @@ import static io.pekkoraft.journal.entities.MigrationTest.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.journal.JournalMigration;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.group.JournalGroup;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

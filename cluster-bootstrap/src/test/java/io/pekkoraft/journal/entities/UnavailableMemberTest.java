@@ -5,11 +5,11 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftHealth;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalRequestException;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.message.ClientEnvelope;

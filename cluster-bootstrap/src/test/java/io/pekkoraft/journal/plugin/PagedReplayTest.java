@@ -3,8 +3,8 @@ package io.pekkoraft.journal.plugin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;

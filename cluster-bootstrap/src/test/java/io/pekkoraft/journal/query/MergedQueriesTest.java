@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.cluster.BackedUpGroups;
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.JournalQueryException.Reason;
@@ -15,6 +14,7 @@ import io.pekkoraft.journal.RaftProjection;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;

@@ -4,10 +4,10 @@ import static io.pekkoraft.journal.query.QueryCluster.LIMIT;
 import static org.apache.pekko.persistence.query.Offset.noOffset;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.client.JournalRequestException;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.MigrationLock.Mode;
 import io.pekkoraft.journal.protocol.MigrationOperation;

@@ -1,9 +1,9 @@
 package io.pekkoraft.journal.query;
 
-import io.pekkoraft.cluster.JournalGroup;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityEvent;

@@ -1,0 +1,32 @@
+package io.pekkoraft.cluster;
+
+import io.pekkoraft.downing.actor.DowningSettings;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * Starts the extension with the actor system if a system service or downing is enabled, and does
+ * nothing otherwise. {@code reference.conf} names it, because only there can a library add to
+ * Pekko's list of extensions without depending on how the application resolves its configuration.
+ */
+@InternalApi
+public final class EarlyStart extends ExtensionId<Extension> {
+  private static final EarlyStart INSTANCE = new EarlyStart();
+
+  private EarlyStart() {}
+
+  /** Called by Pekko. */
+  public static EarlyStart getInstance() {
+    return INSTANCE;
+  }
+
+  @Override
+  public Extension createExtension(ActorSystem<?> system) {
+    return SystemServices.isAnyEnabled(system)
+            || DowningSettings.isEnabled(system.settings().config())
+        ? PekkoRaft.get(system)
+        : new Extension() {};
+  }
+}

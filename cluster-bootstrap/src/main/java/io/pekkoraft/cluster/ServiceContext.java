@@ -1,0 +1,33 @@
+package io.pekkoraft.cluster;
+
+import io.pekkoraft.client.WeakReads;
+import io.pekkoraft.cluster.MembershipReport.GroupResult;
+import io.pekkoraft.cluster.MembershipReport.Status;
+import io.pekkoraft.cluster.member.ProcessContext;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the extension gives a {@link SystemService}.
+ *
+ * @param awaited null in a process without a member
+ */
+@InternalApi
+public record ServiceContext(
+    ProcessContext here, LocalGroups groups, @Nullable AwaitedGroups awaited) {
+
+  /** As {@link DistantGroup#find}, with a choice of the members that answer weak reads. */
+  public DistantGroup findMembers(String group, WeakReads weakReads) {
+    return DistantGroup.find(here.system(), group, weakReads);
+  }
+
+  /** Returns the report of a change of members that was not made, for these reasons by group. */
+  public static MembershipReport notDone(Map<String, String> reasons) {
+    Map<String, GroupResult> results = new TreeMap<>();
+    reasons.forEach(
+        (group, reason) -> results.put(group, new GroupResult(Status.NOT_DONE, reason)));
+    return new MembershipReport(results);
+  }
+}

@@ -1,0 +1,78 @@
+package io.pekkoraft.cluster;
+
+import com.typesafe.config.Config;
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.config.NodeConfiguration;
+import io.pekkoraft.log.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * A product in another jar that runs system groups in this process, such as the replicated journal.
+ * That jar's {@code reference.conf} names a {@link Provider} below {@code
+ * pekko-raft.system-services}. Implementations are safe to use from any thread.
+ */
+@InternalApi
+public interface SystemService {
+
+  /** Creates a service. It has a public constructor without parameters, and no state. */
+  interface Provider {
+    /** An enabled service starts with the actor system. */
+    boolean isEnabled(Config config);
+
+    /**
+     * Checks the settings before the data directory is touched, and returns what creates the
+     * service once that is open.
+     *
+     * @throws OperatorException naming the key that is wrong, or the library that is missing
+     */
+    Function<ServiceContext, SystemService> configure(
+        Config config, NodeConfiguration node, ClassLoader loader);
+  }
+
+  /** Takes the meters of a service, which therefore needs no metrics library. */
+  interface Meters {
+    void bytes(String name, String description, Map<String, String> tags, DoubleSupplier value);
+
+    void counter(String name, String description, Map<String, String> tags, LongSupplier count);
+  }
+
+  List<SystemGroup> systemGroups();
+
+  /** Called once, after the groups that start at once have started. */
+  void start();
+
+  /**
+   * @throws OperatorException if the service could need this name with other settings
+   */
+  void requireUnreserved(String group);
+
+  /** Returns what the service adds to the health of this process's members. */
+  CompletionStage<RaftHealth> health();
+
+  /**
+   * Runs the removal of a node from this process's groups, unless the service still needs the node.
+   *
+   * @param removal is given the time that is left
+   */
+  CompletionStage<MembershipReport> guardRemoval(
+      NodeId id, Duration timeout, Function<Duration, CompletionStage<MembershipReport>> removal);
+
+  /** Returns the groups that this process depends on, whether or not it has members of them. */
+  List<String> usedGroups();
+
+  /** Returns how to ask the members of a used group, unless this process has a member of it. */
+  Optional<Supplier<CompletionStage<Explanation>>> remoteExplanation(String group);
+
+  /** Adds the meters that the service has besides those of every group. */
+  void addMeters(Meters meters);
+}

@@ -1,0 +1,138 @@
+package io.pekkoraft.journal.group;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.cluster.DistantMember;
+import io.pekkoraft.cluster.config.AddressSettings;
+import io.pekkoraft.cluster.config.ContactPoints;
+import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.Partitioning;
+import io.pekkoraft.log.Member;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The health and the status of a partition of the journal, for a process that has no member of it.
+ */
+final class DistantJournal {
+  /** Pekko Management gives a health check one second. */
+  private static final Duration TIMEOUT = Duration.ofMillis(800);
+
+  private final ProcessContext here;
+  private final String name;
+  private final RaftClient group;
+  private final @Nullable String placementGroup;
+
+  /**
+   * @param placementGroup the group whose members are the storage nodes; null if this process knows
+   *     them without asking
+   */
+  DistantJournal(
+      ProcessContext here, String name, RaftClient group, @Nullable String placementGroup) {
+    this.here = here;
+    this.name = name;
+    this.group = group;
+    this.placementGroup = placementGroup;
+  }
+
+  /** Entities need a leader with a majority, and so does a linearizable read. */
+  CompletionStage<RaftHealth> health() {
+    return group
+        .read(new PageQuery.LastStamp().encode(), ReadConsistency.linearizable(), TIMEOUT)
+        .thenApply(
+            outcome ->
+                outcome instanceof ReadOutcome.Answered
+                    ? RaftHealth.GOOD
+                    : new RaftHealth(true, false, noLeader()));
+  }
+
+  private String noLeader() {
+    return name
+        + ": this process reaches no leader"
+        + (group.epoch() != 0
+            ? ""
+            : ". If the members run, check that they have the same " + Partitioning.SETTING);
+  }
+
+  /** Returns the explanation of the most advanced member that answers, and fails if none does. */
+  CompletionStage<Explanation> why() {
+    return addresses()
+        .thenCompose(this::withStorageNodes)
+        .thenCompose(addresses -> askAll(addresses, name))
+        .thenApply(Optional::orElseThrow);
+  }
+
+  /** A placed partition may be on none of the nodes that this process lists. */
+  private CompletionStage<Collection<String>> withStorageNodes(Collection<String> listed) {
+    if (placementGroup == null) {
+      return CompletableFuture.completedFuture(listed);
+    }
+    return askAll(listed, placementGroup)
+        .thenApply(
+            answer -> {
+              Stream<Member> nodes =
+                  answer.stream().flatMap(why -> why.status().configuration().members().stream());
+              return Stream.concat(listed.stream(), nodes.map(Member::address))
+                  .filter(address -> !address.isEmpty())
+                  .toList();
+            });
+  }
+
+  private CompletionStage<Optional<Explanation>> askAll(
+      Collection<String> addresses, String about) {
+    CompletionStage<Optional<Explanation>> best =
+        CompletableFuture.completedFuture(Optional.empty());
+    for (String address : new TreeSet<>(addresses)) {
+      best = best.thenCombine(ask(address, about), DistantJournal::moreAdvanced);
+    }
+    return best;
+  }
+
+  /** Passes on the address and the groups of each process that answers. */
+  void askForGroups(BiConsumer<String, List<String>> answer) {
+    var unused =
+        addresses()
+            .thenAccept(
+                addresses -> {
+                  for (String address : new TreeSet<>(addresses)) {
+                    var ignored =
+                        DistantMember.at(here.system(), address)
+                            .groups(TIMEOUT)
+                            .thenAccept(groups -> answer.accept(address, groups));
+                  }
+                });
+  }
+
+  private CompletionStage<Optional<Explanation>> ask(String address, String about) {
+    return DistantMember.at(here.system(), address)
+        .why(about, TIMEOUT)
+        .handle((why, silent) -> Optional.ofNullable(why));
+  }
+
+  private static Optional<Explanation> moreAdvanced(
+      Optional<Explanation> one, Optional<Explanation> other) {
+    return Stream.concat(one.stream(), other.stream())
+        .max(Comparator.comparingLong(why -> why.status().commitIndex()));
+  }
+
+  private CompletionStage<? extends Collection<String>> addresses() {
+    AddressSettings settings = here.configuration().addresses();
+    if (settings.from() == AddressSettings.From.CONFIGURATION) {
+      return CompletableFuture.completedFuture(here.book().addresses().values());
+    }
+    return ContactPoints.of(here.system(), settings, here.address()).look();
+  }
+}

@@ -1,0 +1,124 @@
+package io.pekkoraft.journal.group;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.config.NodeConfiguration;
+import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
+import io.pekkoraft.cluster.config.ProductVersion;
+import io.pekkoraft.journal.client.JournalClientSettings;
+import io.pekkoraft.journal.protocol.Partitioning;
+import io.pekkoraft.journal.store.RocksStore;
+import io.pekkoraft.journal.store.SharedCache;
+import io.pekkoraft.log.NameRules;
+import io.pekkoraft.persistence.file.DirectoryStorageProvider;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checked settings below {@code pekko-raft.journal}. {@code reference.conf} explains each.
+ *
+ * @param client the settings of each partition's client
+ * @param storageProvider the class that opens the data directory
+ * @param placement null if every member stores every partition
+ */
+public record JournalConfiguration(
+    Partitioning partitioning,
+    JournalClientSettings client,
+    RocksStore.Settings store,
+    Duration commitEvery,
+    String storageProvider,
+    @Nullable PlacementSettings placement) {
+  public static final String ENABLED = "pekko-raft.journal.enabled";
+
+  private static final String ROOT = "pekko-raft.journal.";
+  private static final String ROCKSDB = "org.rocksdb.RocksDB";
+  private static final long MIB = 1 << 20;
+
+  /**
+   * @param loader has to find RocksDB if this process stores the journal
+   * @throws OperatorException naming the key that is wrong, or the dependency that is missing
+   */
+  public static JournalConfiguration of(Config all, NodeConfiguration node, ClassLoader loader) {
+    try {
+      JournalConfiguration journal = read(all, node);
+      ListedMember self = node.self();
+      if (self != null && !self.witness() && journal.usesRocksDb()) {
+        requireRocksDb(loader);
+      }
+      return journal;
+    } catch (ConfigException | IllegalArgumentException wrong) {
+      throw OperatorException.configuration("configuration: " + wrong.getMessage());
+    }
+  }
+
+  /** RocksDB needs real files. On a simulated disk, a store in the heap takes its place. */
+  public boolean usesRocksDb() {
+    return storageProvider.equals(DirectoryStorageProvider.class.getName());
+  }
+
+  private static JournalConfiguration read(Config all, NodeConfiguration node) {
+    String group = NameRules.check(ROOT + "group", all.getString(ROOT + "group"));
+    int partitions = all.getInt(Partitioning.SETTING);
+    Partitioning partitioning = new Partitioning(group, partitions);
+    NameRules.check(
+        ROOT + "group with the suffix of a partition", partitioning.group(partitions - 1));
+    if (group.equalsIgnoreCase(node.coordinationGroup())
+        || group.equalsIgnoreCase(Partitioning.ofGroup(node.coordinationGroup()).journal())) {
+      throw new IllegalArgumentException(
+          ROOT + "group and pekko-raft.coordination.group must be different names");
+    }
+    int inFlight = all.getInt(ROOT + "commands-in-flight");
+    if (inFlight < 1) {
+      throw new IllegalArgumentException(ROOT + "commands-in-flight must be at least 1");
+    }
+    return new JournalConfiguration(
+        partitioning,
+        new JournalClientSettings(
+            all.getDuration("pekko-raft.request-timeout"),
+            node.protocol().maxCommandBytes(),
+            bytes(all, "max-waiting-bytes", partitions) / partitions,
+            inFlight,
+            all.getBoolean(ROOT + "fence-by-recovery")),
+        new RocksStore.Settings(
+            new SharedCache(bytes(all, "store.cache", 1)),
+            bytes(all, "store.write-buffers", partitions),
+            duration(all, "store.rewrite-after"),
+            partitions),
+        duration(all, "store.commit-every"),
+        all.getString("pekko-raft.node.storage-provider"),
+        PlacementSettings.of(all, node, group));
+  }
+
+  private static long bytes(Config all, String key, int shares) {
+    long bytes = all.getBytes(ROOT + key);
+    if (bytes < shares * MIB) {
+      throw new IllegalArgumentException(
+          ROOT
+              + key
+              + " must be at least 1 MiB"
+              + (shares == 1 ? "" : " for each of the " + shares + " partitions"));
+    }
+    return bytes;
+  }
+
+  private static Duration duration(Config all, String key) {
+    Duration duration = all.getDuration(ROOT + key);
+    if (duration.compareTo(Duration.ofSeconds(1)) < 0) {
+      throw new IllegalArgumentException(ROOT + key + " must be at least 1 s");
+    }
+    return duration;
+  }
+
+  private static void requireRocksDb(ClassLoader loader) {
+    try {
+      Class.forName(ROCKSDB, false, loader);
+    } catch (ClassNotFoundException | NoClassDefFoundError missing) {
+      throw OperatorException.configuration(
+          "a member of the replicated journal needs org.rocksdb:rocksdbjni, which is not on the"
+              + " class path. Add the dependency io.pekkoraft:pekko-raft-journal-plugin:"
+              + ProductVersion.get()
+              + ", which brings it.");
+    }
+  }
+}

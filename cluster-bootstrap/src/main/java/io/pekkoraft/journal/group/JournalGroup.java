@@ -1,0 +1,233 @@
+package io.pekkoraft.journal.group;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.AwaitedGroups;
+import io.pekkoraft.cluster.MembershipReport;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.cluster.ServiceContext;
+import io.pekkoraft.cluster.SystemGroup;
+import io.pekkoraft.cluster.SystemService;
+import io.pekkoraft.cluster.SystemServices;
+import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.placement.TableClient;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/** The replicated journal as a whole: its partitions, and this process's clients of them. */
+public final class JournalGroup implements SystemService {
+  private final ProcessContext here;
+  private final boolean hasMembers;
+  private final JournalConfiguration settings;
+  private final List<JournalPartition> partitions;
+
+  /** Null if every member stores every partition. */
+  private final @Nullable PlacementGroup placement;
+
+  private volatile @Nullable JournalClients clients;
+
+  /**
+   * @throws OperatorException if the settings do not fit the data directory
+   */
+  JournalGroup(ServiceContext context, JournalConfiguration settings) {
+    AwaitedGroups awaited = context.awaited();
+    List<String> heldGroups = awaited == null ? List.of() : awaited.held();
+    PartitionCountCheck.requireSame(settings.partitioning(), heldGroups);
+    this.here = context.here();
+    this.hasMembers = awaited != null;
+    this.settings = settings;
+    this.partitions =
+        settings.partitioning().groups().stream()
+            .map(name -> new JournalPartition(context, settings, name))
+            .toList();
+    String journal = settings.partitioning().journal();
+    PlacementSettings placing = settings.placement();
+    if (placing == null) {
+      PlacementGroup.requireNeverUsed(journal, heldGroups);
+    }
+    this.placement =
+        placing == null
+            ? null
+            : new PlacementGroup(here, context.groups(), journal, placing, partitions, heldGroups);
+  }
+
+  /**
+   * Returns the journal of an actor system.
+   *
+   * @throws OperatorException if the journal is not enabled, or the configuration is wrong
+   */
+  public static JournalGroup of(ActorSystem<?> system) {
+    for (SystemService service : SystemServices.of(system)) {
+      if (service instanceof JournalGroup journal) {
+        return journal;
+      }
+    }
+    throw OperatorException.configuration(
+        "the replicated journal is not enabled ("
+            + JournalConfiguration.ENABLED
+            + "). Put this line at the top of application.conf:"
+            + " include classpath(\"pekko-raft-journal.conf\")");
+  }
+
+  /** Returns the partitions in the order of their slices. */
+  public List<JournalPartition> partitions() {
+    return partitions;
+  }
+
+  @Override
+  public List<SystemGroup> systemGroups() {
+    return Stream.<SystemGroup>concat(partitions.stream(), Stream.ofNullable(placement)).toList();
+  }
+
+  @Override
+  public List<String> usedGroups() {
+    return Stream.<SystemGroup>concat(
+            partitions.stream(), Stream.ofNullable(hasMembers ? placement : null))
+        .map(SystemGroup::name)
+        .toList();
+  }
+
+  @Override
+  public Optional<Supplier<CompletionStage<Explanation>>> remoteExplanation(String group) {
+    return partition(group).filter(it -> it.member().isEmpty()).map(it -> it.fromOutside()::why);
+  }
+
+  @Override
+  public void addMeters(Meters meters) {
+    for (int i = 0; i < partitions.size(); i++) {
+      JournalMeters.add(partitions.get(i), clients().all().get(i), meters);
+    }
+  }
+
+  @Override
+  public CompletionStage<MembershipReport> guardRemoval(
+      NodeId id, Duration timeout, Function<Duration, CompletionStage<MembershipReport>> removal) {
+    return placement == null
+        ? removal.apply(timeout)
+        : placement.guardRemoval(id, timeout, removal);
+  }
+
+  /**
+   * @throws IllegalStateException if every member stores every partition
+   */
+  public TableClient placementTable() {
+    if (placement == null) {
+      throw new IllegalStateException(
+          "every member stores all of the journal. To place its partitions, set "
+              + PlacementSettings.REPLICAS
+              + " to a number");
+    }
+    return placement.table();
+  }
+
+  /** Returns the health of the placed replicas here, and of the partitions that are elsewhere. */
+  @Override
+  public CompletionStage<RaftHealth> health() {
+    if (!hasMembers) {
+      return healthFromOutside();
+    }
+    if (placement == null) {
+      return CompletableFuture.completedFuture(RaftHealth.GOOD);
+    }
+    return placement
+        .healthOfReplicas()
+        .thenCombine(healthFromOutside(), (own, others) -> own.ready() ? others : own);
+  }
+
+  /** Returns the partition whose group has this name. */
+  public Optional<JournalPartition> partition(String group) {
+    return partitions.stream().filter(it -> it.name().equals(group)).findFirst();
+  }
+
+  /** Reserves the names that the journal would have with another number of partitions. */
+  @Override
+  public void requireUnreserved(String group) {
+    if (settings.partitioning().otherCountIn(List.of(group)).isPresent()) {
+      throw OperatorException.configuration(
+          "the name '"
+              + group
+              + "' is reserved for the replicated journal (pekko-raft.journal.group). Choose"
+              + " another name.");
+    }
+  }
+
+  @Override
+  public void start() {
+    clients();
+  }
+
+  public JournalClients clients() {
+    JournalClients present = clients;
+    return present == null ? startClients() : present;
+  }
+
+  /** Starts the partitions and the clients, unless they have started. */
+  private synchronized JournalClients startClients() {
+    JournalClients present = clients;
+    if (present == null) {
+      present = separateClients();
+      here.system().classicSystem().registerOnTermination(present::close);
+      clients = present;
+    }
+    return present;
+  }
+
+  /** Returns clients with boot ids of their own, which the caller has to close. */
+  public JournalClients separateClients() {
+    List<RaftClient> groups = partitions.stream().map(JournalPartition::group).toList();
+    return new JournalClients(here.system(), settings.partitioning(), groups, settings.client());
+  }
+
+  /** Returns this process's members, in the order of their partitions. */
+  public List<RaftMember> members() {
+    return partitions.stream().flatMap(it -> it.member().stream()).toList();
+  }
+
+  /** Completes when all partitions are ready. */
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    JournalPartition first = partitions.get(0);
+    CompletionStage<Done> all = first.whenReady(timeout);
+    for (JournalPartition partition : partitions.subList(1, partitions.size())) {
+      all = all.thenCombine(partition.whenReady(timeout), (others, own) -> own);
+    }
+    return PartitionCountCheck.explain(here.system(), settings.partitioning(), first, all, timeout);
+  }
+
+  /** Returns the health of the partitions of which this process has no member. */
+  private CompletionStage<RaftHealth> healthFromOutside() {
+    CompletionStage<RaftHealth> all = CompletableFuture.completedFuture(RaftHealth.GOOD);
+    for (JournalPartition partition : partitions) {
+      if (partition.member().isEmpty()) {
+        all = all.thenCombine(partition.fromOutside().health(), RaftHealth::and);
+      }
+    }
+    return all;
+  }
+
+  /** Purges one partition after the other, because each needs room for copies of its store. */
+  public CompletionStage<Done> purge(Duration timeout) {
+    TimeAndChance time = TimeAndChance.of(here.system());
+    long beganNanos = time.monotonicNanos();
+    CompletionStage<Done> all = CompletableFuture.completedFuture(Done.done());
+    for (JournalPartition partition : partitions) {
+      all =
+          all.thenCompose(
+              before -> partition.purge(timeout.minusNanos(time.monotonicNanos() - beganNanos)));
+    }
+    return all;
+  }
+}

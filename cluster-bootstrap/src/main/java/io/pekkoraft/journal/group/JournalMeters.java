@@ -1,0 +1,71 @@
+package io.pekkoraft.journal.group;
+
+import io.pekkoraft.cluster.SystemService.Meters;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalRequestException;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+/** The meters of the replicated journal, besides those that it has like any group. */
+final class JournalMeters {
+  private JournalMeters() {}
+
+  static void add(JournalPartition partition, JournalClient client, Meters meters) {
+    Map<String, String> tags = Map.of("group", partition.name());
+    meters.bytes(
+        "pekko.raft.journal.waiting",
+        "Writes of this process's entities that wait for an answer",
+        tags,
+        client::waitingBytes);
+    for (JournalRequestException.Reason reason : JournalRequestException.Reason.values()) {
+      meters.counter(
+          "pekko.raft.journal.failed",
+          "Requests of this process that the journal has refused or not answered",
+          Map.of("group", partition.name(), "reason", reason.name().toLowerCase(Locale.ROOT)),
+          () -> client.failures(reason));
+    }
+    partition
+        .storeDirectory()
+        .ifPresent(
+            directory ->
+                meters.bytes(
+                    "pekko.raft.journal.store.size",
+                    "Disk space of this member's store",
+                    tags,
+                    () -> size(directory)));
+  }
+
+  /** The store's commits share files through hard links, and each of those counts once. */
+  private static double size(Path directory) {
+    Map<Object, Long> sizes = new HashMap<>();
+    try {
+      Files.walkFileTree(
+          directory,
+          new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+              sizes.put(
+                  Objects.requireNonNullElse(attributes.fileKey(), file.getFileName()),
+                  attributes.size());
+              return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException deletedMeanwhile) {
+              return FileVisitResult.CONTINUE;
+            }
+          });
+    } catch (IOException unreadable) {
+      return Double.NaN;
+    }
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
+  }
+}

@@ -1,0 +1,323 @@
+package io.pekkoraft.journal.group;
+
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.WeakReads;
+import io.pekkoraft.cluster.AwaitedGroups;
+import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.cluster.LocalGroups;
+import io.pekkoraft.cluster.RaftGroupSetup;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.cluster.ServiceContext;
+import io.pekkoraft.cluster.SystemGroup;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.PartitionNames;
+import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.journal.client.BatchingJournalClient;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.MemberWithFallback;
+import io.pekkoraft.journal.client.PartitionRoute;
+import io.pekkoraft.journal.machine.JournalMachine;
+import io.pekkoraft.journal.placement.LocalReplica;
+import io.pekkoraft.journal.protocol.JournalBatch;
+import io.pekkoraft.journal.store.DamagedFiles;
+import io.pekkoraft.journal.store.MemoryStore;
+import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.RocksStore;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.TimeAndChance;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One group of the replicated journal, with this process's member, its store, and the way to the
+ * group. A member's process uses its own member while that can serve. Any other process, and a
+ * witness, asks the members of the others. With placement, the member comes and goes.
+ */
+public final class JournalPartition implements SystemGroup, LocalReplica {
+  private static final Duration LONGEST_TIMER = Duration.ofDays(30);
+
+  /** The copy of the partition in this process. A witness never opens its store. */
+  private record Hosted(LocalMember member, MemberStore store) {}
+
+  private final ServiceContext context;
+  private final ProcessContext here;
+  private final LocalGroups groups;
+  private final JournalConfiguration settings;
+  private final String name;
+
+  /** Null in a process without a member. */
+  private final @Nullable AwaitedGroups awaited;
+
+  private volatile @Nullable RaftClient route;
+  private volatile @Nullable Hosted hosted;
+
+  JournalPartition(ServiceContext context, JournalConfiguration settings, String name) {
+    this.context = context;
+    this.here = context.here();
+    this.groups = context.groups();
+    this.settings = settings;
+    this.name = name;
+    this.awaited = context.awaited();
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public String description() {
+    return "the group of the replicated journal (pekko-raft.journal.group)";
+  }
+
+  /** Entities in processes without a member write to it. */
+  @Override
+  public boolean isWithheld() {
+    return false;
+  }
+
+  /** The other members need this one, whether or not this process ever runs an entity. */
+  @Override
+  public boolean startsAtOnce() {
+    return true;
+  }
+
+  @Override
+  public void start() {
+    group();
+  }
+
+  /** Entities go on writing until the members stop, since Sharding hands them over later. */
+  @Override
+  public CompletionStage<Done> leave(Duration timeout) {
+    return CompletableFuture.completedFuture(Done.done());
+  }
+
+  /** Returns what the journal's clients send their requests to. They keep it for good. */
+  RaftClient group() {
+    RaftClient present = route;
+    return present == null ? startOnce() : present;
+  }
+
+  /** Empty unless this process stores the journal in real files. */
+  public Optional<Path> storeDirectory() {
+    return Optional.ofNullable(groups.data())
+        .filter(data -> settings.usesRocksDb() && !data.owner().witness())
+        .map(data -> data.store(name()));
+  }
+
+  /** Returns how a process without a member sees the group. */
+  DistantJournal fromOutside() {
+    String placementGroup =
+        isPlaced() && groups.data() == null
+            ? PartitionNames.placementGroupOf(settings.partitioning().journal())
+            : null;
+    return new DistantJournal(here, name(), group(), placementGroup);
+  }
+
+  /** Empty in a process without a member. */
+  public Optional<RaftMember> member() {
+    return Optional.ofNullable(hosted());
+  }
+
+  /** Completes when this process's member is ready or, without one, the leader is found. */
+  CompletionStage<Done> whenReady(Duration timeout) {
+    return group().whenReady(timeout);
+  }
+
+  /** Removes from this process's store and snapshots all that was deleted before this call. */
+  CompletionStage<Done> purge(Duration timeout) {
+    Hosted present = hosted;
+    if (present == null || Objects.requireNonNull(groups.data()).owner().witness()) {
+      return CompletableFuture.completedFuture(Done.done());
+    }
+    LocalMember member = present.member();
+    MemberStore store = present.store();
+    // No other member may answer in its place.
+    JournalClient ofMember = new BatchingJournalClient(here.system(), member, settings.client());
+    TimeAndChance time = TimeAndChance.of(here.system());
+    long beganNanos = time.monotonicNanos();
+    CompletableFuture<Done> purged =
+        ofMember
+            .persistenceIds(0, 0, 1, ReadConsistency.linearizable()) // the member catches up
+            .whenComplete((page, failure) -> ofMember.close())
+            .thenCompose(caughtUp -> member.snapshot(timeout))
+            .thenCompose(committed -> store.purge())
+            .thenApply(nothing -> Done.done())
+            .toCompletableFuture();
+    byte[] emptyBatch = new JournalBatch(1, 0, 0, 0, List.of()).encode();
+    return Deadlines.fail(here.system(), purged, timeout, "the purge has not finished yet")
+        .thenCompose(
+            rewritten ->
+                member.removeSnapshotFiles(
+                    emptyBatch, timeout.minusNanos(time.monotonicNanos() - beganNanos)));
+  }
+
+  private synchronized RaftClient startOnce() {
+    RaftClient present = route;
+    if (present == null) {
+      DataDirectory data = groups.data();
+      present = data == null ? findMembers().withoutSession() : startInMemberProcess(data);
+      route = present;
+    }
+    return present;
+  }
+
+  private RaftClient startInMemberProcess(DataDirectory data) {
+    // These callbacks run in reverse order, so the store is closed before the directory is
+    // unlocked.
+    here.system().classicSystem().registerOnTermination(this::closeStore);
+    NodeObservers.startsEarly(here.system(), name());
+    if (isPlaced()) {
+      PartitionRoute moving =
+          new PartitionRoute(findMembers().withoutSession(), ClientScheduler.of(here.system()));
+      if (Objects.requireNonNull(awaited).held().contains(name)) {
+        moving.use(host(RaftGroupSetup::joiningAsLearner)); // it does not wait for the table
+      }
+      commitRegularly();
+      return moving;
+    }
+    LocalMember member = host(UnaryOperator.identity());
+    if (data.owner().witness()) {
+      return findMembers().withoutSession();
+    }
+    commitRegularly();
+    return new MemberWithFallback(member, this::findOthers, ClientScheduler.of(here.system()));
+  }
+
+  private synchronized LocalMember host(UnaryOperator<RaftGroupSetup> options) {
+    LocalMember before = hosted();
+    if (before != null && !before.isReleased()) {
+      throw new IllegalStateException("the member of '" + name + "' has not stopped yet");
+    }
+    closeStore();
+    DataDirectory data = Objects.requireNonNull(groups.data());
+    MemberStore store =
+        new MemberStore(() -> open(data.store(name())), () -> setAside(data.store(name())));
+    data.beforeReplacing(name(), store::release);
+    JournalMachine machine = new JournalMachine(store, settings.partitioning().count());
+    LocalMember member = groups.start(options.apply(RaftGroupSetup.of(name(), machine)));
+    hosted = new Hosted(member, store);
+    return member;
+  }
+
+  private synchronized void closeStore() {
+    Hosted present = hosted;
+    if (present != null) {
+      present.store().close();
+    }
+  }
+
+  /** The placement reports the health of a member that comes and goes. */
+  @Override
+  public boolean decidesReadiness() {
+    return !isPlaced();
+  }
+
+  private boolean isPlaced() {
+    return settings.placement() != null;
+  }
+
+  @Override
+  public @Nullable LocalMember hosted() {
+    Hosted present = hosted;
+    return present == null ? null : present.member();
+  }
+
+  @Override
+  public void form() {
+    host(setup -> setup.formedOn(here.list().ids().stream().map(NodeId::value).toList()));
+  }
+
+  @Override
+  public void join() {
+    host(RaftGroupSetup::joiningAsLearner);
+  }
+
+  @Override
+  public void useOwnMember(boolean uses) {
+    ((PartitionRoute) group()).use(uses ? hosted() : null);
+  }
+
+  @Override
+  public void expectEpoch(long epoch) {
+    String cluster = Objects.requireNonNull(groups.data()).owner().cluster();
+    ((PartitionRoute) group()).expect(new GroupIdentity(cluster, name, epoch));
+  }
+
+  @Override
+  public CompletionStage<Done> delete() {
+    closeStore();
+    return groups.delete(
+        name,
+        () -> {
+          hosted = null;
+          Objects.requireNonNull(awaited).forget(name);
+        });
+  }
+
+  /** A replay reads page after page, so one member that is behind would delay every long replay. */
+  private DistantGroup findMembers() {
+    return context.findMembers(name(), WeakReads.AT_LEADER);
+  }
+
+  private MemberWithFallback.Remote findOthers() {
+    DistantGroup others = findMembers();
+    return new MemberWithFallback.Remote(others.withoutSession(), others::close);
+  }
+
+  private OrderedStore open(Path directory) throws IOException {
+    if (settings.usesRocksDb()) {
+      return RocksStore.open(directory, settings.store());
+    }
+    return MemoryStore.open(storage(directory));
+  }
+
+  private Storage storage(Path directory) throws IOException {
+    ClassLoader loader = here.system().dynamicAccess().classLoader();
+    return StorageProvider.named(settings.storageProvider(), loader).open(directory);
+  }
+
+  private void setAside(Path directory) throws IOException {
+    if (settings.usesRocksDb()) {
+      DamagedFiles.setAside(directory);
+    } else {
+      try (Storage files = storage(directory)) {
+        DamagedFiles.setAside(files, files.list());
+      }
+    }
+  }
+
+  /** A quiet journal seldom fills its log, and files with deleted data go only at a commit. */
+  private void commitRegularly() {
+    Duration wanted = settings.commitEvery();
+    Duration every = wanted.compareTo(LONGEST_TIMER) < 0 ? wanted : LONGEST_TIMER;
+    ActorSystem<?> system = here.system();
+    var unused =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                every,
+                every,
+                () -> member().ifPresent(member -> member.snapshot(every)),
+                system.executionContext());
+  }
+}

@@ -1,0 +1,86 @@
+package io.pekkoraft.journal.group;
+
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.journal.protocol.Partitioning;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the number of the journal's partitions as it was at the first start. Groups of another
+ * number have other names. They cannot form, because that takes all listed members, and a member
+ * that has the journal refuses to start with them.
+ */
+final class PartitionCountCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionCountCheck.class);
+
+  /** The longest wait for the journal before the other processes are asked what they run. */
+  private static final Duration ASK_AFTER = Duration.ofSeconds(10);
+
+  private PartitionCountCheck() {}
+
+  /**
+   * @throws OperatorException if a group in the data directory shows another number
+   */
+  static void requireSame(Partitioning configured, List<String> heldGroups) {
+    OptionalInt stored = configured.otherCountIn(heldGroups);
+    if (stored.isPresent()) {
+      throw OperatorException.configuration(
+          difference(configured, "in this data directory", stored.getAsInt()));
+    }
+  }
+
+  /** Returns {@code ready}, with a better failure if another process runs another number. */
+  static CompletionStage<Done> explain(
+      ActorSystem<?> system,
+      Partitioning configured,
+      JournalPartition any,
+      CompletionStage<Done> ready,
+      Duration timeout) {
+    if (any.group().epoch() != 0 || timeout.isNegative()) {
+      return ready;
+    }
+    AtomicReference<@Nullable String> found = new AtomicReference<>();
+    BiConsumer<String, List<String>> compare =
+        (address, groups) ->
+            configured
+                .otherCountIn(groups)
+                .ifPresent(
+                    count -> {
+                      if (found.compareAndSet(
+                          null, difference(configured, "at " + address, count))) {
+                        LOG.error("{}", found.get());
+                      }
+                    });
+    ClientScheduler.of(system)
+        .schedule(
+            Collections.min(List.of(timeout.dividedBy(2), ASK_AFTER)),
+            () -> {
+              if (any.group().epoch() == 0) {
+                any.fromOutside().askForGroups(compare);
+              }
+            });
+    return ready.exceptionallyCompose(
+        failure -> {
+          String difference = found.get();
+          return CompletableFuture.failedFuture(
+              difference == null ? failure : OperatorException.configuration(difference));
+        });
+  }
+
+  private static String difference(Partitioning configured, String where, int count) {
+    return "%s is %d, but the journal '%s' %s has %d. Set the number of the journal's first start on all nodes. To change it, export the journal and import it into a new one."
+        .formatted(Partitioning.SETTING, configured.count(), configured.journal(), where, count);
+  }
+}

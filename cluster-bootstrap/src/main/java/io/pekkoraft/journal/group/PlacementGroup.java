@@ -1,0 +1,189 @@
+package io.pekkoraft.journal.group;
+
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.cluster.LocalGroups;
+import io.pekkoraft.cluster.MembershipReport;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.RaftGroupSetup;
+import io.pekkoraft.cluster.ServiceContext;
+import io.pekkoraft.cluster.SystemGroup;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.PartitionNames;
+import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.journal.placement.FounderMark;
+import io.pekkoraft.journal.placement.PlacementAgent;
+import io.pekkoraft.journal.placement.PlacementMachine;
+import io.pekkoraft.journal.placement.PlacementTable;
+import io.pekkoraft.journal.placement.TableClient;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.node.NodeObservers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+
+/** The system group with the journal's placement table. Every member process hosts it. */
+final class PlacementGroup implements SystemGroup {
+  private static final String STILL_STORES =
+      "the node still stores this partition, so no group was changed. Call RaftJournal.retire,"
+          + " wait until the placement is settled, and then remove the node";
+  private static final String TABLE_UNKNOWN =
+      "this group has not answered whether the node still stores partitions, so no group was"
+          + " changed. Check that a majority of the storage nodes runs, and try again";
+
+  private final ProcessContext here;
+  private final LocalGroups groups;
+  private final String journal;
+  private final PlacementSettings settings;
+  private final List<JournalPartition> partitions;
+  private final boolean isFirstStart;
+  private final boolean isBeingTurnedOn;
+  private @Nullable TableClient table;
+  private volatile @Nullable PlacementAgent agent;
+
+  /**
+   * @param held the groups in the data directory
+   */
+  PlacementGroup(
+      ProcessContext here,
+      LocalGroups groups,
+      String journal,
+      PlacementSettings settings,
+      List<JournalPartition> partitions,
+      List<String> held) {
+    this.here = here;
+    this.groups = groups;
+    this.journal = journal;
+    this.settings = settings;
+    this.partitions = partitions;
+    boolean hasData =
+        held.contains(name()) || partitions.stream().anyMatch(it -> held.contains(it.name()));
+    this.isFirstStart = !hasData && !here.joins();
+    this.isBeingTurnedOn = hasData && !held.contains(name());
+  }
+
+  /** Without placement, the listed members would form the partitions that have left them again. */
+  static void requireNeverUsed(String journal, List<String> held) {
+    if (held.contains(PartitionNames.placementGroupOf(journal))) {
+      throw OperatorException.configuration(
+          PlacementSettings.REPLICAS
+              + " is 'all', but the journal in this data directory has run with a number of"
+              + " replicas, so its partitions may be on other nodes. Set a number again.");
+    }
+  }
+
+  @Override
+  public String name() {
+    return PartitionNames.placementGroupOf(journal);
+  }
+
+  @Override
+  public String description() {
+    return "the group that places the journal's partitions (" + PlacementSettings.REPLICAS + ")";
+  }
+
+  /** A process without a member can retire nodes too. */
+  @Override
+  public boolean isWithheld() {
+    return false;
+  }
+
+  @Override
+  public boolean startsAtOnce() {
+    return true;
+  }
+
+  /** The group forms only at the end of the rolling restart that turns placement on. */
+  @Override
+  public boolean decidesReadiness() {
+    LocalMember member = groups.byName().get(name());
+    return !isBeingTurnedOn || member == null || member.epoch() != 0;
+  }
+
+  @Override
+  public void start() {
+    table();
+  }
+
+  @Override
+  public CompletionStage<Done> leave(Duration timeout) {
+    return CompletableFuture.completedFuture(Done.done());
+  }
+
+  synchronized TableClient table() {
+    if (table == null) {
+      DataDirectory data = groups.data();
+      RaftClient group =
+          data == null ? DistantGroup.find(here.system(), name()).withoutSession() : host(data);
+      table = new TableClient(group, ClientScheduler.of(here.system()));
+    }
+    return table;
+  }
+
+  private LocalMember host(DataDirectory data) {
+    FounderMark founder;
+    try {
+      founder = new FounderMark(data.files(), journal, isFirstStart);
+    } catch (IOException failed) {
+      throw OperatorException.configuration(
+          "the data directory " + data.path() + " cannot be used: " + failed);
+    }
+    NodeObservers.startsEarly(here.system(), name());
+    LocalMember member = groups.start(RaftGroupSetup.of(name(), new PlacementMachine()));
+    var node = new PlacementTable.StorageNode(settings.zone(), settings.replicas(), false);
+    PlacementAgent started = new PlacementAgent(here, member, node, founder, partitions);
+    started.start();
+    agent = started;
+    return member;
+  }
+
+  /** Refuses the removal if the node would stay a member of a partition that is elsewhere. */
+  CompletionStage<MembershipReport> guardRemoval(
+      NodeId id, Duration timeout, Function<Duration, CompletionStage<MembershipReport>> removal) {
+    if (groups.data() == null
+        || id.equals(here.configuration().id())
+        || partitions.stream().allMatch(it -> it.hosted() != null)) {
+      return removal.apply(timeout);
+    }
+    ClientScheduler clock = ClientScheduler.of(here.system());
+    long deadline = clock.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
+    return table()
+        .update(UnaryOperator.identity(), timeout)
+        .thenApply(present -> refusals(present, id))
+        .exceptionally(silent -> Map.of(name(), TABLE_UNKNOWN))
+        .thenCompose(
+            refusals ->
+                refusals.isEmpty()
+                    ? removal.apply(
+                        Duration.ofNanos(Math.max(0, deadline - clock.monotonicNanos())))
+                    : CompletableFuture.completedFuture(ServiceContext.notDone(refusals)));
+  }
+
+  private Map<String, String> refusals(PlacementTable present, NodeId id) {
+    Map<String, String> refusals = new TreeMap<>();
+    for (JournalPartition partition : partitions) {
+      if (partition.hosted() == null && present.hasOrGets(id, partition.name())) {
+        refusals.put(partition.name(), STILL_STORES);
+      }
+    }
+    return refusals;
+  }
+
+  /** Returns the health of the replicas that this process should have. */
+  CompletionStage<RaftHealth> healthOfReplicas() {
+    PlacementAgent present = agent;
+    return present == null ? CompletableFuture.completedFuture(RaftHealth.GOOD) : present.health();
+  }
+}

@@ -1,0 +1,28 @@
+package io.pekkoraft.journal.placement;
+
+import io.pekkoraft.log.NodeId;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One change of a partition's replicas.
+ *
+ * @param partition the name of its group
+ * @param from the node that loses its replica; null if a missing replica is added
+ * @param to the node that gets a replica; null if a surplus one is dropped
+ */
+public record Move(String partition, @Nullable NodeId from, @Nullable NodeId to) {
+
+  /** Returns the nodes that have a replica after this move. */
+  List<NodeId> appliedTo(List<NodeId> holders) {
+    return Stream.concat(holders.stream().filter(id -> !id.equals(from)), Stream.ofNullable(to))
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public String toString() {
+    return partition + (from == null ? "" : " from " + from) + (to == null ? "" : " to " + to);
+  }
+}

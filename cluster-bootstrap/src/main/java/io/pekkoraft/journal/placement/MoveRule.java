@@ -1,0 +1,96 @@
+package io.pekkoraft.journal.placement;
+
+import io.pekkoraft.api.MemberProgress;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.journal.placement.PlacementTable.Progress;
+import io.pekkoraft.journal.placement.PlacementTable.Replicas;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What the leader of a partition does for placement, as pure functions of its status and the table.
+ * It remembers nothing, so any later leader continues a move.
+ */
+final class MoveRule {
+  private MoveRule() {}
+
+  /** Returns the table with the partition's present replicas, and the progress of its move. */
+  static PlacementTable report(PlacementTable table, RaftStatus leader) {
+    String partition = leader.group().group();
+    if (leader.configuration().isJoint()) {
+      return table;
+    }
+    PlacementTable next =
+        table.withReplicas(
+            partition, new Replicas(leader.group().incarnation(), holders(leader.configuration())));
+    NodeId target = table.moveOf(partition).to();
+    return target == null
+        ? next
+        : next.withProgress(
+            progressOf(leader, target)
+                .map(it -> new Progress(it.lacks(), it.snapshotBytes()))
+                .orElse(null));
+  }
+
+  /** A member that returns with an empty disk counts, although it does not vote yet. */
+  private static List<NodeId> holders(Configuration members) {
+    return members.members().stream()
+        .filter(member -> !member.onlyLearns())
+        .map(Member::id)
+        .toList();
+  }
+
+  /**
+   * Returns the members that the leader should change to, which may be the present ones.
+   *
+   * @param ready the result of a {@link CopyCheck}; it matters only while the partition moves
+   */
+  static Configuration next(PlacementTable table, RaftStatus leader, Set<NodeId> ready) {
+    Configuration present = leader.configuration();
+    Move move = table.moveOf(leader.group().group());
+    if (present.isJoint() || !holders(present).equals(table.holders(move.partition()))) {
+      return present; // the move was planned for other members
+    }
+    int wanted = table.wantedReplicas();
+    NodeId from = move.from();
+    NodeId dropped = move.to() == null ? from : null;
+    for (Member learner : present.learners()) {
+      if (learner.onlyLearns() && !learner.id().equals(move.to())) {
+        return present.without(learner.id()); // its move was given up
+      }
+      boolean isReady = ready.contains(learner.id());
+      if (isReady && learner.onlyLearns()) {
+        return from == null ? present.withVoter(learner) : present.withVoter(learner).without(from);
+      }
+      boolean answers = progressOf(leader, learner.id()).isPresent();
+      if (answers && !learner.onlyLearns() && !present.hasVoters(wanted)) {
+        return present.withVoter(learner); // its return was interrupted
+      }
+      if (isReady && dropped != null && !isSurplus(dropped, leader, ready, wanted)) {
+        return present.withVoter(learner).without(dropped); // the surplus copy is a standby's
+      }
+    }
+    return dropped != null && isSurplus(dropped, leader, ready, wanted)
+        ? present.without(dropped)
+        : present;
+  }
+
+  /** The planner knows which processes are up, but only the leader knows which replicas work. */
+  private static boolean isSurplus(NodeId id, RaftStatus leader, Set<NodeId> ready, int wanted) {
+    Configuration members = leader.configuration();
+    boolean votes = members.isVoter(id) && progressOf(leader, id).isPresent();
+    long others = ready.stream().filter(one -> !one.equals(id) && members.isVoter(one)).count();
+    return !votes || others >= wanted;
+  }
+
+  /** Empty unless the member answers. */
+  private static Optional<MemberProgress> progressOf(RaftStatus leader, NodeId id) {
+    return leader.progress().stream()
+        .filter(it -> it.member().equals(id) && it.answers())
+        .findFirst();
+  }
+}

@@ -1,0 +1,186 @@
+package io.pekkoraft.journal.placement;
+
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.cluster.remote.RemoteAdmin;
+import io.pekkoraft.journal.placement.PlacementTable.StorageNode;
+import io.pekkoraft.log.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does a member process's part of the placement, in rounds that never overlap. A round reads the
+ * table, lets each {@link ReplicaKeeper} follow it, and writes back what this process knows better.
+ */
+public final class PlacementAgent {
+  private static final Logger LOG = LoggerFactory.getLogger(PlacementAgent.class);
+  private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
+  private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private final ProcessContext here;
+  private final LocalMember member;
+  private final NodeId self;
+  private final StorageNode settings;
+  private final FounderMark founder;
+  private final ClientScheduler scheduler;
+  private final TableClient client;
+  private final List<ReplicaKeeper> keepers;
+  private final Set<String> partitions;
+  private volatile String whyUnfit = "";
+  private Planner planner = new Planner(0);
+
+  /**
+   * @param member this process's member of the placement group
+   * @param settings what this node registers
+   */
+  public PlacementAgent(
+      ProcessContext here,
+      LocalMember member,
+      StorageNode settings,
+      FounderMark founder,
+      List<? extends LocalReplica> replicas) {
+    this.here = here;
+    this.member = member;
+    this.self = member.identity().node();
+    this.settings = settings;
+    this.founder = founder;
+    this.scheduler = ClientScheduler.of(here.system());
+    this.client = new TableClient(member, scheduler);
+    RemovalCheck removal = new RemovalCheck(RemoteAdmin.of(here.system()), here.book());
+    CopyCheck copies = new CopyCheck(RemoteAdmin.of(here.system()), here.book());
+    this.partitions = replicas.stream().map(LocalReplica::name).collect(Collectors.toSet());
+    this.keepers =
+        replicas.stream()
+            .map(replica -> new ReplicaKeeper(replica, self, removal, copies, here.mayBlock()))
+            .toList();
+  }
+
+  /** Takes rounds until the actor system ends, or the journal is recovered without this node. */
+  public void start() {
+    scheduler.schedule(BUSY_PAUSE, this::round);
+  }
+
+  private void round() {
+    if (here.isEnding().getAsBoolean()) {
+      return;
+    }
+    if (member.isReplaced()) {
+      keepers.forEach(ReplicaKeeper::stopForGood);
+      return;
+    }
+    var unused =
+        client
+            .read(TIMEOUT)
+            .thenComposeAsync(
+                table ->
+                    table
+                        .map(this::follow)
+                        .orElseGet(() -> CompletableFuture.completedFuture(BUSY_PAUSE)),
+                here.mayBlock())
+            .exceptionally(
+                failure -> {
+                  LOG.warn("A round of the journal's placement has failed: {}", failure.toString());
+                  return IDLE_PAUSE;
+                })
+            .thenAccept(pause -> scheduler.schedule(pause, this::round));
+  }
+
+  /** Completes with the pause before the next round. */
+  private CompletionStage<Duration> follow(PlacementTable table) {
+    if (!partitions.containsAll(table.partitions().keySet())) {
+      whyUnfit =
+          "pekko-raft.journal.partitions is %d here, but the journal has another number. Set the number of its first start"
+              .formatted(partitions.size());
+      return CompletableFuture.completedFuture(IDLE_PAUSE);
+    }
+    if (table.partitions().size() == partitions.size()) {
+      try {
+        founder.remove();
+      } catch (IOException failed) {
+        return CompletableFuture.failedFuture(failed);
+      }
+    }
+    CompletionStage<PlacementTable> known = CompletableFuture.completedFuture(registered(table));
+    for (ReplicaKeeper keeper : keepers) {
+      keeper.follow(table, founder.isSet());
+      known =
+          known.thenCombine(
+              keeper.status(), (next, own) -> own.map(it -> keeper.report(next, it)).orElse(next));
+    }
+    return known
+        .thenCombineAsync(member.status(), this::planned, here.mayBlock())
+        .thenCompose(next -> write(table, next));
+  }
+
+  /** A process that only learns stores no partitions. */
+  private PlacementTable registered(PlacementTable table) {
+    return here.configuration().learner() && !table.holdsAny(self)
+        ? table
+        : table.withNode(self, settings.retired(table.isRetired(self)));
+  }
+
+  private PlacementTable planned(PlacementTable table, RaftStatus own) {
+    if (own.role() != RaftStatus.Role.LEADER) {
+      return table;
+    }
+    if (planner.term() != own.term()) {
+      planner = new Planner(own.term());
+    }
+    return planner.plan(table, own.progress(), scheduler.monotonicNanos());
+  }
+
+  private CompletionStage<Duration> write(PlacementTable table, PlacementTable next) {
+    boolean isIdle = next.equals(table) && next.move() == null && !founder.isSet();
+    return client
+        .replace(table, next, TIMEOUT)
+        .thenApply(
+            isReplaced -> {
+              if (isReplaced && !Objects.equals(table.move(), next.move())) {
+                logChange(table.move(), next);
+              }
+              return isIdle ? IDLE_PAUSE : BUSY_PAUSE;
+            });
+  }
+
+  private static void logChange(@Nullable Move ended, PlacementTable next) {
+    if (ended != null) {
+      LOG.info(
+          "The move of {} has ended. The replicas are on {}.",
+          ended,
+          next.holders(ended.partition()));
+    }
+    if (next.move() != null) {
+      LOG.info("The move of {} begins.", next.move());
+    }
+  }
+
+  /**
+   * Returns the health of the replicas that this node should have, with the reason of the worst.
+   */
+  public CompletionStage<RaftHealth> health() {
+    if (!whyUnfit.isEmpty()) {
+      return CompletableFuture.completedFuture(new RaftHealth(true, false, whyUnfit));
+    }
+    CompletionStage<RaftHealth> all = CompletableFuture.completedFuture(RaftHealth.GOOD);
+    for (ReplicaKeeper keeper : keepers) {
+      all =
+          all.thenCombine(
+              keeper.health(),
+              (others, own) -> others.ready() || (others.alive() && !own.alive()) ? own : others);
+    }
+    return all;
+  }
+}

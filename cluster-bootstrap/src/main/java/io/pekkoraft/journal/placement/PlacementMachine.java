@@ -1,0 +1,55 @@
+package io.pekkoraft.journal.placement;
+
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.machine.StaysAwake;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Holds the {@link PlacementTable}. Its only command replaces the table if that is still the
+ * expected one. The rules run outside, so members of different versions cannot disagree on the
+ * state.
+ */
+public final class PlacementMachine implements StateMachine, StaysAwake {
+  private byte[] table = TableFormat.encode(PlacementTable.EMPTY);
+
+  static byte[] replace(PlacementTable expected, PlacementTable next) {
+    byte[] before = TableFormat.encode(expected);
+    byte[] after = TableFormat.encode(next);
+    return ByteBuffer.allocate(before.length + after.length).put(before).put(after).array();
+  }
+
+  /** Returns one byte, which is 1 if the table was replaced. */
+  @Override
+  public byte[] apply(long index, byte[] command) {
+    if (Arrays.mismatch(table, command) != table.length) {
+      return new byte[] {0};
+    }
+    try {
+      table =
+          TableFormat.encode(
+              TableFormat.decode(Arrays.copyOfRange(command, table.length, command.length)));
+      return new byte[] {1};
+    } catch (IllegalArgumentException noTable) {
+      return new byte[] {0}; // also if the expected table has more lines than this one
+    }
+  }
+
+  @Override
+  public byte[] query(byte[] query) {
+    return table.clone();
+  }
+
+  @Override
+  public void writeSnapshot(OutputStream out) throws IOException {
+    out.write(table);
+  }
+
+  @Override
+  public void restore(InputStream in) throws IOException {
+    table = in.readAllBytes();
+  }
+}

@@ -1,0 +1,228 @@
+package io.pekkoraft.journal.placement;
+
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.journal.placement.PlacementTable.Replicas;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.NodeId;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts and deletes this node's copy of one partition, and changes the partition's members while
+ * that copy leads. The table is enough to start a copy, but a deletion needs a {@link
+ * RemovalCheck}.
+ */
+final class ReplicaKeeper {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** A member that is not ready for so many rounds may have missed its own removal. */
+  private static final int ROUNDS_UNTIL_CHECK = 20;
+
+  private final LocalReplica replica;
+  private final NodeId self;
+  private final RemovalCheck removal;
+  private final CopyCheck copies;
+  private final Executor mayBlock;
+  private CompletableFuture<?> work = CompletableFuture.completedFuture(null);
+  private int roundsNotReady;
+
+  /** False while the copy here only arrives or leaves, and if there should be none. */
+  private volatile boolean isHolder = true;
+
+  private volatile String whyForeign = "";
+  private volatile String lastFailure = "";
+
+  ReplicaKeeper(
+      LocalReplica replica,
+      NodeId self,
+      RemovalCheck removal,
+      CopyCheck copies,
+      Executor mayBlock) {
+    this.replica = replica;
+    this.self = self;
+    this.removal = removal;
+    this.copies = copies;
+    this.mayBlock = mayBlock;
+  }
+
+  private String name() {
+    return replica.name();
+  }
+
+  /** Empty if there is no copy here. */
+  CompletionStage<Optional<RaftStatus>> status() {
+    LocalMember member = replica.hosted();
+    return member == null
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : member.status().thenApply(Optional::of);
+  }
+
+  /** Returns the table with what this node has to report of the partition. */
+  PlacementTable report(PlacementTable table, RaftStatus own) {
+    return own.role() == RaftStatus.Role.LEADER && !isForeign(table, own.group())
+        ? MoveRule.report(table, own)
+        : table;
+  }
+
+  /**
+   * Begins the next step, unless one is under way. Called by one thread at a time, which may block.
+   *
+   * @param isFounding see {@link FounderMark}
+   */
+  void follow(PlacementTable table, boolean isFounding) {
+    Replicas reported = table.partitions().get(name());
+    if (reported != null) {
+      replica.expectEpoch(reported.epoch());
+    }
+    if (work.isDone() && whyForeign.isEmpty()) {
+      work =
+          status()
+              .thenComposeAsync(own -> step(table, own.orElse(null), isFounding), mayBlock)
+              .exceptionally(this::failed)
+              .toCompletableFuture();
+    }
+  }
+
+  /**
+   * Stops and keeps the copy after the present step, because the journal was recovered without this
+   * node. The copy may still have a majority, and would then never find that out by itself.
+   */
+  void stopForGood() {
+    work =
+        work.thenCompose(finished -> status())
+            .thenComposeAsync(
+                own -> {
+                  LocalMember member = replica.hosted();
+                  return member == null || own.isEmpty()
+                      ? done()
+                      : stopForeign(member, own.get().group());
+                },
+                mayBlock)
+            .exceptionally(this::failed);
+  }
+
+  private CompletionStage<Done> step(
+      PlacementTable table, @Nullable RaftStatus own, boolean isFounding) {
+    LocalMember member = replica.hosted();
+    boolean isReported = table.partitions().containsKey(name());
+    Move move = table.moveOf(name());
+    isHolder = isReported ? table.holders(name()).contains(self) : (isFounding || member != null);
+    boolean isWanted = isHolder || self.equals(move.to());
+    if (member == null || own == null) {
+      if (isFounding && !isReported) {
+        replica.form();
+      } else if (isWanted) {
+        replica.join();
+      }
+      return done();
+    }
+    if (member.isStopped()) {
+      replica.join(); // its deletion has failed, and the partition may need it after all
+      return done();
+    }
+    if (isForeign(table, own.group())) {
+      return stopForeign(member, own.group());
+    }
+    replica.useOwnMember(isHolder && !self.equals(move.from()) && !own.removed());
+    if (own.role() == RaftStatus.Role.LEADER) {
+      CompletionStage<Set<NodeId>> asked =
+          move.equals(table.move())
+              ? copies.readyMembers(own)
+              : CompletableFuture.completedFuture(Set.of());
+      return asked.thenCompose(
+          ready -> change(member, own.configuration(), MoveRule.next(table, own, ready)));
+    }
+    roundsNotReady = RaftHealth.of(own).ready() ? 0 : roundsNotReady + 1;
+    if (isFounding || (isWanted && roundsNotReady < ROUNDS_UNTIL_CHECK)) {
+      return done();
+    }
+    roundsNotReady = 0;
+    return removal
+        .isRemoved(own, member.hasLog(), table.holders(name()))
+        .thenCompose(isRemoved -> isRemoved ? delete(member) : done());
+  }
+
+  private static CompletionStage<Done> change(
+      LocalMember leader, Configuration present, Configuration wanted) {
+    return wanted.equals(present)
+        ? done()
+        : leader.changeMembers(present, wanted, TIMEOUT).thenApply(any -> Done.done());
+  }
+
+  private CompletionStage<Done> delete(LocalMember member) {
+    replica.useOwnMember(false);
+    return member.stop(TIMEOUT).thenComposeAsync(stopped -> replica.delete(), mayBlock);
+  }
+
+  /** Whether the table knows another group of this name, which this one has not replaced. */
+  private boolean isForeign(PlacementTable table, GroupIdentity own) {
+    Replicas known = table.partitions().get(name());
+    return known != null
+        && own.incarnation() != 0
+        && own.incarnation() != known.epoch()
+        && !new GroupIdentity(own.cluster(), own.group(), known.epoch()).isReplacedBy(own);
+  }
+
+  private CompletionStage<Done> stopForeign(LocalMember member, GroupIdentity own) {
+    whyForeign =
+        "this node has a copy of %s, but the journal uses another group of that name. The copy is kept and not used. Stop this process, rename its data directory, and let it join with an empty one (pekko-raft.node.join = true)"
+            .formatted(own);
+    LOG.error("{}", whyForeign);
+    replica.useOwnMember(false);
+    return member.stop(TIMEOUT);
+  }
+
+  private Done failed(Throwable failure) {
+    String text = String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure));
+    if (!text.equals(lastFailure)) {
+      lastFailure = text;
+      LOG.warn("{}: a step of the placement has failed, and will be repeated: {}", name(), text);
+    }
+    return Done.done();
+  }
+
+  private static CompletionStage<Done> done() {
+    return CompletableFuture.completedFuture(Done.done());
+  }
+
+  /** A copy that arrives or leaves does not count. */
+  CompletionStage<RaftHealth> health() {
+    return status()
+        .thenApply(this::health)
+        .thenApply(
+            own ->
+                own.ready()
+                    ? own
+                    : new RaftHealth(own.alive(), false, name() + ": " + own.reason()));
+  }
+
+  private RaftHealth health(Optional<RaftStatus> own) {
+    if (!whyForeign.isEmpty()) {
+      return new RaftHealth(true, false, whyForeign);
+    }
+    if (!isHolder || own.filter(RaftStatus::removed).isPresent()) {
+      return RaftHealth.GOOD;
+    }
+    return own.map(RaftHealth::of)
+        .orElseGet(
+            () ->
+                new RaftHealth(
+                    true,
+                    false,
+                    "this node has not started its replica, or does not know yet whether it has"
+                        + " one"));
+  }
+}

@@ -1,0 +1,43 @@
+package io.pekkoraft.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.pekkoraft.cluster.SystemService;
+import java.util.Map;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
+
+/** Registers the meters of a system service. */
+record ServiceMeters(SystemService service, MeterRegistry registry, String cluster)
+    implements SystemService.Meters {
+
+  @Override
+  public void bytes(
+      String name, String description, Map<String, String> tags, DoubleSupplier value) {
+    Gauge.builder(name, value::getAsDouble)
+        .description(description)
+        .baseUnit("bytes")
+        .tags(withCluster(tags))
+        .register(registry);
+  }
+
+  /** Micrometer refers only weakly to what it counts, so that is the service and not the lambda. */
+  @Override
+  public void counter(
+      String name, String description, Map<String, String> tags, LongSupplier count) {
+    FunctionCounter.builder(name, service, running -> count.getAsLong())
+        .description(description)
+        .tags(withCluster(tags))
+        .register(registry);
+  }
+
+  private Tags withCluster(Map<String, String> tags) {
+    Tags all = Tags.of(RaftMetrics.CLUSTER, cluster);
+    for (Map.Entry<String, String> tag : tags.entrySet()) {
+      all = all.and(tag.getKey(), tag.getValue());
+    }
+    return all;
+  }
+}
